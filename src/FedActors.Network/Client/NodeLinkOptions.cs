@@ -9,7 +9,7 @@ internal sealed record NodeLinkOptions
     /// <summary>Name and version of the program, for the seeds' logs.</summary>
     public required string Software { get; init; }
 
-    /// <summary>Which process this is: random, drawn when it started.</summary>
+    /// <summary>Which life of the site this is. Each link is a new one, because its client knows nothing of the tasks of the one before.</summary>
     public Guid Boot { get; init; } = Guid.NewGuid();
 
     /// <summary>The run that this link is for: where another one is led, it gives up. Null takes whichever is led.</summary>

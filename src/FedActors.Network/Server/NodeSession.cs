@@ -34,6 +34,9 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
     public X509Certificate2 Certificate => peer.Certificate;
 
+    /// <summary>Its number among this seed's connections, in the order of their arrival.</summary>
+    public long Dial { get; init; }
+
     public Incarnation Incarnation { get; set; }
 
     /// <summary>Under whose lead it was welcomed; null before.</summary>

@@ -35,9 +35,12 @@ internal sealed partial class SessionHub
             }
 
             context.Response.Headers[WirePaths.PingMilliseconds] = ((int)(1000 * Crowd / _limits.PingsPerSecond)).ToString(CultureInfo.InvariantCulture);
+
+            // Counted before the upgrade is answered: after that the node may give up and dial again.
+            long dial = Interlocked.Increment(ref _dials);
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
             _metrics.Sessions(1);
-            var session = new NodeSession(socket, BatchedUpgrade.Of(context), peer, _limits, _time);
+            var session = new NodeSession(socket, BatchedUpgrade.Of(context), peer, _limits, _time) { Dial = dial };
             try
             {
                 await Run(session, context.RequestAborted);
@@ -131,7 +134,12 @@ internal sealed partial class SessionHub
 
         try
         {
-            session.Incarnation = await _desk.Register(session.Identity, open.Boot, cancellation);
+            if (await _desk.Register(session.Identity, open.Boot, session.Dial, cancellation) is not { } incarnation)
+            {
+                return Overtaken();
+            }
+
+            session.Incarnation = incarnation;
         }
         catch (MalformedInputException error)
         {
@@ -204,6 +212,11 @@ internal sealed partial class SessionHub
             if (_sessions.TryGetValue(session.Client, out older) && older.Incarnation.Value > session.Incarnation.Value)
             {
                 return new Refusal(Reasons.Superseded, $"a newer process of {session.Identity.Name} is connected.", Retryable: false);
+            }
+
+            if (older?.Dial > session.Dial)
+            {
+                return Overtaken();
             }
 
             _names[session.Client] = session.Identity.Name;
@@ -297,6 +310,8 @@ internal sealed partial class SessionHub
             await Task.Delay(pause, _time);
         }
     }
+
+    private static Refusal Overtaken() => new(Reasons.DialReplaced, "this site has dialled again meanwhile.", Retryable: true, RetryAfterMilliseconds: 100);
 
     private static Refusal Unled() => new(Reasons.NoLeader, "the lead changes at this moment; connect again.", Retryable: true, RetryAfterMilliseconds: 100);
 }

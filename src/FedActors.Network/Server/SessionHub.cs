@@ -35,6 +35,7 @@ internal sealed partial class SessionHub : IClientLinks
     private readonly ITimer _patience;
     private bool _isHolding;
     private ITimer? _sweep;
+    private long _dials;
     private int _count;
     private int _most;
     private volatile ShortModel? _short;

@@ -12,6 +12,7 @@ internal static class Reasons
     public const string ScoresFirst = "scores-first";
     public const string UnsupportedVersion = "unsupported-version";
     public const string Superseded = "superseded";
+    public const string DialReplaced = "dial-replaced";
     public const string RunEnded = "run-ended";
     public const string Overloaded = "overloaded";
     public const string ShuttingDown = "shutting-down";
@@ -53,7 +54,7 @@ internal static class Reasons
     /// for a leader before this one, as happens each day where nodes are slow and seeds are restarted; or the run has ended, and nodes ask for the next;
     /// or a connection that a node has given up reaches the seed after the one that took its place.
     /// </summary>
-    public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded;
+    public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced;
 
     public static int StatusOf(string reason) => reason switch
     {
@@ -62,7 +63,7 @@ internal static class Reasons
         NotFound or UnknownBlob => 404,
         MethodNotAllowed => 405,
         TooSlow => 408,
-        Superseded or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced => 409,
+        Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced => 409,
         StaleRound or RunEnded or ModelNotKept => 410,
         TooLarge => 413,
         RangeNotSatisfiable => 416,
