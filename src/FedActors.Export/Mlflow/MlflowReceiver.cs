@@ -14,7 +14,7 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
     private LastRounds _known = new();
     private ExportedRun? _run;
     private string _id = "";
-    private bool _isNew;
+    private bool _isNew, _isDeleted;
 
     public string Name => $"MLflow at {_server.Address}";
 
@@ -25,7 +25,7 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
             _known = new LastRounds();
             string experiment = _server.Experiment();
             JsonNode? found = run.IsContinued ? Find(run, experiment) : null;
-            _isNew = found is null;
+            (_isNew, _isDeleted) = (found is null, false);
             _id = (found ?? Create(run, experiment))["info"]!["run_id"]!.GetValue<string>();
             foreach (JsonNode? metric in found?["data"]?["metrics"]?.AsArray() ?? [])
             {
@@ -37,7 +37,7 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 
         if (!_isNew)
         {
-            _server.Post("runs/update", new JsonObject { ["run_id"] = _id, ["status"] = "RUNNING" });
+            Change("runs/update", new JsonObject { ["status"] = "RUNNING" });
             return _known.Whole;
         }
 
@@ -65,10 +65,9 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 
     public void End(News.Ended end)
     {
-        _server.Post("runs/set-tag", new JsonObject { ["run_id"] = _id, ["key"] = ModelTag, ["value"] = end.Model });
-        _server.Post("runs/update", new JsonObject
+        Change("runs/set-tag", new JsonObject { ["key"] = ModelTag, ["value"] = end.Model });
+        Change("runs/update", new JsonObject
         {
-            ["run_id"] = _id,
             ["status"] = end.Outcome switch { RunOutcome.Done => "FINISHED", RunOutcome.Stopped => "KILLED", _ => "FAILED" },
             ["end_time"] = end.At.ToUnixTimeMilliseconds(),
         });
@@ -91,7 +90,30 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
         ["max_results"] = 1,
     })["runs"]?.AsArray().FirstOrDefault();
 
-    private void Log(string what, IEnumerable<JsonObject> entries) => _server.Post("runs/log-batch", new JsonObject { ["run_id"] = _id, [what] = new JsonArray([.. entries]) });
+    private void Log(string what, IEnumerable<JsonObject> entries) => Change("runs/log-batch", new JsonObject { [what] = new JsonArray([.. entries]) });
+
+    /// <summary>A run that somebody has deleted there takes nothing more, and must not hold up the runs after it.</summary>
+    private void Change(string path, JsonObject body)
+    {
+        if (_isDeleted)
+        {
+            return;
+        }
+
+        try
+        {
+            body["run_id"] = _id;
+            _server.Post(path, body);
+        }
+        catch (IOException)
+        {
+            _isDeleted = _server.HasDeleted(_id);
+            if (!_isDeleted)
+            {
+                throw;
+            }
+        }
+    }
 
     private static JsonObject Tag(string key, string value) => new() { ["key"] = key, ["value"] = value };
 

@@ -1,14 +1,21 @@
 using System.Net.Http.Headers;
+using System.Net.Security;
 
 namespace FedActors.Export.Mlflow;
 
 /// <summary>A tracking server as MLflow's own clients are told of it, by the environment.</summary>
-/// <param name="Experiment">The experiment that runs belong to.</param>
 /// <param name="Credentials">What it is shown; null for none.</param>
-internal sealed record MlflowSettings(Uri Server, string Experiment, AuthenticationHeaderValue? Credentials)
+internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Credentials, SslClientAuthenticationOptions Tls)
 {
+    /// <summary>The name of the experiment that runs belong to.</summary>
+    public string? Experiment { get; init; }
+
+    public string? ExperimentId { get; init; }
+
+    public string? Workspace { get; init; }
+
     /// <summary>Reads the variables; null where none names a server that speaks HTTP.</summary>
-    /// <param name="say">Told of an address that is none.</param>
+    /// <param name="say">Told of an address or a certificate that is none.</param>
     public static MlflowSettings? Of(Func<string, string?> environment, Action<string> say)
     {
         string? Given(string name) => environment(name) is { Length: > 0 } value ? value : null;
@@ -29,6 +36,19 @@ internal sealed record MlflowSettings(Uri Server, string Experiment, Authenticat
         AuthenticationHeaderValue? credentials = pair is not null ? new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(pair)))
             : Given("MLFLOW_TRACKING_TOKEN") is { } token ? new AuthenticationHeaderValue("Bearer", token) : null;
         var address = new Uri(server.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/') + "/");
-        return new MlflowSettings(address, Given("MLFLOW_EXPERIMENT_NAME") ?? "Default", credentials);
+        try
+        {
+            return new MlflowSettings(address, credentials, MlflowTls.Of(Given))
+            {
+                Experiment = Given("MLFLOW_EXPERIMENT_NAME"),
+                ExperimentId = Given("MLFLOW_EXPERIMENT_ID"),
+                Workspace = Given("MLFLOW_WORKSPACE"),
+            };
+        }
+        catch (IOException error)
+        {
+            say($"MLflow is not told of this run: {error.Message}");
+            return null;
+        }
     }
 }

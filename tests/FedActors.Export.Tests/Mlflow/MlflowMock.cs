@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Net;
 using System.Text.Json.Nodes;
 using Shared;
@@ -25,6 +26,10 @@ internal sealed class MlflowMock : IDisposable
 
     public List<string> Experiments { get; } = [];
 
+    public string? DeletedExperiment { get; init; }
+
+    public HashSet<string?> Workspaces { get; } = [];
+
     public List<MlflowRun> Runs { get; } = [];
 
     /// <summary>How often a run was said to be over.</summary>
@@ -49,6 +54,7 @@ internal sealed class MlflowMock : IDisposable
                 lock (Runs)
                 {
                     Credentials.Add(request.Request.Headers["Authorization"]);
+                    Workspaces.Add(request.Request.Headers["X-MLFLOW-WORKSPACE"]);
                     using var reader = new StreamReader(request.Request.InputStream);
                     string text = reader.ReadToEnd();
                     (int code, JsonNode answer) = Answer(request.Request.Url!.AbsolutePath.Replace("/api/2.0/mlflow/", "", StringComparison.Ordinal), request.Request, text.Length == 0 ? new JsonObject() : JsonNode.Parse(text)!);
@@ -66,12 +72,13 @@ internal sealed class MlflowMock : IDisposable
 
     private (int Code, JsonNode Answer) Answer(string path, HttpListenerRequest request, JsonNode body)
     {
-        MlflowRun? run = Runs.FirstOrDefault(known => known.Id == (string?)body["run_id"]);
+        MlflowRun? run = Runs.FirstOrDefault(known => known.Id == ((string?)body["run_id"] ?? request.QueryString["run_id"]));
         switch (path)
         {
-            case "experiments/get-by-name":
-                int found = Experiments.IndexOf(request.QueryString["experiment_name"]!);
-                return found >= 0 ? (200, new JsonObject { ["experiment"] = new JsonObject { ["experiment_id"] = $"{found}" } }) : (404, new JsonObject { ["error_code"] = "RESOURCE_DOES_NOT_EXIST" });
+            case "experiments/get-by-name": return Experiment(Experiments.IndexOf(request.QueryString["experiment_name"]!));
+            case "experiments/get": return Experiment(int.Parse(request.QueryString["experiment_id"]!, CultureInfo.InvariantCulture));
+            case "runs/get" when run is not null: return (200, new JsonObject { ["run"] = run.ToJson() });
+            case not null when run is { IsDeleted: true }: return (400, new JsonObject { ["error_code"] = "INVALID_PARAMETER_VALUE" });
             case "experiments/create":
                 Experiments.Add((string)body["name"]!);
                 return (200, new JsonObject { ["experiment_id"] = $"{Experiments.Count - 1}" });
@@ -114,7 +121,11 @@ internal sealed class MlflowMock : IDisposable
                 run.Status = (string)body["status"]!;
                 Ends += body["end_time"] is null ? 0 : 1;
                 return (200, new JsonObject());
-            default: return (400, new JsonObject { ["error_code"] = "BAD_REQUEST", ["message"] = path });
+            default: return (404, "a page that says so");
         }
     }
+
+    private (int Code, JsonNode Answer) Experiment(int id) => Experiments.ElementAtOrDefault(id) is { } name
+        ? (200, new JsonObject { ["experiment"] = new JsonObject { ["experiment_id"] = $"{id}", ["name"] = name, ["lifecycle_stage"] = name == DeletedExperiment ? "deleted" : "active" } })
+        : (404, new JsonObject { ["error_code"] = "RESOURCE_DOES_NOT_EXIST" });
 }

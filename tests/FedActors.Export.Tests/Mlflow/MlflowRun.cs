@@ -13,12 +13,14 @@ internal sealed record MlflowRun(string Id, string Experiment, string Name)
 
     public string Status { get; set; } = "RUNNING";
 
+    public bool IsDeleted { get; set; }
+
     public IEnumerable<int> StepsOf(string key) => Metrics.Where(metric => metric.Key == key).Select(metric => metric.Step);
 
     /// <summary>As the server tells of it: of each metric the last value.</summary>
     public JsonObject ToJson() => new()
     {
-        ["info"] = new JsonObject { ["run_id"] = Id, ["status"] = Status },
+        ["info"] = new JsonObject { ["run_id"] = Id, ["status"] = Status, ["lifecycle_stage"] = IsDeleted ? "deleted" : "active" },
         ["data"] = new JsonObject
         {
             ["metrics"] = new JsonArray([.. Metrics.GroupBy(metric => metric.Key).Select(metric => new JsonObject { ["key"] = metric.Key, ["value"] = metric.Last().Value, ["step"] = metric.Max(each => each.Step) })]),

@@ -73,6 +73,54 @@ public sealed class MlflowTests
         Assert.Empty(exports.Alarms);
     }
 
+    [Fact]
+    public void A_run_goes_to_the_workspace_and_the_numbered_experiment_that_the_environment_names()
+    {
+        using var server = new MlflowMock { Experiments = { "Default", "hospitals" } };
+        Export(server, new ToldRun(), 1, Of(server, ("MLFLOW_EXPERIMENT_ID", "1"), ("MLFLOW_WORKSPACE", "north")));
+        Assert.Equal(("1", "north"), (server.Runs.Single().Experiment, server.Workspaces.Single()));
+    }
+
+    [Theory]
+    [InlineData("", "7", "", "MLFLOW_EXPERIMENT_ID is 7, and there is no such experiment")]
+    [InlineData("", "0", "banks", "set only one of them")]
+    [InlineData("", "", "old", "the experiment \"old\" is deleted")]
+    [InlineData("/experiments", "", "", "no tracking server answers there")]
+    public void A_place_that_takes_no_run_is_an_alarm_that_names_the_cause(string path, string id, string name, string words)
+    {
+        using var server = new MlflowMock { Experiments = { "Default", "old" }, DeletedExperiment = "old" };
+        Func<string, string?> others = Of(server, ("MLFLOW_EXPERIMENT_ID", id), ("MLFLOW_EXPERIMENT_NAME", name));
+        using RunExports exports = RunExports.Of(new ExportOptions(), variable => variable == "MLFLOW_TRACKING_URI" ? server.Address + path : others(variable), _ => { });
+        exports.Begin(new ToldRun().Exported());
+        exports.End(RunOutcome.Done, "digest");
+        Assert.True(SpinWait.SpinUntil(() => exports.Alarms.Any(), TimeSpan.FromSeconds(60)));
+        Assert.Contains(words, exports.Alarms.Single(), StringComparison.Ordinal);
+        Assert.Empty(server.Runs);
+    }
+
+    [Fact]
+    public void A_run_that_somebody_deletes_there_does_not_hold_up_the_next()
+    {
+        using var server = new MlflowMock();
+        using RunExports exports = RunExports.Of(new ExportOptions(), Of(server), _ => { });
+        ToldRun first = new(), second = new("other");
+        exports.Begin(first.Exported());
+        first.Tell(exports, 1);
+        Assert.True(SpinWait.SpinUntil(() => server.Runs.Count > 0, TimeSpan.FromSeconds(60)));
+        lock (server.Runs)
+        {
+            server.Runs[0].IsDeleted = true;
+        }
+
+        first.Tell(exports, 1);
+        exports.End(RunOutcome.Done, "digest");
+        exports.Begin(second.Exported());
+        second.Tell(exports, 2);
+        exports.End(RunOutcome.Done, "digest");
+        Assert.True(SpinWait.SpinUntil(() => server.Ends > 0, TimeSpan.FromSeconds(60)));
+        Assert.Equal([1, 2], server.Runs[1].StepsOf("loss"));
+    }
+
     private static Func<string, string?> Of(MlflowMock server, params (string Name, string Value)[] more) =>
         name => name == "MLFLOW_TRACKING_URI" ? server.Address : more.FirstOrDefault(variable => variable.Name == name).Value;
 
