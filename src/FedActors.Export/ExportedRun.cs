@@ -11,6 +11,9 @@ internal sealed class ExportedRun
     /// <summary>Reads its committed rounds, from a round on and so many at most; what a receiver has missed is told from there. Called on threads of the receivers.</summary>
     public Func<int, int, IReadOnlyList<RoundRecord>> Read { get; set; } = (_, _) => [];
 
+    /// <summary>Whether <see cref="Read"/> also has the rounds of this process; else they wait in memory for a slow receiver.</summary>
+    public bool ReadsEveryRound { get; init; }
+
     /// <summary>Whether the times of its records are those of a simulated world.</summary>
     public bool IsVirtualTime { get; init; }
 

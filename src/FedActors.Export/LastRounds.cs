@@ -6,7 +6,8 @@ internal sealed class LastRounds
     private readonly Dictionary<string, int> _last = [];
 
     /// <summary>The last round that is there for sure: of the one after it some figures may be missing. 0 for none.</summary>
-    public int Whole => _last.Count == 0 ? 0 : _last.Values.Max() - 1;
+    /// <remarks>It goes by a figure that every record has: sites and the last model's measures may be ahead of rounds that are still to be read from the journal.</remarks>
+    public int Whole => Math.Max(0, _last.GetValueOrDefault(RoundFigures.Updates) - 1);
 
     public bool IsNews(string name, int round) => round > _last.GetValueOrDefault(name);
 

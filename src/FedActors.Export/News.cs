@@ -5,7 +5,11 @@ internal abstract record News(ExportedRun Run)
 {
     /// <summary>Figures of a round, of the whole run or of one site.</summary>
     /// <param name="Site">The site's name; null for the whole run.</param>
-    public sealed record Measured(ExportedRun Run, int Round, string? Site, DateTimeOffset At, IReadOnlyList<Figure> Figures) : News(Run);
+    public sealed record Measured(ExportedRun Run, int Round, string? Site, DateTimeOffset At, IReadOnlyList<Figure> Figures) : News(Run)
+    {
+        /// <summary>Whether these are the figures of the round's record, which can be read again.</summary>
+        public bool IsOfRecord { get; init; }
+    }
 
     /// <summary>The run is over.</summary>
     /// <param name="Model">Digest of the model that it leaves.</param>

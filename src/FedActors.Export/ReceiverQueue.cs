@@ -1,27 +1,27 @@
 namespace FedActors.Export;
 
 /// <summary>
-/// A receiver's news on their way to it, delivered by a thread of its own: no round waits, however slow the receiver is. What finds no room is read from the journal later.
+/// A receiver's news on their way to it, delivered by a thread of its own: no round waits, however slow the receiver is. Rounds that the <see cref="Backlog"/> leaves out are read from the journal later.
 /// </summary>
 internal sealed class ReceiverQueue : IDisposable
 {
-    private const int WaitingMax = 8192, ReadMax = 1000;
+    // One delivery is about one request to MLflow, so that a slow receiver can be told from one that hangs.
+    private const int FiguresMax = 1000, ReadMax = 125;
     private const string Missing = "The last figures of the run are missing there";
 
     // News that come together are delivered together: a receiver takes many for hardly more than one. The first are awaited by whoever has started the run.
-    private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30), EndMax = TimeSpan.FromSeconds(4);
+    private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4), EndMax = TimeSpan.FromMinutes(1);
 
     private readonly IRunReceiver _receiver;
     private readonly Action<string> _say;
-    private readonly Queue<News> _waiting = new();
+    private readonly Backlog _waiting = new();
     private readonly Thread _thread;
     private volatile string? _trouble;
     private ExportedRun? _run;
     private int _next;
-    private bool _isClosed;
-
-    // The end of a run is told at once.
-    private bool _hasEnd;
+    private int _deliveries;
+    private bool _isClosed, _hasSaidThinned;
 
     public ReceiverQueue(IRunReceiver receiver, Action<string> say)
     {
@@ -49,21 +49,16 @@ internal sealed class ReceiverQueue : IDisposable
     {
         lock (_waiting)
         {
-            // The end of a run is told once only.
-            if (_waiting.Count < WaitingMax || news is News.Ended)
-            {
-                _waiting.Enqueue(news);
-            }
-
-            _hasEnd |= news is News.Ended;
-            if (_hasEnd || _waiting.Count is 1 or (WaitingMax / 2))
+            bool wasDue = _waiting.IsDue;
+            _waiting.Add(news);
+            if (news is News.Ended || _waiting.IsDue != wasDue || _waiting.Count == 1)
             {
                 Monitor.Pulse(_waiting);
             }
         }
     }
 
-    /// <summary>Delivers what waits, for a moment at most, and ends.</summary>
+    /// <summary>Delivers what waits, for as long as the receiver goes on taking it, and ends.</summary>
     public void Dispose()
     {
         lock (_waiting)
@@ -72,9 +67,15 @@ internal sealed class ReceiverQueue : IDisposable
             Monitor.Pulse(_waiting);
         }
 
-        if (!_thread.Join(EndMax))
+        long began = TimeProvider.System.GetTimestamp();
+        for (int before = Volatile.Read(ref _deliveries); !_thread.Join(SilenceMax); before = Volatile.Read(ref _deliveries))
         {
-            _say($"{_receiver.Name}: {Missing}: it did not take them within {EndMax.TotalSeconds:0} s");
+            TimeSpan waited = TimeProvider.System.GetElapsedTime(began);
+            if (Volatile.Read(ref _deliveries) == before || waited >= EndMax)
+            {
+                _say($"{_receiver.Name}: {Missing}: it did not take them within {waited.TotalSeconds:0} s");
+                return;
+            }
         }
     }
 
@@ -83,6 +84,7 @@ internal sealed class ReceiverQueue : IDisposable
         using IRunReceiver receiver = _receiver;
         while (Take() is { Length: > 0 } news)
         {
+            SayThinned();
             TimeSpan wait = RetryMin;
             for (int done = 0; done < news.Length;)
             {
@@ -122,16 +124,16 @@ internal sealed class ReceiverQueue : IDisposable
             _run = news[done].Run;
         }
 
-        int end = done, next = _next;
-        while (end < news.Length && news[end] is News.Measured measured && measured.Run == _run && (measured.Site is not null || measured.Round <= next))
+        int end = done, next = _next, figures = 0;
+        while (end < news.Length && news[end] is News.Measured measured && measured.Run == _run && (!measured.IsOfRecord || measured.Round <= next) && (figures += measured.Figures.Count) <= FiguresMax)
         {
-            next = measured.Site is null ? Math.Max(next, measured.Round + 1) : next;
+            next = measured.IsOfRecord ? Math.Max(next, measured.Round + 1) : next;
             end++;
         }
 
         if (end > done)
         {
-            _receiver.Write([.. news[done..end].Cast<News.Measured>()]);
+            Write([.. news[done..end].Cast<News.Measured>()]);
             _next = next;
             return end;
         }
@@ -154,8 +156,23 @@ internal sealed class ReceiverQueue : IDisposable
     {
         while (_next < before && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
         {
-            _receiver.Write([.. missed.Select(record => RoundFigures.Of(run, record))]);
+            Write([.. missed.Select(record => RoundFigures.Of(run, record))]);
             _next += missed.Count;
+        }
+    }
+
+    private void Write(IReadOnlyList<News.Measured> news)
+    {
+        _receiver.Write(news);
+        Interlocked.Increment(ref _deliveries);
+    }
+
+    private void SayThinned()
+    {
+        if (_waiting.HasThinned && !_hasSaidThinned)
+        {
+            _hasSaidThinned = true;
+            _say($"{_receiver.Name}: figures come faster than they are taken there. The lines of single sites skip some rounds; those of the whole run have every round");
         }
     }
 
@@ -168,15 +185,12 @@ internal sealed class ReceiverQueue : IDisposable
                 Monitor.Wait(_waiting);
             }
 
-            if (!_isClosed && !_hasEnd && _waiting.Count < WaitingMax / 2)
+            if (!_isClosed && !_waiting.IsDue)
             {
                 Monitor.Wait(_waiting, _run is null ? FirstTogether : Together);
             }
 
-            News[] all = [.. _waiting];
-            _waiting.Clear();
-            _hasEnd = false;
-            return all;
+            return _waiting.TakeAll();
         }
     }
 

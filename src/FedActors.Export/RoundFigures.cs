@@ -2,6 +2,8 @@ namespace FedActors.Export;
 
 internal static class RoundFigures
 {
+    public const string Updates = "updates";
+
     /// <summary>Those that are known of it.</summary>
     public static News.Measured Of(ExportedRun run, RoundRecord record)
     {
@@ -9,7 +11,7 @@ internal static class RoundFigures
         Add("accuracy", record.Metrics.Accuracy);
         Add("loss", record.Metrics.Loss);
         Add("seconds", (record.ClosedAt - record.StartedAt).TotalSeconds);
-        Add("updates", record.Accepted.Count);
+        Add(Updates, record.Accepted.Count);
         Add("stragglers", record.Stragglers.Count);
         Add("vanished", record.Dropouts.Count);
         Add("privacy_epsilon", record.Privacy?.Epsilon);
@@ -19,7 +21,7 @@ internal static class RoundFigures
         }
 
         DateTimeOffset at = run.IsVirtualTime ? TimeProvider.System.GetUtcNow() : DateTimeOffset.UnixEpoch.AddMicroseconds(record.ClosedAt.Microseconds);
-        return new News.Measured(run, record.Round.Value, null, at, figures);
+        return new News.Measured(run, record.Round.Value, null, at, figures) { IsOfRecord = true };
 
         void Add(string name, double? value)
         {

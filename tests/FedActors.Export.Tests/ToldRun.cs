@@ -15,7 +15,8 @@ internal sealed class ToldRun(string salt = "")
     public IReadOnlyList<RoundRecord> Records => _records;
 
     /// <summary>As a process knows it that begins to lead it.</summary>
-    public ExportedRun Exported() => new()
+    /// <param name="hasJournal">False as in a simulation, whose rounds cannot be read again.</param>
+    public ExportedRun Exported(bool hasJournal = true) => new()
     {
         Options = new FederationOptions
         {
@@ -23,7 +24,8 @@ internal sealed class ToldRun(string salt = "")
             Run = new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 100, CohortSize = 2 },
         },
         NameOf = client => $"site-{client.Value}",
-        Read = (from, countMax) => [.. _records.Skip(from - 1).Take(countMax)],
+        Read = (from, countMax) => hasJournal ? [.. _records.Skip(from - 1).Take(countMax)] : [],
+        ReadsEveryRound = hasJournal,
     };
 
     /// <summary>The next round, in which one site is asked.</summary>

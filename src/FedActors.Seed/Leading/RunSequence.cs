@@ -128,6 +128,7 @@ internal sealed class RunSequence
             Options = run,
             NameOf = _network.NameOf,
             Read = (from, countMax) => _aggregators.Store.OpenJournal(_aggregators.Self).Read(run.Run.RunId, from, countMax),
+            ReadsEveryRound = true,
         });
         _agreement?.Dispose();
         _agreement = null;
