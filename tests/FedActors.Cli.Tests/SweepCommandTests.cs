@@ -26,6 +26,16 @@ public sealed class SweepCommandTests : IDisposable
         Assert.Equal(5, File.ReadAllLines(_directory["report/table.csv"]).Length);
     }
 
+    [Fact]
+    public void TensorBoard_finds_a_folder_for_each_trial()
+    {
+        CliOutcome run = CliProcess.Run(_directory.Path, [.. Command, "--try", "training.epochs=1,3", "--tensorboard", "curves"]);
+        Assert.Equal((0, ""), (run.Code, run.Errors));
+        string[] folders = [.. Directory.GetDirectories(_directory["curves"]).Order(StringComparer.Ordinal)];
+        Assert.Equal(["quickstart-trial-1", "quickstart-trial-2"], folders.Select(Path.GetFileName));
+        Assert.All(folders, folder => Assert.Single(Directory.GetFiles(folder, "*tfevents*")));
+    }
+
     [Theory]
     [InlineData("training.learning-rat=1,2", "learning-rate")]
     [InlineData("training.epochs=1,x", "training.epochs")]

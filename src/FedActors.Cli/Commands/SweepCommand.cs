@@ -24,7 +24,7 @@ internal static class SweepCommand
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.001..1:log --search halving --trials 27 --report runs/rates",
             "fedactors sweep second.conf --try training.learning-rate=0.01,0.1 --kit kits/olga")
         {
-            file, tries, search, trials, by, changes.Chosen, kit, Options.Json, Options.Report,
+            file, tries, search, trials, by, changes.Chosen, kit, Options.Json, Options.Report, Options.TensorBoard,
         }.Does(parsed =>
         {
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
@@ -37,6 +37,11 @@ internal static class SweepCommand
                 throw new UsageException("--data and --threads are for simulations: with --kit each node has its own data and threads. Leave them out.");
             }
 
+            if (cluster is not null && parsed.GetValue(Options.TensorBoard) is not null)
+            {
+                throw new UsageException("with --kit the seeds write TensorBoard's files: start them with --tensorboard DIR, and leave it out here.");
+            }
+
             var session = new SweepSession(parsed)
             {
                 Options = options,
@@ -47,7 +52,8 @@ internal static class SweepCommand
             };
             if (cluster is null)
             {
-                var simulated = new SimulatedTrials(path, overrides);
+                using var export = new RunExport(options.Export, trouble => Console.Error.WriteLine($"fedactors: {Screen.Printable(trouble)}"));
+                var simulated = new SimulatedTrials(path, overrides, export);
                 return session.Execute(simulated.Train, simulated.CommandOf);
             }
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
 
 namespace FedActors.Cli.Running;
@@ -20,13 +21,7 @@ internal sealed class TrainingSession(ParseResult parsed) : Session(parsed)
         var log = new RunLog(() => Stopwatch.GetElapsedTime(began).TotalSeconds);
         int Last() => log.Rows.Count == 0 ? job.CommittedBefore : log.Rows[^1].Round;
         stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {Committed(Last(), job)}\n{job.HowToGoOn(Last())}");
-        RunSummary summary;
-        using (var export = new RunExport(job, log, screen))
-        {
-            summary = Run(screen, job, log, () => job.Run(log, stop.Token));
-            export.Finish(summary);
-        }
-
+        RunSummary summary = Exported(screen, job, log, () => Run(screen, job, log, () => job.Run(log, stop.Token)));
         string? page = WriteReport(job, log, summary, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);
         if (trouble is not null)
@@ -87,6 +82,25 @@ internal sealed class TrainingSession(ParseResult parsed) : Session(parsed)
         return ExitCode.Done;
     }
 
+    private static RunSummary Exported(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run)
+    {
+        // A live display is not written over.
+        var later = new ConcurrentQueue<string>();
+        try
+        {
+            using IDisposable? telemetry = job.IsVirtualTime ? null : Telemetry.Start("fedactors-run", () => job.Name, Environment.GetEnvironmentVariable);
+            using var export = new RunExport(job.Options.Export, screen.Progress == ProgressKind.Live ? later.Enqueue : screen.SayAfterAll);
+            return export.Of(job.Options, job.IsVirtualTime, log, run);
+        }
+        finally
+        {
+            foreach (string trouble in later)
+            {
+                screen.SayAfterAll(trouble);
+            }
+        }
+    }
+
     private static RunSummary Run(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run) => screen.Progress switch
     {
         ProgressKind.Live => new LiveDisplay(screen.ProgressConsole, job, log, TimeProvider.System).Show(run),
@@ -97,67 +111,4 @@ internal sealed class TrainingSession(ParseResult parsed) : Session(parsed)
     private static string Committed(int rounds, TrainingJob job) => rounds == 0
         ? "no round was committed yet."
         : $"{rounds} of {job.Rounds} rounds {(rounds == 1 ? "is" : "are")} committed.";
-}
-
-/// <summary>Tells programs outside, such as TensorBoard, how the run of this command goes.</summary>
-internal sealed class RunExport : IDisposable
-{
-    private readonly IDisposable? _telemetry;
-    private readonly RunExports _exports;
-    private readonly string _runId;
-    private readonly List<string> _troubles = [];
-    private readonly Screen _screen;
-    private (RunOutcome Outcome, string Model) _end = (RunOutcome.Failed, "");
-
-    public RunExport(TrainingJob job, RunLog log, Screen screen)
-    {
-        (_runId, _screen) = (job.Options.Run.RunId, screen);
-        _telemetry = job.IsVirtualTime ? null : Telemetry.Start("fedactors-run", () => job.Name, Environment.GetEnvironmentVariable);
-        _exports = RunExports.Of(job.Options.Export, Environment.GetEnvironmentVariable, Say);
-        var run = new ExportedRun { Options = job.Options, IsVirtualTime = job.IsVirtualTime, NameOf = client => $"centre-{client.Value}" };
-        log.Recalled = rounds => run.Read = (from, countMax) => [.. rounds.Skip(from - 1).Take(countMax)];
-        log.Heard = _exports.Observe;
-        _exports.Begin(run);
-    }
-
-    public void Finish(RunSummary summary)
-    {
-        _end = (summary.EndReason switch { "failed" or "stepped-down" => RunOutcome.Failed, "stopped" => RunOutcome.Stopped, _ => RunOutcome.Done }, summary.ModelDigest);
-        if (summary.Metrics is { } metrics)
-        {
-            _exports.Judge(summary.Best?.Round ?? summary.CommittedRounds, metrics);
-        }
-
-        foreach (CentreRow row in summary.Centres?.Rows ?? [])
-        {
-            _exports.Hear(_runId, new ClientId(row.Centre), new CentreReport(summary.CommittedRounds, row.Accuracy, row.Loss, row.PersonalAccuracy, row.PersonalLoss));
-        }
-    }
-
-    public void Dispose()
-    {
-        _exports.End(_end.Outcome, _end.Model);
-        _exports.Dispose();
-        _telemetry?.Dispose();
-        foreach (string trouble in _troubles)
-        {
-            _screen.SayAfterAll(trouble);
-        }
-    }
-
-    /// <summary>A live display is not written over.</summary>
-    private void Say(string trouble)
-    {
-        if (_screen.Progress == ProgressKind.Live)
-        {
-            lock (_troubles)
-            {
-                _troubles.Add(trouble);
-            }
-        }
-        else
-        {
-            _screen.SayAfterAll(trouble);
-        }
-    }
 }

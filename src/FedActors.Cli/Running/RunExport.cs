@@ -1,0 +1,43 @@
+namespace FedActors.Cli.Running;
+
+/// <summary>Tells programs outside, such as TensorBoard, how the runs of this command go, one after the other.</summary>
+/// <param name="say">Told of a receiver's trouble, from any thread.</param>
+internal sealed class RunExport(ExportOptions options, Action<string> say) : IDisposable
+{
+    private readonly RunExports _exports = RunExports.Of(options, Environment.GetEnvironmentVariable, say);
+
+    /// <summary>Tells of the run that <paramref name="train"/> writes to the log, and of its end, also where it throws.</summary>
+    public RunSummary Of(FederationOptions federation, bool isVirtualTime, RunLog log, Func<RunSummary> train)
+    {
+        var run = new ExportedRun { Options = federation, IsVirtualTime = isVirtualTime, NameOf = client => $"centre-{client.Value}" };
+        log.Recalled = rounds => run.Read = (from, countMax) => [.. rounds.Skip(from - 1).Take(countMax)];
+        log.Heard = _exports.Observe;
+        _exports.Begin(run);
+        RunSummary? summary = null;
+        try
+        {
+            summary = train();
+            TellMeasures(federation.Run.RunId, summary);
+            return summary;
+        }
+        finally
+        {
+            _exports.End(summary?.EndReason switch { null or "failed" or "stepped-down" => RunOutcome.Failed, "stopped" => RunOutcome.Stopped, _ => RunOutcome.Done }, summary?.ModelDigest ?? "");
+        }
+    }
+
+    public void Dispose() => _exports.Dispose();
+
+    private void TellMeasures(string runId, RunSummary summary)
+    {
+        if (summary.Metrics is { } metrics)
+        {
+            _exports.Judge(summary.Best?.Round ?? summary.CommittedRounds, metrics);
+        }
+
+        foreach (CentreRow row in summary.Centres?.Rows ?? [])
+        {
+            _exports.Hear(runId, new ClientId(row.Centre), new CentreReport(summary.CommittedRounds, row.Accuracy, row.Loss, row.PersonalAccuracy, row.PersonalLoss));
+        }
+    }
+}

@@ -1,0 +1,23 @@
+namespace FedActors.Cli.Running;
+
+/// <summary>The trials of a sweep in virtual time; each uses the data of the one before, where its settings leave them as they are.</summary>
+internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, RunExport export)
+{
+    private readonly HashSet<Trial> _trained = [];
+    private Scenario? _before;
+
+    public TrialResult Train(Trial trial, int rounds, ModelMeasure? by, CancellationToken stop)
+    {
+        Scenario scenario = _before = Scenario.Load(path, Of(trial) with { Rounds = rounds }, _before);
+        string name = $"{scenario.Options.Name}-trial-{trial.Number}{(_trained.Add(trial) ? "" : $"-{rounds}")}";
+        var log = new RunLog(() => 0);
+        RunSummary summary = export.Of(scenario.Options with { Name = name }, isVirtualTime: true, log,
+            () => ScenarioRun.Run(scenario, log, stop, surveysCentres: by is not (null or ModelMeasure.Accuracy or ModelMeasure.Loss)).Summary);
+        stop.ThrowIfCancellationRequested();
+        return TrialResult.Of(trial, rounds, summary.Accuracy, summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason);
+    }
+
+    public string CommandOf(Trial trial) => CommandText.Of(["simulate", path, .. CommandText.Changes(Of(trial))]);
+
+    private ScenarioOverrides Of(Trial trial) => overrides with { Settings = [.. overrides.Settings, .. trial.Settings] };
+}
