@@ -1,3 +1,5 @@
+using Microsoft.Win32.SafeHandles;
+
 namespace FedActors.Network.Identity;
 
 /// <summary>
@@ -100,8 +102,23 @@ internal sealed class WatchedFiles<T>
 
     private (bool IsThere, long Length, DateTime Written) Stamp(string name)
     {
-        var file = new FileInfo(Path.Combine(_directory, name));
-        return file.Exists ? (true, file.Length, file.LastWriteTimeUtc) : default;
+        string path = Path.Combine(_directory, name);
+        if (!File.Exists(path))
+        {
+            return default;
+        }
+
+        try
+        {
+            // Asked by its name, a link tells of itself and never changes; a secret that Kubernetes mounts consists of links.
+            using SafeFileHandle file = File.OpenHandle(path, share: FileShare.ReadWrite | FileShare.Delete);
+            return (true, RandomAccess.GetLength(file), File.GetLastWriteTimeUtc(file));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Reading it says why.
+            return (true, -1, default);
+        }
     }
 
     private string? Read(string name, bool isRequired)

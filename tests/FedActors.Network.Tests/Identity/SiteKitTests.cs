@@ -49,6 +49,24 @@ public sealed class SiteKitTests : IDisposable
     }
 
     [Fact]
+    public void A_kit_of_links_as_in_a_mounted_secret_is_renewed_behind_them()
+    {
+        string links = Directory.CreateDirectory($"{_kit}-links").FullName;
+        foreach (string file in Directory.GetFiles(_kit))
+        {
+            // Files that have just been written are read again in any case.
+            File.CreateSymbolicLink(Path.Combine(links, Path.GetFileName(file)), file).LastWriteTimeUtc = DateTime.UnixEpoch;
+            File.SetLastWriteTimeUtc(file, DateTime.UnixEpoch);
+        }
+
+        SiteKit kit = SiteKit.Load(links, _clock);
+        string before = kit.Identity.SerialNumber;
+        _federation.Renew("hospital-a");
+        _clock.NextLook();
+        Assert.NotEqual(before, kit.Identity.SerialNumber);
+    }
+
+    [Fact]
     public void A_new_key_and_its_certificate_may_come_one_after_the_other()
     {
         SiteKit kit = _federation.Load("hospital-a");
