@@ -6,7 +6,19 @@ role: node
 # The secret with the member's kit: kubectl create secret generic anna --from-file=kits/anna
 kit: ""
 
+# In a registry of your own, or loaded into the cluster's machines.
 image: fedactors:latest
+imagePullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# How a seed is reached: ClusterIP within the cluster; LoadBalancer or NodePort from data centres elsewhere.
+service:
+  type: ClusterIP
+  nodePort: 0
+  annotations: {}
+
+# Variables as a container has them, for example PGPASSWORD from a secret, MLFLOW_TRACKING_URI or HTTPS_PROXY.
+env: []
 
 # Changes to the kit's settings, each path=value, for example node.exit-when-run-ends=true.
 settings: []
@@ -16,6 +28,10 @@ data: ""
 
 # What the member keeps: a node its finished update and privacy account, a seed its store.
 storage: 1Gi
+storageClass: ""
 
 resources:
   requests: { cpu: 100m, memory: 256Mi }
+
+nodeSelector: {}
+tolerations: []

@@ -1,32 +1,47 @@
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ .Release.Name }}
-  labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name }} }
+  name: {{ .Release.Name | quote }}
+  labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name | quote }} }
 spec:
   # A kit is for one process: a second one would end the first.
   replicas: 1
-  serviceName: {{ .Release.Name }}
+  serviceName: {{ .Release.Name | quote }}
   selector:
-    matchLabels: { app.kubernetes.io/instance: {{ .Release.Name }} }
+    matchLabels: { app.kubernetes.io/instance: {{ .Release.Name | quote }} }
   template:
     metadata:
-      labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name }} }
+      labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name | quote }} }
     spec:
       # As clusters with the restricted Pod Security Standard want it.
       securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      imagePullSecrets: {{ .Values.imagePullSecrets | toJson }}
+      nodeSelector: {{ .Values.nodeSelector | toJson }}
+      tolerations: {{ .Values.tolerations | toJson }}
       initContainers:
-        # A secret cannot be written to, and others could read the key there.
+        # A secret cannot be written to, and others could read the key there: the kit is a copy.
+        # Its certificates and its revocation list are links, so that a changed secret comes into force without a restart.
         - name: kit
-          image: {{ .Values.image }}
-          command: [bash, -c, "umask 077 && mkdir -p /member/kit && cp -fL /secret/* /member/kit/"]
+          image: {{ .Values.image | quote }}
+          imagePullPolicy: {{ .Values.imagePullPolicy }}
+          command:
+            - bash
+            - -ec
+            - |
+              umask 077 && mkdir -p /member/kit
+              cp -L --remove-destination /secret/* /member/kit/
+              ln -sf /secret/site.pem /secret/ca.pem /secret/revoked.crl /member/kit/
+          resources: {{ .Values.resources | toJson }}
           securityContext: &contained { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
           volumeMounts:
             - { name: secret, mountPath: /secret, readOnly: true }
             - { name: member, mountPath: /member }
       containers:
         - name: {{ .Values.role }}
-          image: {{ .Values.image }}
+          image: {{ .Values.image | quote }}
+          imagePullPolicy: {{ .Values.imagePullPolicy }}
           args:
             - {{ .Values.role }}
             - --kit
@@ -35,6 +50,7 @@ spec:
             - --set
             - {{ . | quote }}
             {{- end }}
+          env: {{ .Values.env | toJson }}
           {{- if eq .Values.role "seed" }}
           ports: [{ name: https, containerPort: 7443 }]
           startupProbe: { tcpSocket: { port: https }, periodSeconds: 2, failureThreshold: 60 }
@@ -48,19 +64,23 @@ spec:
           securityContext: *contained
           resources: {{ .Values.resources | toJson }}
           volumeMounts:
+            - { name: secret, mountPath: /secret, readOnly: true }
             - { name: member, mountPath: /member }
             {{- if .Values.data }}
             - { name: data, mountPath: /data, readOnly: true }
             {{- end }}
       volumes:
         - name: secret
-          secret: { secretName: {{ required "kit names no secret. Make one: kubectl create secret generic NAME --from-file=kits/NAME" .Values.kit }} }
+          secret: { secretName: {{ required "kit names no secret. Make one: kubectl create secret generic NAME --from-file=kits/NAME" .Values.kit | quote }} }
         {{- if .Values.data }}
         - name: data
-          persistentVolumeClaim: { claimName: {{ .Values.data }} }
+          persistentVolumeClaim: { claimName: {{ .Values.data | quote }}, readOnly: true }
         {{- end }}
   volumeClaimTemplates:
     - metadata: { name: member }
       spec:
         accessModes: [ReadWriteOnce]
+        {{- if .Values.storageClass }}
+        storageClassName: {{ .Values.storageClass | quote }}
+        {{- end }}
         resources: { requests: { storage: {{ .Values.storage }} } }

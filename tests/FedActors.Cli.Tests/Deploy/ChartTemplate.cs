@@ -60,7 +60,7 @@ internal sealed partial class ChartTemplate
         }
     }
 
-    private static bool IsTrue(JsonNode? value) => value switch { null => false, JsonArray list => list.Count > 0, _ => $"{value}" is not ("" or "false") };
+    private static bool IsTrue(JsonNode? value) => value switch { null => false, JsonArray list => list.Count > 0, _ => $"{value}" is not ("" or "false" or "0") };
 
     private JsonNode? ValueOf(string expression, JsonNode? dot)
     {

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
@@ -67,6 +68,42 @@ public sealed partial class DeployTests
         Assert.All(container["volumeMounts"]!.AsArray(), mount => Assert.Contains($"{mount!["name"]}", volumes));
         Assert.Equal(role == "seed" ? Port : "", $"{container["ports"]?[0]!["containerPort"]}");
         Assert.Equal(role == "seed", Render("service.yaml", role, kit: "anna").Contains($"port: {Port},", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void The_chart_takes_an_image_that_is_loaded_into_the_cluster()
+    {
+        JsonNode pod = DeployedFiles.Yaml(Render("member.yaml", "node", kit: "anna"))["spec"]!["template"]!["spec"]!;
+        Assert.All([pod["initContainers"]![0]!, pod["containers"]![0]!], container => Assert.Equal("IfNotPresent", $"{container["imagePullPolicy"]}"));
+    }
+
+    [Fact]
+    [UnsupportedOSPlatform("windows")]
+    public void The_kit_of_a_pod_that_has_restarted_hides_its_key_and_follows_the_secret()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "The chart's command is for Linux.");
+        using var directory = new WorkDirectory();
+        Directory.CreateDirectory(directory["secret"]);
+        string[] followed = ["site.pem", "ca.pem", "revoked.crl"];
+        Array.ForEach([.. followed, "site.key"], file => File.WriteAllText(directory[$"secret/{file}"], "old"));
+        string[] command = DeployedFiles.Yaml(Render("member.yaml", "seed", kit: "anna"))["spec"]!["template"]!["spec"]!["initContainers"]![0]!["command"].Texts();
+
+        Start();
+
+        // Kubernetes opens a volume's files to the pod's group whenever it mounts it.
+        File.SetUnixFileMode(directory["member/kit/site.key"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead);
+        Start();
+        Array.ForEach(followed, file => File.WriteAllText(directory[$"secret/{file}"], "new"));
+
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(directory["member/kit/site.key"]));
+        Assert.All(followed, file => Assert.Equal("new", File.ReadAllText(directory[$"member/kit/{file}"])));
+
+        void Start()
+        {
+            using Process init = Process.Start(command[0], [command[1], command[2].Replace(" /", $" {directory.Path}/", StringComparison.Ordinal)]);
+            init.WaitForExit();
+            Assert.Equal(0, init.ExitCode);
+        }
     }
 
     [Fact]
