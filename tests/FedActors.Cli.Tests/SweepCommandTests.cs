@@ -47,6 +47,53 @@ public sealed class SweepCommandTests : IDisposable
         Assert.Contains(words, run.Errors, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("--try run.rounds=2,5", "--rounds is for all trials")]
+    [InlineData("--try run.rounds=2,5 --search halving", "halving decides how long")]
+    [InlineData("--try seed=1,2 --seed 3", "--seed is for all trials")]
+    [InlineData("--try training.epochs=1,2 --by r2", "--by is r2, but the model tells classes")]
+    [InlineData("--try training.epochs=0,2", "--try training.epochs=0")]
+    public void A_sweep_that_could_name_no_true_winner_is_refused(string arguments, string words)
+    {
+        CliOutcome run = CliProcess.Run(_directory.Path, [.. Command, .. arguments.Split(' ')]);
+        Assert.Equal((2, ""), (run.Code, run.Output));
+        Assert.Contains(words, run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Rounds_can_be_tried_as_other_settings_are()
+    {
+        JsonElement[] runs = Runs([.. Command[..2], .. Command[4..], "--try", "run.rounds=1,4"]);
+        Assert.Equal([1, 4], runs.Select(run => run.GetProperty("rounds").GetInt32()));
+        Assert.True(runs[1].GetProperty("loss").GetDouble() < runs[0].GetProperty("loss").GetDouble());
+    }
+
+    [Fact]
+    public void A_range_between_whole_numbers_has_fractions_where_its_setting_takes_them()
+    {
+        JsonElement[] runs = Runs([.. Command, "--try", "training.learning-rate=1..2", "--try", "training.epochs=1..2", "--trials", "6"]);
+        Assert.Equal(6, runs.Length);
+        Assert.All(runs, run => Assert.Matches("^[12]$", run.GetProperty("settings").GetProperty("training.epochs").GetString()));
+    }
+
+    [Fact]
+    public void A_run_that_keeps_its_best_model_is_judged_by_that_one()
+    {
+        string[] jumping = [ScenarioFile("quickstart"), "--rounds", "6", "--set", "run.best-by=loss", "--set", "run.cohort=1"];
+        JsonElement best = JsonDocument.Parse(CliProcess.Run(_directory.Path, ["simulate", .. jumping, "--set", "training.learning-rate=2", "--json"]).Output).RootElement.GetProperty("best");
+        Assert.NotEqual(6, best.GetProperty("round").GetInt32());
+        Assert.Equal(best.GetProperty("value").GetDouble(), Runs(["sweep", .. jumping, "--try", "training.learning-rate=2"])[0].GetProperty("value").GetDouble());
+    }
+
+    [Fact]
+    public void Of_trials_that_all_fail_none_is_the_best()
+    {
+        CliOutcome run = CliProcess.Run(_directory.Path, [.. Command, "--try", "training.learning-rate=1e20,1e30"]);
+        Assert.Equal(1, run.Code);
+        Assert.Contains("failed: ", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("best", run.Output, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void What_only_a_simulation_has_is_refused_for_a_cluster()
     {
@@ -54,6 +101,8 @@ public sealed class SweepCommandTests : IDisposable
         Assert.Equal((2, ""), (run.Code, run.Output));
         Assert.Contains("--data and --threads are for simulations", run.Errors, StringComparison.Ordinal);
     }
+
+    private JsonElement[] Runs(string[] command) => [.. JsonDocument.Parse(CliProcess.Run(_directory.Path, [.. command, "--json"]).Output).RootElement.GetProperty("runs").EnumerateArray()];
 
     private static string ScenarioFile(string name) => Commands.ConfigurationFile.Require($"hocon/scenarios/{name}.conf");
 }

@@ -1,4 +1,9 @@
 using System.Text.Json;
+using FedActors.Cli.Cluster;
+using FedActors.Cli.Running;
+using FedActors.Core.Metrics;
+using FedActors.Federation.Sweeps;
+using FedActors.Simulation.Scenarios;
 using FedActors.Storage;
 
 namespace FedActors.EndToEnd.Tests;
@@ -31,5 +36,31 @@ public sealed class SweepClusterTests
             store.JournalRuns().Where(run => run != "trial").Order().Select(run => store.LastEntry(run)!.Open(store.Name).NextModel));
         Assert.True(losses[1] < losses[0]);
         Assert.Equal(2, sweep.GetProperty("best").GetInt32());
+    }
+
+    [Fact]
+    public void A_trial_says_which_run_it_waits_for_and_is_judged_by_all_sites()
+    {
+        using var cluster = new Cluster(Run);
+        cluster.Seed();
+        cluster.Log.Until("the seed waits", line => line.Event == "waiting");
+        string kit = cluster.Operator();
+        using ClusterConnection connection = ClusterConnection.Open(kit);
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3));
+        var said = new List<string>();
+        var trials = new ClusterTrials(connection, cluster.RunFile, new ScenarioOverrides(), "rates", kit, line =>
+        {
+            said.Add(line);
+            if (said.Count == 1)
+            {
+                cluster.Node(0);
+                cluster.Node(1);
+            }
+        });
+
+        TrialResult result = trials.Train(new Trial(1, ["training.epochs=2"]), 2, ModelMeasure.Auc, patience.Token);
+
+        Assert.StartsWith("the trial begins when run trial has ended", said[0], StringComparison.Ordinal);
+        Assert.Equal(100, result.Examples);
     }
 }

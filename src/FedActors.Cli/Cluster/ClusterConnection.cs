@@ -58,6 +58,18 @@ internal sealed class ClusterConnection : IDisposable
     public string RunOf(ParseResult parsed) => parsed.GetValue(Options.Run) ?? Status().Run?.RunId ?? Ask(client => client.RunsAsync()).LastOrDefault()?.RunId
         ?? throw new UsageException("the cluster has no run yet. fedactors status says what it waits for.");
 
+    /// <summary>Has the cluster lead a run when those before it have ended.</summary>
+    public RunRow Start(FederationOptions run)
+    {
+        if (run.Model.From is { Digest: { } first } from)
+        {
+            // Seeds have no file of this machine.
+            Ask(client => client.KeepAsync(first, SafetensorsWriter.ToArray(from.Open())));
+        }
+
+        return Ask(client => client.StartAsync(EffectiveConfiguration.Json(run)));
+    }
+
     public void Dispose() => _transport.Dispose();
 
     private static string InKit(string directory, bool isForNodes)

@@ -3,18 +3,14 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors sweep</c>: the same run with many settings, and which of them are best.</summary>
 internal static class SweepCommand
 {
-    private const string Grid = "grid", Drawn = "random", Halving = "halving";
-
-    private const int TrialsUsual = 20;
-
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
         Option<string[]> tries = Options.Several("--try", "path=VALUES", "A setting and what to try for it: path=value,value,... or a range path=low..high, with :log at its end to draw each power of ten alike.");
         (tries.Required, tries.DefaultValueFactory) = (true, null);
         Option<string?> search = Options.Text("--search", "HOW", "grid tries every combination; random draws some; halving trains many for few rounds and only the best third of them for longer. grid unless there is a range or --trials.");
-        search.AcceptOnlyFromAmong(Grid, Drawn, Halving);
-        Option<int?> trials = Options.Count("--trials", $"How many combinations random and halving draw; {TrialsUsual} unless given.");
+        search.AcceptOnlyFromAmong(SweepPlan.Grid, SweepPlan.Drawn, SweepPlan.Halving);
+        Option<int?> trials = Options.Count("--trials", $"How many combinations random and halving draw; {SweepPlan.TrialsUsual} unless given.");
         Option<string?> by = Options.Text("--by", "MEASURE", $"What says which is best: {string.Join(", ", ModelMeasures.Names)}. run.best-by of the file unless given, or else accuracy, or the loss where numbers are predicted.");
         by.AcceptOnlyFromAmong([.. ModelMeasures.Names]);
         var changes = new ChangeOptions("The seed of all runs, and of what is drawn, instead of the file's.");
@@ -29,9 +25,9 @@ internal static class SweepCommand
         {
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
             ScenarioOverrides overrides = changes.Of(parsed);
-            string[] swept = parsed.GetValue(tries) ?? [];
-            (SweptSetting[] settings, Sweep sweep, FederationOptions options) = Plan(path, overrides, swept, parsed.GetValue(search), parsed.GetValue(trials));
-            string? measure = parsed.GetValue(by), cluster = parsed.GetValue(kit);
+            ModelMeasure? measure = parsed.GetValue(by) is { } name ? (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(name) : null;
+            SweepPlan plan = SweepPlan.Of(path, overrides, parsed.GetValue(tries) ?? [], parsed.GetValue(search), parsed.GetValue(trials), measure);
+            string? cluster = parsed.GetValue(kit);
             if (cluster is not null && (overrides.DataDirectory ?? (object?)overrides.Threads) is not null)
             {
                 throw new UsageException("--data and --threads are for simulations: with --kit each node has its own data and threads. Leave them out.");
@@ -42,57 +38,17 @@ internal static class SweepCommand
                 throw new UsageException("with --kit the seeds write TensorBoard's files: start them with --tensorboard DIR, and leave it out here.");
             }
 
-            var session = new SweepSession(parsed)
-            {
-                Options = options,
-                Settings = settings,
-                Sweep = sweep,
-                By = measure is null ? options.Run.BestBy : (ModelMeasure)ModelMeasures.Names.ToList().IndexOf(measure),
-                Command = CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]),
-            };
+            var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]));
             if (cluster is null)
             {
-                using var export = new RunExport(options.Export, trouble => Console.Error.WriteLine($"fedactors: {Screen.Printable(trouble)}"));
+                using var export = new RunExport(plan.Options.Export, trouble => Console.Error.WriteLine($"fedactors: {Screen.Printable(trouble)}"));
                 var simulated = new SimulatedTrials(path, overrides, export);
                 return session.Execute(simulated.Train, simulated.CommandOf);
             }
 
             using ClusterConnection connection = ClusterConnection.Open(cluster);
-            var real = new ClusterTrials(connection, path, overrides, options.Name, cluster);
+            var real = new ClusterTrials(connection, path, overrides, plan.Options.Name, cluster, session.Note);
             return session.Execute(real.Train, real.CommandOf);
         });
-    }
-
-    private static (SweptSetting[] Settings, Sweep Sweep, FederationOptions Options) Plan(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials)
-    {
-        try
-        {
-            SweptSetting[] settings = [.. tries.Select(SweptSetting.Parse)];
-            if (settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice })
-            {
-                throw new FormatException($"--try names {twice} twice; write all its values behind one.");
-            }
-
-            search ??= trials is null && settings.All(setting => setting.Range is null) ? Grid : Drawn;
-            if (search == Grid && trials is not null)
-            {
-                throw new FormatException("a grid tries every combination: leave --trials out, or say --search random or halving.");
-            }
-
-            (FederationOptions options, _) = Scenario.ReadOptions(path, overrides);
-            IReadOnlyList<Trial> all = search == Grid || (search == Halving && trials is null && settings.All(setting => setting.Range is null))
-                ? Sweep.Grid(settings) : Sweep.Random(settings, Math.Min(trials ?? TrialsUsual, Sweep.TrialsMax), options.Seed);
-            foreach (Trial trial in all)
-            {
-                // A value that no run takes is told before the first one trains.
-                Scenario.ReadOptions(path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] });
-            }
-
-            return (settings, search == Halving ? Sweep.Halving(all, options.Run.RoundsMax) : Sweep.Whole(all, options.Run.RoundsMax), options);
-        }
-        catch (FormatException error)
-        {
-            throw new UsageException(error.Message);
-        }
     }
 }

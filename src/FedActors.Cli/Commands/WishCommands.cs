@@ -66,13 +66,7 @@ internal static class StartCommand
             "fedactors start second.conf --kit kits/olga", "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga") { file, Options.Set }.Asks((connection, parsed) =>
         {
             FederationOptions run = FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings), isForCluster: true);
-            if (run.Model.From is { Digest: { } first } from)
-            {
-                // Seeds have no file of this machine.
-                connection.Ask(client => client.KeepAsync(first, SafetensorsWriter.ToArray(from.Open())));
-            }
-
-            RunRow started = connection.Ask(client => client.StartAsync(EffectiveConfiguration.Json(run)));
+            RunRow started = connection.Start(run);
             if (parsed.WantsJson)
             {
                 JsonAnswer.Print(started, AdminJson.Default.RunRow);

@@ -14,7 +14,10 @@ internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, 
         RunSummary summary = export.Of(scenario.Options with { Name = name }, isVirtualTime: true, log,
             () => ScenarioRun.Run(scenario, log, stop, surveysCentres: by is not (null or ModelMeasure.Accuracy or ModelMeasure.Loss)).Summary);
         stop.ThrowIfCancellationRequested();
-        return TrialResult.Of(trial, rounds, summary.Accuracy, summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason);
+
+        // With run.best-by a run leaves its best model, and not its last.
+        ReportedRound? best = log.Rows.LastOrDefault(row => row.Round == summary.Best?.Round);
+        return TrialResult.Of(trial, rounds, best?.Accuracy ?? summary.Accuracy, best?.Loss ?? summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason) with { EndDetail = summary.EndDetail };
     }
 
     public string CommandOf(Trial trial) => CommandText.Of(["simulate", path, .. CommandText.Changes(Of(trial))]);

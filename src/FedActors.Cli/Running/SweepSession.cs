@@ -1,20 +1,12 @@
 namespace FedActors.Cli.Running;
 
 /// <summary>A sweep from the command line: a line for each run as it ends, then the best of them.</summary>
-internal sealed class SweepSession(ParseResult parsed) : Session(parsed)
+/// <param name="command">The command that repeats it.</param>
+internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string command) : Session(parsed)
 {
-    private const int ShownMax = 5, ReasonLengthMax = 60;
+    private const int ShownMax = 5, ReasonLengthMax = 300;
 
-    public required FederationOptions Options { get; init; }
-
-    public required IReadOnlyList<SweptSetting> Settings { get; init; }
-
-    public required Sweep Sweep { get; init; }
-
-    /// <summary>By what trials are judged; null for whatever the first one measures.</summary>
-    public required ModelMeasure? By { get; init; }
-
-    public required string Command { get; init; }
+    private readonly Sweep _sweep = plan.Sweep;
 
     /// <returns>The exit code.</returns>
     public int Execute(Func<Trial, int, ModelMeasure?, CancellationToken, TrialResult> train, Func<Trial, string> commandOf)
@@ -22,36 +14,66 @@ internal sealed class SweepSession(ParseResult parsed) : Session(parsed)
         var results = new List<TrialResult>();
         int code = Interruptible(stop =>
         {
-            stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of {Sweep.Runs}. The same again: {Command}");
-            Say($"{Options.Name}: {Figures.Count(Sweep.Trials.Count, "trial")}, {Figures.Count(Sweep.Runs, "run")} of {string.Join(", then ", Sweep.Rungs)} rounds");
-            foreach (TrialResult result in Sweep.Run((trial, rounds) => train(trial, rounds, By, stop.Token)))
+            stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of {_sweep.Runs}. The same again: {command}");
+            string length = _sweep.Trials[0].Rounds is null ? $" of {string.Join(", then ", _sweep.Rungs)} rounds" : "";
+            Say($"{plan.Options.Name}: {Figures.Count(_sweep.Trials.Count, "trial")}, {Figures.Count(_sweep.Runs, "run")}{length}");
+            foreach (TrialResult result in _sweep.Run((trial, rounds) => train(trial, rounds, plan.By, stop.Token)))
             {
                 results.Add(result);
-                Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, "round"),10}  accuracy {Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  {string.Join("  ", result.Trial.Settings)}{(result.EndReason == "rounds-done" ? "" : $"  {ShownText.Shorten(result.EndReason, ReasonLengthMax)}")}");
+                SayResult(result);
             }
 
             return ExitCode.Done;
         });
-        if (results.Count > 0)
+        if (results.Count == 0)
         {
-            Finish(results, commandOf);
+            return code;
+        }
+
+        var report = new SweepReport(plan.Options.Name, plan.Options.Description, plan.Options.Seed, plan.Settings, results, command);
+        Finish(report, commandOf);
+        if (report.Best is null && code == ExitCode.Done)
+        {
+            ErrorLine.Print($"no trial is the best, because none left a model whose {report.By.Name()} is known. Try other values, or another --by.");
+            return ExitCode.Failed;
         }
 
         return code;
     }
 
-    private void Finish(List<TrialResult> results, Func<Trial, string> commandOf)
+    /// <summary>Says something about the trial that is under way, or has just ended.</summary>
+    public void Note(string text) => Say($"  {text}");
+
+    private void SayResult(TrialResult result)
     {
-        var report = new SweepReport(Options.Name, Options.Description, Options.Seed, Settings, results, Command);
-        Say("");
-        Say($"The best by {report.By.Name()}:");
-        foreach (TrialResult result in report.Ranked.Take(ShownMax))
+        string measure = result.By is ModelMeasure.Accuracy or ModelMeasure.Loss ? "" : $"{result.By.Name()} {SweepReport.Show(result.By, result.Value),7}  ";
+        Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, "round"),10}  {measure}accuracy {Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  {string.Join("  ", result.Trial.Settings)}");
+        if (result.EndReason != "rounds-done")
         {
-            Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  {(Sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, "round"),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");
+            Note(ShownText.Shorten(result.EndDetail is { } detail ? $"{result.EndReason}: {detail}" : result.EndReason, ReasonLengthMax));
+        }
+    }
+
+    private void Finish(SweepReport report, Func<Trial, string> commandOf)
+    {
+        if (report.Best is { } best)
+        {
+            Say("");
+            Say($"The best by {report.By.Name()}:");
+            foreach (TrialResult result in report.Ranked.Where(result => result.Value is not null).Take(ShownMax))
+            {
+                Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  {(_sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, "round"),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");
+            }
+
+            foreach (string doubt in report.Doubts())
+            {
+                Say(doubt);
+            }
+
+            Say("");
+            Say($"  {commandOf(best.Trial)}   the best one");
         }
 
-        Say("");
-        Say($"  {commandOf(report.Ranked[0].Trial)}   the best one");
         if (WantsJson)
         {
             Console.Out.WriteLine(report.Json());

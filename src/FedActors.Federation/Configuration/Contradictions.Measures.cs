@@ -3,6 +3,10 @@ namespace FedActors.Federation.Configuration;
 /// <content>Measures and weights that the run's data or promises leave no room for.</content>
 internal static partial class Contradictions
 {
+    /// <summary>Why a measure does not fit what these data predict, and which ones do; null where it fits.</summary>
+    public static string? OfOtherKind(ModelMeasure measure, DataOptions data) => measure.IsOfClasses() != PredictsNumbers(data) ? null
+        : PredictsNumbers(data) ? "the model predicts numbers; use loss, mean-absolute-error or r2." : "the model tells classes; use loss, accuracy, auc, precision, recall or f1.";
+
     /// <summary>What nobody can measure would keep no model, and a run would never lose its patience.</summary>
     private static void RefuseBest(ConfigSection root, FederationOptions options)
     {
@@ -17,9 +21,8 @@ internal static partial class Contradictions
         string found = $"found {by.Name()}, but";
         bool isDeclared = options.Data.Source == DataSource.Declared;
         Refuse(root, options.DrawsUpdates, Name, $"{found} updates are drawn and not trained (model.kind = none or training.synthetic = true), so that nothing is measured; remove it.");
-        Refuse(root, by.IsOfClasses() is { } ofClasses && ofClasses == PredictsNumbers(options.Data), Name, PredictsNumbers(options.Data)
-            ? $"{found} the model predicts numbers; use loss, mean-absolute-error or r2."
-            : $"{found} the model tells classes; use loss, accuracy, auc, precision, recall or f1.");
+        string? otherKind = OfOtherKind(by, options.Data);
+        Refuse(root, otherKind is not null, Name, $"{found} {otherKind}");
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
             $"{found} with strategy.name = {options.Strategy.Name} there is no global model to measure, because layers stay at the centres; remove it.");
         Refuse(root, options.Data is { Source: DataSource.Csv, Csv.TestShare: 0 }, Name, $"{found} there are no test examples to measure it on; set data.csv.test-share, for example to 0.2.");

@@ -65,7 +65,7 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
             var results = new List<TrialResult>();
             foreach (Trial trial in left)
             {
-                results.Add(train(trial, rounds));
+                results.Add(train(trial, trial.Rounds ?? rounds));
                 yield return results[^1];
             }
 
@@ -73,12 +73,12 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
         }
     }
 
-    /// <summary>The best first: who trained longest, then by value; whoever has none comes last.</summary>
+    /// <summary>The best first: who came through most turns, then by value; whoever has none comes last.</summary>
     public static IReadOnlyList<TrialResult> Ranked(IEnumerable<TrialResult> results) =>
     [
-        .. results.GroupBy(result => result.Trial).Select(runs => runs.MaxBy(run => run.Rounds)!)
-            .OrderByDescending(result => result.Rounds).ThenBy(result => result.Value is null)
-            .ThenBy(result => result.By.IsMoreBetter() ? -result.Value : result.Value).ThenBy(result => result.Trial.Number),
+        .. results.GroupBy(result => result.Trial, (_, runs) => (Turns: runs.Count(), Last: runs.Last()))
+            .OrderBy(trial => trial.Last.Value is null).ThenByDescending(trial => trial.Turns)
+            .ThenBy(trial => trial.Last.By.IsMoreBetter() ? -trial.Last.Value : trial.Last.Value).ThenBy(trial => trial.Last.Trial.Number).Select(trial => trial.Last),
     ];
 
     private static int Next(int left) => (left + Factor - 1) / Factor;

@@ -7,9 +7,29 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
 
     public IReadOnlyList<TrialResult> Ranked { get; } = Sweep.Ranked(Results);
 
-    public ModelMeasure By => Results[0].By;
+    /// <summary>The best trial's last run; null where none could be measured.</summary>
+    public TrialResult? Best => Ranked[0].Value is null ? null : Ranked[0];
 
-    public string Show(double? value) => value is null ? "-" : By is ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 ? Figures.Loss(value) : Figures.Percent(value);
+    public ModelMeasure By => Ranked[0].By;
+
+    public static string Show(ModelMeasure by, double? value) =>
+        value is null ? "-" : by is ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 ? Figures.Loss(value) : Figures.Percent(value);
+
+    public string Show(double? value) => Show(By, value);
+
+    /// <summary>Why the order of the trials may say less than it seems to, a sentence each.</summary>
+    public IEnumerable<string> Doubts()
+    {
+        foreach (int setting in Enumerable.Range(0, Settings.Count).Where(ChangesNothing))
+        {
+            yield return $"{Settings[setting].Path} made no difference to the model: trials that differ only in it have exactly the same loss. Other settings may leave it unused.";
+        }
+
+        if (Results.Select(result => result.Examples).OfType<long>().Distinct().Order().ToArray() is [var least, .., var most])
+        {
+            yield return $"The trials were not judged on the same examples, but on {least} to {most} of them.";
+        }
+    }
 
     public static string ValueOf(Trial trial, int setting) => trial.Settings[setting][(trial.Settings[setting].IndexOf('=', StringComparison.Ordinal) + 1)..].Trim('"');
 
@@ -19,7 +39,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         foreach (TrialResult result in Results)
         {
             IEnumerable<string> values = Settings.Select((_, i) => ReportTables.Quote(ValueOf(result.Trial, i)));
-            text.Append($"{result.Trial.Number},{result.Rounds},{string.Join(',', values)},{result.Value},{result.Accuracy},{result.Loss},{result.Seconds:0.###},{result.EndReason}\n");
+            text.Append($"{result.Trial.Number},{result.Rounds},{string.Join(',', values)},{result.Value},{result.Accuracy},{result.Loss},{result.Seconds:0.###},{ReportTables.Quote(result.EndReason)}\n");
         }
 
         return text.ToString();
@@ -30,7 +50,8 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         scenario = Name,
         seed = Seed,
         by = By.Name(),
-        best = Ranked[0].Trial.Number,
+        best = Best?.Trial.Number,
+        doubts = Doubts(),
         runs = Results.Select(result => new
         {
             trial = result.Trial.Number,
@@ -41,6 +62,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
             loss = Finite(result.Loss),
             seconds = result.Seconds,
             endReason = result.EndReason,
+            endDetail = result.EndDetail,
         }),
     });
 
@@ -49,7 +71,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append($"""
             <header><h1>{Text(Name)}</h1><p>{Text(Description)}</p></header>
             <section><h2>Trials, the best first</h2>
-            <p class="soft">Judged by {By.Name()}{(By.IsMoreBetter() ? "" : ", less is better")}. Seed {Seed}, the same for all.</p>
+            <p class="soft">Judged by {By.Name()}{(By.IsMoreBetter() ? "" : ", less is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" Seed {Seed}, the same for all.")} {Text(string.Join(' ', Doubts()))}</p>
 
             """);
         bool allDone = Results.All(result => result.EndReason == "rounds-done");
@@ -73,12 +95,11 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
     /// <summary>All runs as dots, larger where they trained longer: the setting's value along, how good it was up.</summary>
     private string Draw(int setting, TrialResult[] shown)
     {
-        if (shown.Length == 0)
+        if (Best is not { } best)
         {
             return "<p class=\"soft\">No trial left a model that could be measured.</p>\n";
         }
 
-        TrialResult best = Sweep.Ranked(shown)[0];
         int[] turns = [.. shown.Select(result => result.Rounds).Distinct().Order()];
         SweptRange? range = Settings[setting].Range;
         string[] names = [.. Settings[setting].Values.Select(value => value.Trim('"'))];
@@ -102,14 +123,21 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         {
             string value = ValueOf(result.Trial, setting);
             double at = range is null ? Array.IndexOf(names, value) : Place(double.Parse(value, CultureInfo.InvariantCulture));
-            svg.Dot(along[at], up[result.Value!.Value], DotMin + Array.IndexOf(turns, result.Rounds) + (result == best ? 1 : 0), result == best ? "dropped-out" : "point",
+            svg.Dot(along[at], up[result.Value!.Value], DotMin + (result.Trial.Rounds is null ? Array.IndexOf(turns, result.Rounds) : 0) + (result == best ? 1 : 0), result == best ? "dropped-out" : "point",
                 $"{value}: {Show(result.Value)} after {result.Rounds} rounds, trial {result.Trial.Number}");
         }
 
-        svg.Text(Width - Right, Height - 4, "tick end", $"after {string.Join(", ", turns)} rounds");
+        svg.Text(Width - Right, Height - 4, "tick end", $"after {(best.Trial.Rounds is null ? string.Join(", ", turns) : $"{turns[0]} to {turns[^1]}")} rounds");
         return svg.Finish();
 
         double Place(double value) => range is { IsLogarithmic: true } ? Math.Log10(value) : value;
+    }
+
+    private bool ChangesNothing(int setting)
+    {
+        var rivals = Results.GroupBy(result => (result.Rounds, Others: string.Join('\n', result.Trial.Settings.Where((_, i) => i != setting))))
+            .Where(same => same.Count() > 1 && same.Any(result => Finite(result.Loss) is not null)).ToList();
+        return rivals.Count > 0 && rivals.All(same => same.DistinctBy(result => result.Loss).Count() == 1);
     }
 
     private static double? Finite(double? value) => value is { } number && double.IsFinite(number) ? number : null;

@@ -71,6 +71,31 @@ public sealed class SweepTests
         Assert.Equal([3, 1, 2], Sweep.Ranked(results).Select(result => result.Trial.Number));
     }
 
+    [Fact]
+    public void A_failed_trial_neither_wins_nor_decides_the_measure()
+    {
+        SweepReport report = Report(["a=1,2,3"], trial => TrialResult.Of(trial, 5, trial.Number == 1 ? null : 1.0 / trial.Number, null, null, null, 0, trial.Number < 3 ? "failed" : "rounds-done"));
+        Assert.Equal((3, ModelMeasure.Accuracy), (report.Best!.Trial.Number, report.By));
+    }
+
+    [Fact]
+    public void A_short_run_wins_where_rounds_are_tried_and_more_of_them_do_harm() =>
+        Assert.Equal(1, Report(["run.rounds=1,2"], trial => TrialResult.Of(trial, trial.Number, null, trial.Number, null, null, 0, "rounds-done")).Best!.Trial.Number);
+
+    [Fact]
+    public void A_setting_that_changes_no_model_is_named()
+    {
+        SweepReport report = Report(["rate=1,2", "hidden=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Settings[0] == "rate=1" ? 0.5 : 0.4, null, null, 0, "rounds-done"));
+        Assert.StartsWith("hidden made no difference", Assert.Single(report.Doubts()), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Trials_that_were_judged_on_other_examples_are_doubted()
+    {
+        SweepReport report = Report(["a=1,2"], trial => TrialResult.Of(trial, 5, null, trial.Number, new ModelMetrics { Examples = 50 * trial.Number, Auc = 0.7 }, ModelMeasure.Auc, 0, "rounds-done"));
+        Assert.Contains("on 50 to 100 of them", Assert.Single(report.Doubts()), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("training.learning-rate", "write path=value")]
     [InlineData("training.learning-rate=", "write path=value")]
@@ -79,4 +104,10 @@ public sealed class SweepTests
     [InlineData("a=0..1:log", "both above 0")]
     public void What_cannot_be_tried_is_refused_with_the_reason(string text, string words) =>
         Assert.Contains(words, Assert.Throws<FormatException>(() => SweptSetting.Parse(text)).Message, StringComparison.Ordinal);
+
+    private static SweepReport Report(string[] tried, Func<Trial, TrialResult> train)
+    {
+        SweptSetting[] settings = [.. tried.Select(SweptSetting.Parse)];
+        return new SweepReport("sweep", "", 1, settings, [.. Sweep.Grid(settings).Select(train)], "fedactors sweep");
+    }
 }

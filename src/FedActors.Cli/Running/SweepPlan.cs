@@ -1,0 +1,84 @@
+namespace FedActors.Cli.Running;
+
+/// <summary>What a sweep trains, checked before the first trial does.</summary>
+/// <param name="Options">The run without the settings that are tried.</param>
+/// <param name="By">By what trials are judged; null for whatever they measure.</param>
+internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptSetting> Settings, Sweep Sweep, ModelMeasure? By)
+{
+    public const string Grid = "grid", Drawn = "random", Halving = "halving";
+
+    public const int TrialsUsual = 20;
+
+    private const string Rounds = "run.rounds";
+
+    /// <exception cref="UsageException">Something cannot be tried, or measured.</exception>
+    public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by)
+    {
+        FederationOptions options = Read([]);
+        try
+        {
+            SweptSetting[] settings = [.. tries.Select(SweptSetting.Parse).Select(setting => WithFractions(setting, Read))];
+            bool isListed = trials is null && settings.All(setting => setting.Range is null);
+            search ??= isListed ? Grid : Drawn;
+            if ((Conflict(settings, overrides, search, trials) ?? Unmeasurable(by, options.Data)) is { } conflict)
+            {
+                throw new UsageException(conflict);
+            }
+
+            IReadOnlyList<Trial> sets = search == Grid || (search == Halving && isListed) ? Sweep.Grid(settings) : Sweep.Random(settings, Math.Min(trials ?? TrialsUsual, Sweep.TrialsMax), options.Seed);
+            bool triesRounds = settings.Any(setting => setting.Path == Rounds);
+            Trial[] all = [.. sets.Select(trial => Read(trial.Settings) is var own && triesRounds ? trial with { Rounds = own.Run.RoundsMax } : trial)];
+            return new SweepPlan(options, settings, search == Halving ? Sweep.Halving(all, options.Run.RoundsMax) : Sweep.Whole(all, options.Run.RoundsMax), by ?? options.Run.BestBy);
+        }
+        catch (FormatException error)
+        {
+            throw new UsageException(error.Message);
+        }
+
+        FederationOptions Read(IReadOnlyList<string> tried)
+        {
+            try
+            {
+                return Scenario.ReadOptions(path, overrides with { Settings = [.. overrides.Settings, .. tried] }).Options;
+            }
+            catch (HoconException error) when (tried.Count > 0)
+            {
+                throw new FormatException(tried.Aggregate(error.Message, (message, setting) => message.Replace($"--set {setting}", $"--try {setting}", StringComparison.Ordinal)));
+            }
+        }
+    }
+
+    /// <summary>A range such as 0..1 has only whole numbers where its setting takes no others.</summary>
+    private static SweptSetting WithFractions(SweptSetting setting, Func<IReadOnlyList<string>, FederationOptions> read)
+    {
+        if (setting.Range is not { IsWhole: true } range)
+        {
+            return setting;
+        }
+
+        try
+        {
+            read([setting.Assign((range.Low + 0.5).ToString(CultureInfo.InvariantCulture))]);
+            return setting with { Range = range with { IsWhole = false } };
+        }
+        catch (FormatException)
+        {
+            return setting;
+        }
+    }
+
+    private static string? Conflict(SweptSetting[] settings, ScenarioOverrides overrides, string search, int? trials)
+    {
+        bool Tries(string path) => settings.Any(setting => setting.Path == path);
+        return settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice } ? $"--try names {twice} twice; write all its values behind one."
+            : search == Grid && trials is not null ? "a grid tries every combination: leave --trials out, or say --search random or halving."
+            : Tries(Rounds) && search == Halving ? $"halving decides how long each trial trains: leave --try {Rounds} out, or say --search grid or random."
+            : Tries(Rounds) && overrides.Rounds is not null ? $"--rounds is for all trials, and --try names {Rounds}; leave one of them out."
+            : Tries("seed") && overrides.Seed is not null ? "--seed is for all trials, and --try names seed; leave one of them out."
+            : null;
+    }
+
+    /// <summary>Of data that only the sites have it is not known here what they predict.</summary>
+    private static string? Unmeasurable(ModelMeasure? by, DataOptions data) =>
+        by is { } measure && data.Source != DataSource.Declared && Contradictions.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;
+}
