@@ -34,6 +34,8 @@ internal static class CsvSettings
         .Set("label", Text, o => o.Label ?? "", (o, v) => o with { Label = v.Length > 0 ? v : null }, "The column to predict; required with source = csv.").CountsAlways()
         .Set("regression", Flag, o => o.IsRegression, "The label is a number and not a class.").CountsAlways()
         .Set("key", TextOrNull, o => o.Key, "The column that says who an example belongs to, for partition.kind = natural or continuous; it is no feature.").CountsAlways()
+        .Set("group", TextOrNull, o => o.Group,
+            "The column that says which rows belong together, such as the visits of a patient: all of them are trained on, or all are kept for testing. Test shares and partitions then count groups. It is no feature.")
         .Set("categorical", Texts, o => o.Categorical, "Columns that are categories although they look like numbers, or like names and numbers of rows, which nothing is learnt from otherwise.").CountsAlways()
         .Set("numeric", Texts, o => o.Numeric, "Columns that measure something although they look like codes: 027, or 20240201.")
         .Set("ignored", Texts, o => o.Ignored, "Columns not to read.").CountsAlways()

@@ -6,6 +6,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
     // Few values, each of them often: codes and no measurements, so that a word among them is one more code.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
 
+    // Beyond it, different numbers are alike in the sample.
+    private const int ExactMax = 1 << 24;
+
     public ColumnProfile Profile()
     {
         string? doubt = null;
@@ -73,6 +76,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
             Quantiles = QuantilesOf(sample, spread),
             PassedOver = IsWanted(kind) ? null : kind == ColumnKind.Number ? WhyNoMeasurement(sample, spread) : null,
             Doubt = doubt,
+            RepeatsPersons = kind == ColumnKind.Number && spread.Greatest <= ExactMax && Identifiers.NamesWhose(column.Name) && Repeat(sample.Distinct().Count(), sample.Length),
             Unit = column.Reading.Unit,
             IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
         };
@@ -127,6 +131,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
             Present = present,
             Missing = column.Missing + (isCode ? column.Words.Values.Where(word => word.Kind == WordKind.Dash).Sum(word => word.Count) : 0),
             Categories = areMany ? [] : categories,
+            RepeatsPersons = Identifiers.NamesWhose(column.Name) && categories.All(category => category.Value.Any(char.IsAsciiDigit)) && Repeat(categories.Length, present - uncounted),
             IsTicked = areYesNo && column.Reading.AreTicks,
             PassedOver = areMany ? $"it has more than {ColumnScan.WordsMax} different values"
                 : IsWanted(ColumnKind.Category) ? null
@@ -138,6 +143,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
             Doubt = doubt,
         };
     }
+
+    /// <summary>Whether there are too many values for codes, and one row in twenty repeats one.</summary>
+    private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
 
     private static WordCount Usual(IEnumerable<WordCount> spellings) =>
         spellings.OrderByDescending(word => word.Count).ThenBy(word => word.First.Text, StringComparer.Ordinal).First();

@@ -36,6 +36,9 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>Why it is no feature, as part of a sentence ("every value is different"); null where it can be one.</summary>
     public string? PassedOver { get; init; }
 
+    /// <summary>Whether it numbers persons, many of whom have several rows.</summary>
+    public bool RepeatsPersons { get; init; }
+
     /// <summary>
     /// Why its values cannot be read before somebody decides, with the cell and the setting ("line 3: ..."); null where they can. Whoever learns from the column
     /// refuses the table with this sentence.

@@ -20,7 +20,7 @@ internal static class SchemaFit
         RequireNamed(profile, options);
         ColumnProfile label = Require(profile, wanted);
         SchemaLabel answer = LabelOf(label, profile, options);
-        HashSet<string> ignored = [.. options.Ignored.Concat(options.Key is { } key ? [key] : []).Select(Wording.Key)], categories = [.. options.Categorical.Concat(options.Categories.Keys).Select(Wording.Key)];
+        HashSet<string> ignored = [.. options.Ignored.Concat(options.Owners()).Select(Wording.Key)], categories = [.. options.Categorical.Concat(options.Categories.Keys).Select(Wording.Key)];
         var columns = new List<SchemaColumn>();
         var passedOver = new List<(string Name, string Reason)>();
         foreach (ColumnProfile column in profile.Columns.Where(column => column != label))
@@ -68,7 +68,7 @@ internal static class SchemaFit
     /// <exception cref="MalformedInputException">One is not there.</exception>
     public static void RequireNamed(TableProfile profile, TableOptions options)
     {
-        foreach (string name in options.Categorical.Concat(options.Numeric).Concat(options.Ignored).Concat(options.Categories.Keys).Concat(new[] { options.Label, options.Key }.OfType<string>()))
+        foreach (string name in options.Categorical.Concat(options.Numeric).Concat(options.Ignored).Concat(options.Categories.Keys).Concat(new[] { options.Label, options.Key, options.Group }.OfType<string>()))
         {
             Require(profile, name);
         }

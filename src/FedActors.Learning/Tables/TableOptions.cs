@@ -12,6 +12,12 @@ internal sealed record TableOptions
     /// <summary>The column that says who a row belongs to; it is no feature.</summary>
     public string? Key { get; init; }
 
+    /// <summary>The column whose equal values keep rows together when some are set apart for testing; it is no feature.</summary>
+    public string? Group { get; init; }
+
+    /// <summary>Those of <see cref="Key"/> and <see cref="Group"/> that are named.</summary>
+    public IEnumerable<string> Owners() => new[] { Key, Group }.OfType<string>();
+
     /// <summary>Columns that are categories, whatever their values look like.</summary>
     public IReadOnlyList<string> Categorical { get; init; } = [];
 

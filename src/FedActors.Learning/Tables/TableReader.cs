@@ -12,6 +12,7 @@ internal sealed class TableReader
     private readonly int _key;
     private readonly long[] _filled;
     private readonly List<string>? _keys;
+    private readonly GroupColumn? _groups;
     private readonly SortedSet<string> _strange = new(StringComparer.Ordinal);
     private long _unlabelled, _dropped;
 
@@ -32,6 +33,7 @@ internal sealed class TableReader
         _label = !hasLabel && !needsLabel ? null : EncoderOf(label.AsColumn(), hasLabel ? labelPlace : PlaceOf(label.Name, places));
         _key = _options.Key is { } key ? PlaceOf(key, places) : -1;
         _keys = _key < 0 ? null : [];
+        _groups = _options.Group is { } group && needsLabel ? new GroupColumn(PlaceOf(group, places), cells) : null;
         _filled = new long[_columns.Length];
         RequireClear();
     }
@@ -68,7 +70,7 @@ internal sealed class TableReader
         return new TableRows(
             _schema.Label.IsClass ? ExampleSet.Classification(features, width, labels, _schema.Label.Classes.Count) : ExampleSet.Regression(features, width, targets, targetCount: 1).WithTargetScale(_schema.Label.Mean, _schema.Label.Deviation), lines)
         {
-            Keys = _keys, HasLabel = hasLabel?[..count], Unlabelled = _unlabelled, Dropped = _dropped, Filled = _filled.Sum(), Notes = Notes(), Features = features, Targets = targets,
+            Keys = _keys, Groups = _groups?.OfRows, HasLabel = hasLabel?[..count], Unlabelled = _unlabelled, Dropped = _dropped, Filled = _filled.Sum(), Notes = Notes(), Features = features, Targets = targets,
         };
     }
 
@@ -87,7 +89,7 @@ internal sealed class TableReader
     private int ReadKept(int width, float[] features, int[] labels, float[] targets, long[] lines)
     {
         using KeptRows? kept = _table.TakeKept();
-        bool isPlain = kept is not null && _needsLabel && _key < 0 && _options.MissingValues == MissingValues.Fill && KeptReader.Fits(_table.Scanned, [.. _columns, _label!]);
+        bool isPlain = kept is not null && _needsLabel && _key < 0 && _groups is null && _options.MissingValues == MissingValues.Fill && KeptReader.Fits(_table.Scanned, [.. _columns, _label!]);
         if (!isPlain)
         {
             return -1;
@@ -129,6 +131,7 @@ internal sealed class TableReader
                 else
                 {
                     _keys?.Add(KeyOf(rows));
+                    _groups?.Add(rows);
                     lines[count] = rows.Line;
                     if (hasLabel is not null)
                     {

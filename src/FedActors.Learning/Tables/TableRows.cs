@@ -7,6 +7,9 @@ internal sealed record TableRows(ExampleSet Examples, IReadOnlyList<long> Lines)
     /// <summary>Whose each example is; null where nobody has named a key column.</summary>
     public IReadOnlyList<string>? Keys { get; init; }
 
+    /// <summary>The group of each example, numbered from 0 without gaps; null where nobody has named a column for that.</summary>
+    public IReadOnlyList<int>? Groups { get; init; }
+
     /// <summary>Whether the file has a label for each example; null where it has one for all of them.</summary>
     public IReadOnlyList<bool>? HasLabel { get; init; }
 

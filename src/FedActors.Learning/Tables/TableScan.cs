@@ -142,18 +142,18 @@ internal sealed class TableScan
 
     private ColumnProfile Unread(int column) => new(_layout.Names[column], ColumnKind.Category)
     {
-        Present = Rows, Missing = 0, PassedOver = _options.Key is { } key && Wording.Key(key) == Wording.Key(_layout.Names[column]) ? "it says whose the row is" : "data.csv.ignored names it",
+        Present = Rows, Missing = 0, PassedOver = _options.Owners().Any(owner => Wording.Key(owner) == Wording.Key(_layout.Names[column])) ? "it says whose the row is" : "data.csv.ignored names it",
     };
 
     private ColumnScan?[] NewColumns()
     {
-        string? label = _options.Label is { } named && !_options.IsRegression ? Wording.Key(named) : null, key = _options.Key is { } own ? Wording.Key(own) : null;
-        HashSet<string> ignored = [.. _options.Ignored.Select(Wording.Key)], categories = [.. _options.Categorical.Concat(_options.Categories.Keys).Select(Wording.Key)];
-        bool areNamed = ignored.Count + categories.Count > 0 || label is not null || key is not null;
+        string? label = _options.Label is { } named && !_options.IsRegression ? Wording.Key(named) : null;
+        HashSet<string> ignored = [.. _options.Ignored.Concat(_options.Owners()).Select(Wording.Key)], categories = [.. _options.Categorical.Concat(_options.Categories.Keys).Select(Wording.Key)];
+        bool areNamed = ignored.Count + categories.Count > 0 || label is not null;
         return [.. _layout.Names.Select(name =>
         {
             string spelled = areNamed ? Wording.Key(name) : "";
-            return areNamed && (spelled == key || ignored.Contains(spelled)) ? null : new ColumnScan(name, areNamed && (spelled == label || categories.Contains(spelled)), _cells, _options);
+            return areNamed && ignored.Contains(spelled) ? null : new ColumnScan(name, areNamed && (spelled == label || categories.Contains(spelled)), _cells, _options);
         })];
     }
 

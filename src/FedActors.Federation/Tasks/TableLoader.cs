@@ -1,0 +1,64 @@
+namespace FedActors.Federation.Tasks;
+
+internal static class TableLoader
+{
+    /// <param name="dataDirectory">Where the file is, whatever the configuration says; null to obey it.</param>
+    /// <param name="divide">For each centre the examples that it trains on, and those that it keeps for testing.</param>
+    public static CentreExamples Load(FederationOptions options, string? dataDirectory, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
+    {
+        CsvOptions csv = options.Data.Csv;
+        Schema? given = options.Data.SchemaInForce;
+        TableOptions said = given is null ? csv.Table : csv.Table.By(given);
+        Table table = Table.Open(csv.PathIn(dataDirectory), said, isReadNext: true);
+
+        // What a person writes of columns mostly has no scales. A first model's weights go with the schema that it was trained by, and sites with what they have agreed on.
+        bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
+        Schema schema = given is null ? SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName() : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
+        TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
+        (int[] test, int[] train) = Draw(rows, csv.TestShare, options.Seed);
+        (int[][] trained, int[][] kept) = Divide(rows, train, divide);
+        if (isFitted)
+        {
+            (schema, rows) = TableScale.Fit(schema, rows, [.. trained.SelectMany(held => held).Order()], csv.Standardise);
+        }
+
+        ExampleSet RowsOf(int[] held) => rows.Examples.Subset(held);
+        bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
+        return new CentreExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
+        {
+            Schema = schema,
+            Notes = [.. TableWords.Of(table.Profile, schema, rows), .. isTested ? OfGroups(table, rows, test) : []],
+        };
+    }
+
+    private static (int[] Test, int[] Train) Draw(TableRows rows, double testShare, ulong seed)
+    {
+        if (rows.Groups is not { } groups)
+        {
+            return TestDraw.Of(rows.Examples.Count, testShare, seed);
+        }
+
+        HashSet<int> tested = [.. TestDraw.Of(groups.Max() + 1, testShare, seed).Test];
+        ILookup<bool, int> sides = Enumerable.Range(0, groups.Count).ToLookup(row => tested.Contains(groups[row]));
+        return ([.. sides[true]], [.. sides[false]]);
+    }
+
+    /// <summary>Deals rows to the centres. The rows of a group go where its first one does, unless their keys differ.</summary>
+    private static (int[][] Trained, int[][] Kept) Divide(TableRows rows, int[] train, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
+    {
+        int[][]? together = rows.Groups is { } groups ? [.. train.GroupBy(row => (groups[row], rows.Keys?[row])).Select(group => group.ToArray())] : null;
+        int[] dealt = together is null ? train : [.. together.Select(group => group[0])];
+        string[]? keys = rows.Keys is null ? null : [.. dealt.Select(row => rows.Keys[row])];
+        (int[][] trained, int[][] kept) = divide(rows.Examples.IsClassification
+            ? PartitionInput.Labelled([.. dealt.Select(row => rows.Examples.Labels[row])], rows.Examples.ClassCount, keys)
+            : PartitionInput.Unlabelled(dealt.Length, keys));
+        return ([.. trained.Select(RowsOf)], [.. kept.Select(RowsOf)]);
+
+        int[] RowsOf(int[] held) => together is null ? [.. held.Select(i => train[i])] : [.. held.SelectMany(i => together[i]).Order()];
+    }
+
+    private static IEnumerable<string> OfGroups(Table table, TableRows rows, int[] test) => rows.Groups is { } groups
+        ? [$"rows of one \"{table.Options.Group}\" stay together: {test.DistinctBy(row => groups[row]).Count()} of {groups.Max() + 1} are set apart for testing, with {Figures.Count(test.Length, "row")}"]
+        : table.Profile.Columns.Where(column => column is { RepeatsPersons: true, PassedOver: not null }).Take(1).Select(column =>
+            $"several rows have the same \"{column.Name}\": the model is tested on persons that it has learnt from, and may look better than it is for new ones. data.csv.group = \"{column.Name}\" keeps their rows together");
+}

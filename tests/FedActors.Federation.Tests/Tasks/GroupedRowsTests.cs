@@ -1,0 +1,48 @@
+using Contracts;
+using FedActors.Core;
+using FedActors.Federation.Tasks;
+using FedActors.Learning.Datasets;
+
+namespace FedActors.Federation.Tests.Tasks;
+
+/// <summary>Sixty patients with four visits each. A patient's height tells whose an example is.</summary>
+public sealed class GroupedRowsTests
+{
+    [Theory]
+    [InlineData("seed = 1")]
+    [InlineData("seed = 2, partition.test-share = 0.3")]
+    [InlineData("seed = 3, partition { kind = dirichlet, examples-min = 2, test-share = 0.3 }")]
+    public void No_patient_is_in_two_sets_however_the_number_is_spelt(string settings)
+    {
+        CentreExamples examples = Load(row => $"{(row < 100 ? "P" : " p")}{row % 60:000}", $"data.csv.group = \"Patient ID\", {settings}");
+
+        ExampleSet[] sets = [examples.Test, .. examples.Train, .. examples.LocalTest];
+        Assert.Equal((240, 60), (sets.Sum(set => set.Count), sets.Sum(set => set.Features.ToArray().Distinct().Count())));
+        Assert.Contains("rows of one \"Patient ID\" stay together: 15 of 60 are set apart for testing, with 60 rows", examples.Notes);
+    }
+
+    [Fact]
+    public void Rows_without_a_number_are_drawn_one_by_one() =>
+        Assert.Equal(Load(row => $"P{row}", "").Test.Features.ToArray(), Load(row => row % 2 == 0 ? "" : "NA", "data.csv.group = patient_id").Test.Features.ToArray());
+
+    [Theory]
+    [InlineData("P", 60, "", true)]
+    [InlineData("47", 60, "", true)]
+    [InlineData("P", 240, "", false)]
+    [InlineData("47", 240, "", false)]
+    [InlineData("47000", 240, "", false)]
+    [InlineData("P", 60, "data.csv.test-share = 0", false)]
+    public void The_setting_is_named_where_patients_come_again_and_rows_are_tested(string prefix, int patients, string settings, bool isNamed) =>
+        Assert.Equal(isNamed, Load(row => $"{prefix}{row % patients:000}", settings).Notes.Any(note => note.Contains("data.csv.group = \"patient_id\"", StringComparison.Ordinal)));
+
+    [Fact]
+    public void A_column_that_is_not_there_is_refused() =>
+        Assert.Contains("\"customer\"", Assert.Throws<MalformedInputException>(() => Load(row => $"P{row}", "data.csv.group = customer")).Message, StringComparison.Ordinal);
+
+    private static CentreExamples Load(Func<int, string> patientOf, string settings)
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllLines(directory["visits.csv"], ["patient_id,height,ill", .. Enumerable.Range(0, 240).Select(row => $"{patientOf(row)},{140 + (row % 60)},{row % 2}")]);
+        return ExampleLoader.Load(Texts.Options($"data {{ source = csv, centres = 3, csv {{ file = visits.csv, label = ill, test-share = 0.25 }} }}, run.cohort = 3\n{settings}"), directory.Path);
+    }
+}
