@@ -162,6 +162,8 @@ internal static class SchemaFit
         }
 
         return classes.Count > 0 ? new SchemaLabel(label.Name) { Classes = classes, IsYesNo = label.Kind == ColumnKind.YesNo && classes.Count == 2 }
-            : throw new MalformedInputException(profile.Source, $"column \"{label.Name}\": {label.PassedOver ?? "it is empty"}, which is too many for classes. Set data.csv.regression = true if it is a number to predict.");
+            : throw new MalformedInputException(profile.Source, label.PassedOver is { } why
+                ? $"column \"{label.Name}\": {why}, which is too many for classes. Set data.csv.regression = true if it is a number to predict."
+                : $"column \"{label.Name}\": it is empty, so that there is nothing to learn. Name the column with the known answers in data.csv.label.");
     }
 }

@@ -199,6 +199,16 @@ public sealed class FederatedTaskFactoryTests
     }
 
     [Fact]
+    public void A_label_without_any_answer_is_refused_for_that()
+    {
+        using var directory = new TemporaryDirectory();
+        File.WriteAllText(directory["a.csv"], "x,z,y\n3,1,\n7,4,\n2,9,\n");
+        FederationOptions options = Texts.Options("data { source = csv, centres = 1, csv { file = a.csv, label = y } }, run.cohort = 1");
+
+        Assert.Contains("it is empty, so that there is nothing to learn", Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(options, directory.Path)).Message);
+    }
+
+    [Fact]
     public void Test_rows_take_no_part_in_the_standardisation()
     {
         // One value is so large that it would betray itself in means and deviations of all rows.
