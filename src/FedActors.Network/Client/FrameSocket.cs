@@ -157,8 +157,12 @@ internal sealed class FrameSocket : IDisposable
     {
         if (_socket.State is WebSocketState.Open or WebSocketState.CloseReceived)
         {
-            // A letter takes up to three bytes.
-            string said = Encoding.UTF8.GetByteCount(reason) <= FarewellBytesMax ? reason : ShownText.Shorten(reason, FarewellBytesMax / 3, "");
+            string said = reason;
+            for (int letters = FarewellBytesMax; Encoding.UTF8.GetByteCount(said) > FarewellBytesMax; letters--)
+            {
+                said = ShownText.Shorten(reason, letters);
+            }
+
             await _socket.CloseOutputAsync(status, said, cancellation);
         }
     }

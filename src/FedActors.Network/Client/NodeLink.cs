@@ -188,7 +188,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
         if (WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape) is { } flaw)
         {
-            await session.RejectAsync($"the node's model has other tensors: {_options.Shape}", FarewellMax);
+            await session.RejectAsync(WelcomeShape.Objection(_options.Shape, shape), FarewellMax);
             return _hasServed ? OnRefused(seed, new Refusal(Reasons.BadTensors, flaw, Retryable: true, RetryAfterMilliseconds: (int)NextRunWait.TotalMilliseconds))
                 : new Refusal(Reasons.BadTensors, flaw, Retryable: false);
         }

@@ -36,6 +36,23 @@ internal static class WelcomeShape
                 + "(the last number of the first tensor) and their classes (the length of the last).";
     }
 
+    /// <summary>Tells the seed why <see cref="Validate"/> failed. A close frame holds 123 bytes, so it names only the first tensor that differs.</summary>
+    public static string Objection(ModelShape? own, ModelShape? run)
+    {
+        // Validate gives the node's own shape back where it cannot read the run's.
+        if (own is null || run is null || ReferenceEquals(own, run))
+        {
+            return "the node cannot read the tensors of the run's model";
+        }
+
+        string[] here = Listed(own), there = Listed(SharedLayout.ModelOf(run));
+        int same = here.AsSpan().CommonPrefixLength(there);
+        return same == here.Length && same == there.Length ? "the node's model has other values in the tensors that the run does not train"
+            : $"the node's model has other tensors: {here.ElementAtOrDefault(same) ?? "none"} where the run has {there.ElementAtOrDefault(same) ?? "none"}";
+
+        static string[] Listed(ModelShape shape) => [.. shape.Tensors.Select(tensor => $"{tensor.Name}[{string.Join('x', tensor.Dimensions)}]")];
+    }
+
     private static string Short(ModelShape shape)
     {
         string text = shape.ToString();

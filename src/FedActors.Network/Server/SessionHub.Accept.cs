@@ -71,6 +71,11 @@ internal sealed partial class SessionHub
             await Listen(session, cancellation);
             if (session.Objection is { } objection)
             {
+                if (session.Terms is { } refused)
+                {
+                    _objections[session.Client] = new NodeObjection(session.Client, session.Identity.Name, refused.Welcome.RunId, ShownText.OneLine(objection, objection.Length, '?').Replace('`', '\''));
+                }
+
                 _refusals!.Note(session.Identity, "session", Reasons.BadTensors, objection);
             }
         }
@@ -220,6 +225,7 @@ internal sealed partial class SessionHub
             }
 
             _names[session.Client] = session.Identity.Name;
+            _left.TryRemove(session.Client, out _);
 
             // The welcome is the first frame: nothing is sent to a session that is not in the table yet.
             session.Send(welcome);
@@ -258,7 +264,7 @@ internal sealed partial class SessionHub
 
             if (node.Message is AggregatorMessage.Hello hello)
             {
-                (session.Examples, session.Centres) = (hello.Examples, hello.Region?.Centres);
+                Remember(session, hello);
                 _spool.Greet(session.Client, hello.Region is not null);
                 if (hello.Working is { } working)
                 {
@@ -277,6 +283,20 @@ internal sealed partial class SessionHub
             {
                 Refuse(session, new Refusal(Reasons.Overloaded, "the aggregator has more to do than it can; connect again.", Retryable: true, RetryAfterMilliseconds: 1000));
             }
+        }
+    }
+
+    private void Remember(NodeSession session, AggregatorMessage.Hello hello)
+    {
+        (session.Examples, session.Centres) = (hello.Examples, hello.Region?.Centres);
+        _objections.TryRemove(session.Client, out _);
+        if (hello.Region is { } region)
+        {
+            _regions[session.Client] = region.Centres;
+        }
+        else
+        {
+            _regions.TryRemove(session.Client, out _);
         }
     }
 

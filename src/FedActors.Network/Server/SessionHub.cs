@@ -16,6 +16,8 @@ internal sealed partial class SessionHub : IClientLinks
     // One for each site that has been connected; what is said of a node is mostly said when its session has ended.
     private readonly ConcurrentDictionary<ClientId, string> _names = new();
     private readonly ConcurrentDictionary<ClientId, DateTimeOffset> _left = new();
+    private readonly ConcurrentDictionary<ClientId, int> _regions = new();
+    private readonly ConcurrentDictionary<ClientId, NodeObjection> _objections = new();
     private readonly Lock _entering = new();
     private readonly AssignedTasks _board;
     private readonly UpdateSpool _spool;
@@ -90,7 +92,7 @@ internal sealed partial class SessionHub : IClientLinks
     private int Crowd => Math.Max(Volatile.Read(ref _most), _standing.Terms?.MembersMin ?? 0);
 
     public IReadOnlyList<SessionRow> Sessions => [.. _sessions.Values
-        .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres))
+        .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
         .OrderBy(row => row.Client)];
 
     /// <summary>What a node is called that has been let in here, also after its session has ended; null for others.</summary>
@@ -98,6 +100,12 @@ internal sealed partial class SessionHub : IClientLinks
 
     /// <summary>When the last session of a node ended here; null where there was none, or one that lasts.</summary>
     public DateTimeOffset? LeftAt(ClientId client) => _left.TryGetValue(client, out DateTimeOffset moment) && !_sessions.ContainsKey(client) ? moment : null;
+
+    /// <summary>How many centres a region had at its last greeting, also after its session has ended; null for other nodes.</summary>
+    public int? CentresOf(ClientId client) => _regions.TryGetValue(client, out int centres) ? centres : null;
+
+    /// <summary>The nodes that have refused a run's model and have not joined since.</summary>
+    public IReadOnlyList<NodeObjection> Objections => [.. _objections.Values.OrderBy(objection => objection.Name, StringComparer.Ordinal)];
 
     /// <summary>What nodes are told instead of a welcome; null while this seed leads.</summary>
     public Refusal? NotLeading => _standing.Refusal;
@@ -369,4 +377,12 @@ internal sealed partial class SessionHub : IClientLinks
 /// <summary>A connected node, for status.</summary>
 /// <param name="Examples">How many examples it announced last; null before its first greeting.</param>
 /// <param name="Centres">How many centres are behind it, where it is a region; else null.</param>
-internal sealed record SessionRow(ClientId Client, string Name, Incarnation Incarnation, string Software, DateTimeOffset ConnectedAt, long? Examples, int? Centres = null);
+internal sealed record SessionRow(ClientId Client, string Name, Incarnation Incarnation, string Software, DateTimeOffset ConnectedAt, long? Examples, int? Centres = null)
+{
+    /// <summary>When its last frame came.</summary>
+    public DateTimeOffset HeardAt { get; init; }
+}
+
+/// <summary>A node has refused a run because it is set up for another model.</summary>
+/// <param name="Reason">The node's own words, in one line.</param>
+internal sealed record NodeObjection(ClientId Client, string Name, string RunId, string Reason);

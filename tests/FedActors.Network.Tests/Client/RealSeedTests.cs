@@ -111,7 +111,8 @@ public sealed class RealSeedTests : IAsyncDisposable
     }
 
     [Theory]
-    [InlineData("own", "own[2x4]")]
+    [InlineData("own", "other tensors: own[2x4] where the run has z.weight[500x1000]")]
+    [InlineData("encoder.layers.0.self_attention.query_key_value.adapter.down.weight", "adapter.down.weight[2x4] where the")]
     [InlineData("üüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüüü", "other tensors: ü")]
     public async Task A_node_with_another_model_leaves_and_both_sides_say_why(string tensor, string said)
     {
@@ -120,6 +121,7 @@ public sealed class RealSeedTests : IAsyncDisposable
         _bench.LinkOf(Credentials(seed, "hospital-a"), seed.Address.AbsoluteUri);
         Assert.Equal(Reasons.BadTensors, (await _bench.NextAsync<LinkEvent.GaveUp>()).Refusal.Reason);
         await TlsTests.Eventually(() => Task.FromResult(seed.Log.Lines), lines => lines.Any(line => line.Contains("hospital-a", StringComparison.Ordinal) && line.Contains(said, StringComparison.Ordinal)));
+        Assert.Contains(said, Assert.Single(seed.Sessions.Objections).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
