@@ -11,6 +11,9 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
     private const int ToldMax = 1000;
 
     private readonly Dictionary<string, (Instant SaidAt, TimeSpan Wait, int Unsaid)> _told = [];
+
+    // A round's record has one list for the sites that were lost and those that declined.
+    private readonly HashSet<TaskKey> _declined = [];
     private string? _storeTrouble;
     private (RoundNumber Round, string Reason) _failure;
     private Instant? _lastRoundLine;
@@ -58,6 +61,7 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
                 Say((failed.Round, failed.Reason) == _failure ? LogLevel.Debug : LogLevel.Warning, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} failed and is tried again: {DeclineAdvice.Explain(failed.Reason)}",
                     ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
                 _failure = (failed.Round, failed.Reason);
+                _declined.Clear();
                 break;
             case RunEvent.JournalTrouble trouble: OnTrouble(now, trouble); break;
             case RunEvent.UpdateLate late:
@@ -74,6 +78,11 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
 
     private void OnSlotEnded(Instant now, RunEvent.SlotEnded ended)
     {
+        if (ended.Outcome == SlotOutcome.Declined)
+        {
+            _declined.Add(ended.Key);
+        }
+
         (string site, string outcome) = (nameOf(ended.Client), OutcomeWords.Name(ended.Outcome));
         string detail = ended.Detail is { Length: > 0 } given ? $": {given}" : "";
         int? unsaid = ended.Outcome is SlotOutcome.Refused or SlotOutcome.Declined ? News(now, $"{site} {outcome}{detail}") : null;
@@ -127,6 +136,8 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
         }
 
         int round = record.Round.Value;
+        int declined = record.Dropouts.Count(slot => _declined.Contains(new TaskKey(record.Round, record.Attempt, slot))), lost = record.Dropouts.Count - declined;
+        _declined.RemoveWhere(key => key.Round.Value <= round);
         if (_lastRoundLine is { } last && now - last < RoundLineEvery && round < roundsMax)
         {
             _roundsUnsaid++;
@@ -138,16 +149,16 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
         RoundMetrics metrics = record.Metrics;
         double? accuracy = metrics.Accuracy, loss = metrics.Loss;
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
-        string late = record.Stragglers.Count > 0 ? $"  late {record.Stragglers.Count}" : "", vanished = record.Dropouts.Count > 0 ? $"  vanished {record.Dropouts.Count}" : "";
+        string late = record.Stragglers.Count > 0 ? $"  late {record.Stragglers.Count}" : "", dropouts = (lost > 0 ? $"  vanished {lost}" : "") + (declined > 0 ? $"  declined {declined}" : "");
         long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
         string on = MetricWords.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
         string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Info, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}" +
-            $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{vanished}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{unsaid}",
+            $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{dropouts}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
-            ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("refused", record.Refused.Count),
+            ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),
             ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("epsilon", record.Privacy?.Epsilon));
         _roundsUnsaid = 0;
     }

@@ -52,9 +52,9 @@ internal static class Reasons
     /// <summary>
     /// Whether nothing is amiss: a seed starts, stops or stands by, and nodes come again or go to the leader; or an update comes after its round, or
     /// for a leader before this one, as happens each day where nodes are slow and seeds are restarted; or the run has ended, and nodes ask for the next;
-    /// or a connection that a node has given up reaches the seed after the one that took its place.
+    /// or a connection that a node has given up reaches the seed after the one that took its place. A node that was held up asks for a model that is not kept any more.
     /// </summary>
-    public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced;
+    public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced or UnknownBlob;
 
     public static int StatusOf(string reason) => reason switch
     {

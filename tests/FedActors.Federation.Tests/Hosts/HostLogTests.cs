@@ -85,6 +85,14 @@ public sealed class HostLogTests
     }
 
     [Fact]
+    public void A_rounds_line_tells_sites_that_declined_from_those_that_vanished() => Assert.Contains("  vanished 1  declined 1  ", Written(new LogOptions(), log =>
+    {
+        var run = new RunLines(log, client => $"{client}", 5);
+        run.Observe(default, new RunEvent.SlotEnded(new TaskKey(new RoundNumber(1), 1, 1), new ClientId(4), SlotOutcome.Declined, "policy: masks"));
+        run.Observe(default, new RunEvent.RoundCommitted(Records.Make(1, new Epoch(1), null) with { Stragglers = [], Dropouts = [0, 1] }));
+    }), StringComparison.Ordinal);
+
+    [Fact]
     public void A_site_that_declines_round_after_round_is_named_at_first_and_ever_more_rarely()
     {
         string[] lines = Written(new LogOptions(), log =>
