@@ -30,11 +30,22 @@ public sealed class RunIdentityTests
         { "scenarios/slow-centres.conf", "012040d33c9f67ceeb098ddb601bcaf7e527c3d6b3dd1dae71fb3fb4f4dec4f0" },
         { "scenarios/stragglers.conf", "35032397f64266a95cb45feb70624042d5c5e4cbc6593826d33fea08d7ec9cc4" },
         { "scenarios/synthetic.conf", "a099622209060674d4f475d8db21ac78ce79d4dfcd9a66fb8b25217aa0fbe6f9" },
-        { "trial.conf", "eb76d68c01b7e97d81da778050be4717279b2783f732d63060f85eb3604f2ce9" },
+        { "trial.conf", "5238de487a578034c075890a8001fcd3cd511b23382c34f858422445d544f181" },
     };
 
     public static TheoryData<string, string> Texts { get; } = new()
     {
+        {
+            // Kits of earlier releases hold this trial.conf.
+            """
+            name = trial, seed = 8, clients.heartbeat = 1 s
+            run { rounds = 5000, cohort = 3, uploads-min = 2, members-min = 2, deadline = 20 s }
+            model { kind = mlp, hidden = [800, 800] }
+            training { epochs = 10, batch-size = 10, learning-rate = 0.002 }
+            data { source = synthetic, centres = 3, synthetic { alpha = 0.3, beta = 0.3, examples-max = 4000 } }
+            """,
+            "eb76d68c01b7e97d81da778050be4717279b2783f732d63060f85eb3604f2ce9"
+        },
         {
             """
             name = all, description = words, seed = 99, threads = 3
