@@ -15,6 +15,17 @@ internal abstract record RunNotice
     /// <summary>What to do, as a clause.</summary>
     public abstract string Next { get; }
 
+    /// <summary>The cause as every site may know it, without names, counts or words of other sites; null where there is nothing to tell.</summary>
+    public string? CauseForSites => this switch
+    {
+        NodesMissing or QuorumMissing or ModelRefused or TablesMissing => "it waits until enough sites can take part",
+        TablesDiffer or AgreementFailed => "the sites have not agreed on their columns; the operators see why",
+        NothingAbove => "it waits for the run above",
+        AttemptFailed failed => $"round {failed.Round} is tried again",
+        ColumnsAreAdded or AboveIsBusy or NotCommitted or Paused => Cause,
+        _ => null,
+    };
+
     public sealed record NodesMissing(int Able, int Needed) : RunNotice
     {
         public override string Cause => $"it waits for nodes: {Able} of {Needed} can take part";
@@ -27,6 +38,16 @@ internal abstract record RunNotice
         public override string Cause => $"it waits for nodes: a round needs the updates of {Needed} (run.uploads-min), and {Able} can deliver";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+    }
+
+    /// <summary>Nodes are missing, and some that came are set up for another model.</summary>
+    /// <param name="Missing">The cause that says how many are missing.</param>
+    /// <param name="Site">One of the <paramref name="Count"/> sites that refuse; <paramref name="Reason"/> is its reason.</param>
+    public sealed record ModelRefused(string Missing, int Count, string Site, string Reason) : RunNotice
+    {
+        public override string Cause => $"{Missing}. {(Count == 1 ? "1 node refuses" : $"{Count} nodes refuse")} the run's model; {Site} says: {Reason}";
+
+        public override string Next => "stop this run (`fedactors stop`) and start one whose `model` and `data` settings are those of the nodes, which ask again every half minute; or give the nodes this run's settings and start them again";
     }
 
     /// <param name="Here">How many have said it.</param>
@@ -74,7 +95,7 @@ internal abstract record RunNotice
     {
         public override string Cause => HandedUp is { } round ? $"the sum of round {round} is with the run above, whose next model it waits for" : "it waits for the run above to ask for a round";
 
-        public override string Next => "nothing here: that run waits for its other centres, and its operators see which";
+        public override string Next => "nothing here: the region goes on when the run above does, whose operators see whether it is paused or what it waits for";
     }
 
     public sealed record AttemptFailed(int Round, int Attempt, string Reason) : RunNotice

@@ -35,6 +35,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }
 
+    /// <summary>As much of <see cref="Detail"/> as a site's page may show.</summary>
+    [JsonIgnore]
+    public string? DetailForSites { get; init; }
+
     /// <summary>All that the last committed round has measured, for operators; null where it is not known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public RoundMetrics? Measured { get; init; }

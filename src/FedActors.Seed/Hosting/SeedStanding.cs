@@ -41,6 +41,12 @@ internal sealed class SeedStanding
     /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
     public string? SitesHidden { get; private set; }
 
+    /// <summary>The present run.</summary>
+    public string RunId => _runId;
+
+    /// <summary>Whether versions take the place of rounds, so that no site waits for another.</summary>
+    public bool IsAsynchronous { get; private set; }
+
     /// <summary>The run whose rounds may be told centre by centre; null where sampling is secret, so that nobody may learn who was drawn.</summary>
     public string? OpenlySampledRun => _privacy?.Mechanism == PrivacyMechanism.Central ? null : _runId;
 
@@ -50,6 +56,8 @@ internal sealed class SeedStanding
         {
             (_runId, _roundsMax, _membersMin, _privacy, _needed) = (run.RunId, run.RoundsMax, run.MembersMin, run.Privacy, null);
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
+            _members = _members is null ? null : 0;
+            IsAsynchronous = run.Versions is not null;
             SitesHidden = run.Encryption is not null ? "masked" : run.WithholdsLosses ? "private" : null;
             ForgetNodes();
         }
@@ -202,15 +210,19 @@ internal sealed class SeedStanding
     public RunState? RunState(string seed) =>
         _gate.Read<RunState?>(() => _standing == "leading" ? new RunState(_runId, _phase, _committed ?? 0, _open?.Round.Value, _roundsMax, seed) : null);
 
-    public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int sessions, string storeKind, IEnumerable<Alarm> alarms)
+    public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int sessions, string storeKind, IEnumerable<Alarm> alarms, IReadOnlyList<NodeObjection>? objections = null)
     {
         lock (_gate)
         {
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
             OpenRound? open = _open is not { } plan ? null : new OpenRound(
                 plan.Round.Value, plan.Attempt, plan.Slots.Count, _counted, plan.UploadsWanted, plan.UploadsMin, Math.Max(0, (plan.Deadline - _clock()).TotalSeconds)) { Working = [.. _working.Keys] };
+            RunNotice? notice = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing && objections?.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing
+                ? new RunNotice.ModelRefused(_notice.Cause, refusing.Length, first.Name, first.Reason) : _notice;
+
             // Between taking the lead and reading the journal it is not known how far the run is, and nothing is told rather than something wrong.
-            RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, _notice?.Cause, _metrics?.MeasuredOn) { Measured = _metrics, Next = _notice?.Next } : null;
+            RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, notice?.Cause, _metrics?.MeasuredOn)
+                { Measured = _metrics, Next = notice?.Next, DetailForSites = notice?.CauseForSites } : null;
             return new SeedStatus(
                 seed, software, startedAt, _standing, _epoch.Value, _leader?.Name, _leader?.Address, sessions, _members, store, run, [.. Alarms.Concat(alarms).Select(alarm => $"{alarm}")]);
         }

@@ -170,5 +170,29 @@ public sealed class SeedStandingTests
         Local = new LocalTraining(),
     };
 
+    [Fact]
+    public void A_run_whose_model_nodes_refuse_names_the_mismatch_to_operators_only()
+    {
+        _standing.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        _standing.Resume(new Epoch(3), null, RunWish.Run);
+        _standing.Hear(new RunEvent.WaitingForMembers(0, 2));
+        RunStatus Told() => _standing.Status("seed-1", "fedactors 0", default, 0, "sqlite", [],
+            [new(new ClientId(1), "anna", "before", "other"), new(new ClientId(2), "ben", "trial", "w[3] where the run has w[2]"), new(new ClientId(3), "carla", "trial", "other")]).Run!;
+        Assert.Equal("it waits for nodes: 0 of 2 can take part. 2 nodes refuse the run's model; ben says: w[3] where the run has w[2]", Told().Detail);
+        Assert.StartsWith("stop this run", Told().Next, StringComparison.Ordinal);
+        Assert.Equal("it waits until enough sites can take part", Told().DetailForSites);
+        _standing.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
+        Assert.Null(Told().Detail);
+    }
+
+    [Fact]
+    public void The_next_run_begins_without_members()
+    {
+        _standing.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        _standing.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
+        _standing.Begin(new RunOptions { RunId = "second", Seed = 1, RoundsMax = 10, CohortSize = 1 });
+        Assert.Equal(0, Status().Members);
+    }
+
     private SeedStatus Status() => _standing.Status("seed-1", "fedactors 0", DateTimeOffset.UnixEpoch, 0, "sqlite", []);
 }
