@@ -62,6 +62,10 @@ public sealed partial class PageTests
         Assert.Equal(HttpStatusCode.Forbidden, (await browser.SendAsync(wish, Stop)).StatusCode);
         Assert.True((await browser.PostAsJsonAsync(new Uri(data, "/v1/runs/trial/wish"), new { wish = "pause" }, Stop)).IsSuccessStatusCode);
         seed.Until("paused");
+        told = await browser.GetFromJsonAsync<JsonElement>(new Uri(data, "/v1/page/next-run"), Stop);
+        Assert.True((await browser.PostAsJsonAsync(new Uri(data, "/v1/runs"), told, Stop)).IsSuccessStatusCode);
+        told = await UntilAsync(browser, data, page => page.GetProperty("queued").GetArrayLength() > 0);
+        Assert.Equal("trial-2", told.GetProperty("queued")[0].GetString());
 
         using var own = new PageProcess(cluster.KitOf("node-1"));
         using var site = new HttpClient();
@@ -71,6 +75,8 @@ public sealed partial class PageTests
         Assert.Equal(["node-1"], NamesIn(told));
         Assert.Equal((0, JsonValueKind.Null), (told.GetProperty("siteCount").GetInt32(), told.GetProperty("best").ValueKind));
         Assert.False(told.GetProperty("mayWish").GetBoolean());
+        Assert.Equal(0, told.GetProperty("queued").GetArrayLength());
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.GetAsync(new Uri(data, "/v1/page/next-run"), Stop)).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await site.PostAsJsonAsync(new Uri(data, "/v1/runs/trial/wish"), new { wish = "run" }, Stop)).StatusCode);
     }
 

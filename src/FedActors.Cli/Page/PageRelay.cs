@@ -92,7 +92,7 @@ internal sealed class PageRelay : IDisposable
 
     private static bool IsOfPage(string method, string path) => method switch
     {
-        "GET" => path is AdminPaths.Page or AdminPaths.PageData,
+        "GET" => path is AdminPaths.Page or AdminPaths.PageData or AdminPaths.PageNextRun,
         "POST" => path == AdminPaths.Runs || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
         _ => false,
     };

@@ -1,3 +1,4 @@
+using System.Text.Encodings.Web;
 using System.Text.Json.Nodes;
 
 namespace FedActors.Federation.Reports;
@@ -6,6 +7,8 @@ namespace FedActors.Federation.Reports;
 internal static class ChangedSettings
 {
     private const int ShownMax = 8, LettersMax = 80;
+
+    private static readonly JsonSerializerOptions Legible = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     // What a task does not say: how updates are made, weighed and hidden.
     private static readonly string[] OfRegions = ["strategy.", "compression.", "aggregation.encryption", "privacy.mechanism", "run.examples-max", "run.receipts"];
@@ -53,6 +56,36 @@ internal static class ChangedSettings
         Dictionary<string, string> usual = Flat(EffectiveConfiguration.Json(FederationSettings.Defaults));
         return Flat(EffectiveConfiguration.Json(options)).Where(setting => usual.GetValueOrDefault(setting.Key) != setting.Value)
             .ToDictionary(setting => setting.Key, setting => setting.Value.Trim('"'));
+    }
+
+    /// <summary>A configuration for people to edit that reads back to these options: a line for each setting that differs from its default.</summary>
+    public static string AsText(FederationOptions options)
+    {
+        string json = EffectiveConfiguration.Json(options);
+        Dictionary<string, string> wanted = Flat(json), read = Read("");
+        HashSet<string> said = [];
+        string text = "";
+        try
+        {
+            // Some defaults follow from other settings, so a setting that reads back otherwise gets a line, too.
+            while (wanted.Keys.Where(name => !said.Contains(name) && read.GetValueOrDefault(name, "null") != wanted[name]).ToArray() is [_, ..] missing)
+            {
+                said.UnionWith(missing);
+                text = string.Concat(wanted.Where(setting => said.Contains(setting.Key)).Select(setting => $"{setting.Key} = {JsonNode.Parse(setting.Value)?.ToJsonString(Legible) ?? "null"}\n"));
+                read = Read(text);
+            }
+
+            return read.Count == wanted.Count && !read.Except(wanted).Any() ? text : Whole();
+        }
+        catch (Exception error) when (error is HoconException or MalformedInputException)
+        {
+            return Whole();
+        }
+
+        static Dictionary<string, string> Read(string text) => Flat(EffectiveConfiguration.Json(FederationReader.ReadText(text, "the changed settings")));
+
+        // Without the outer braces, so that lines can be added.
+        string Whole() => JsonNode.Parse(json)!.ToJsonString(new JsonSerializerOptions(Legible) { WriteIndented = true })[1..^1].TrimStart('\r', '\n');
     }
 
     private static string Shown(Dictionary<string, string> settings, string name) =>

@@ -15,6 +15,9 @@ internal static class AdminPaths
 
     /// <summary>What the page shows; for the page of the same release.</summary>
     public const string PageData = "/v1/page";
+
+    /// <summary>The configuration that the page offers for the next run.</summary>
+    public const string PageNextRun = "/v1/page/next-run";
     public const string Health = "/healthz";
     public const string Metrics = "/metrics";
 

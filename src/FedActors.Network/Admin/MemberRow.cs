@@ -11,4 +11,13 @@ namespace FedActors.Network.Admin;
 /// <param name="Centres">How many centres are behind it, where it is a region; else null.</param>
 internal sealed record MemberRow(
     int Client, string Name, long Incarnation, string State, long? Examples, string? Task, string? Software, DateTimeOffset? FirstSeen, DateTimeOffset? Since,
-    int? Asked = null, int? Counted = null, string? Cluster = null, long? Refused = null, string? RefusedFor = null, int? Centres = null);
+    int? Asked = null, int? Counted = null, string? Cluster = null, long? Refused = null, string? RefusedFor = null, int? Centres = null)
+{
+    /// <summary>The last sign of life of a site that is connected and silent, for the page; else null.</summary>
+    [JsonIgnore]
+    public DateTimeOffset? SilentSince { get; init; }
+
+    /// <summary>Why it refuses the present run's model, for the page; null where it does not.</summary>
+    [JsonIgnore]
+    public string? Objection { get; init; }
+}

@@ -11,6 +11,7 @@ internal sealed class PageEndpoint(IPageSource source)
     {
         app.MapGet(AdminPaths.Page, Html).RequireAuthorization(Access.Everyone);
         app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.Everyone);
+        app.MapGet(AdminPaths.PageNextRun, NextRun).RequireAuthorization(Access.Operators);
     }
 
     private Task Html(HttpContext context)
@@ -33,6 +34,22 @@ internal sealed class PageEndpoint(IPageSource source)
         }
 
         await Tell(context, await source.ReadAsync(Peer.Of(context).Identity, run, (int)after, heard, query["measure"], context.RequestAborted), "application/json");
+    }
+
+    private async Task NextRun(HttpContext context)
+    {
+        string settings;
+        try
+        {
+            settings = await Task.Run(source.NextSettings, context.RequestAborted);
+        }
+        catch (IOException)
+        {
+            await context.Refuse(new Problem(503, Reasons.StoreUnavailable, "The seed cannot reach its store, which has the run's settings.", Retryable: true));
+            return;
+        }
+
+        await Tell(context, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), "application/json");
     }
 
     private static bool TryRead(string? text, long most, out long number)
@@ -58,6 +75,9 @@ internal interface IPageSource
 
     /// <summary>The page's content security policy, which lets only its own script and style act.</summary>
     string Policy { get; }
+
+    /// <summary>The configuration that the page offers an operator for the next run. Asks the store.</summary>
+    string NextSettings();
 
     /// <summary>What the page shows to somebody now, as JSON.</summary>
     /// <param name="who">Who looks: an operator or a seed sees all, a node its own site and what all sites may know.</param>

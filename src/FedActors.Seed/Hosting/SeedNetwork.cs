@@ -26,6 +26,7 @@ internal sealed class SeedNetwork : IDisposable
         Spool = new UpdateSpool(Path.Combine(options.State, "spool"), options.Federation.Run.RunId, limits);
         Sessions = new SessionHub(store, board, Spool, limits, _metrics, time);
         view.Sessions = Sessions;
+        view.OwnRun = options.Federation;
         view.Waiting = () => Tables.Waiting;
         Sessions.Knocked = Tables.Knock;
         UploadBytesMax = limits.UploadBytesMax;

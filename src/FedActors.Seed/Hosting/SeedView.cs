@@ -34,6 +34,9 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     /// <summary>The runs; those of the store unless given.</summary>
     public IRunRegistry? Registry { get; init; }
 
+    /// <summary>The run of this seed's own file, which the store does not have until the sites have agreed on their columns.</summary>
+    public FederationOptions? OwnRun { get; set; }
+
     public Action? WishMade { get; set; }
 
     public SeedStatus Status()
@@ -42,12 +45,15 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
         // Between runs only members of the cluster are connected.
         int connected = Math.Max(Math.Max(Sessions?.Count ?? 0, Waiting?.Invoke() ?? 0), cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0);
-        SeedStatus status = standing.Status(kit.Identity.Name, HostSoftware.Name, _startedAt, connected, door.Kind, OtherAlarms()) with { Cluster = cluster, RegionOf = Above?.Address };
+        SeedStatus status = standing.Status(kit.Identity.Name, HostSoftware.Name, _startedAt, connected, door.Kind, OtherAlarms(), Sessions?.Objections) with { Cluster = cluster, RegionOf = Above?.Address };
         return status.Standing == "leading" ? status with { StandingBy = Watchers?.Invoke() } : status;
     }
 
     /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
     public string? SitesHidden => standing.SitesHidden;
+
+    /// <inheritdoc cref="SeedStanding.IsAsynchronous"/>
+    public bool IsAsynchronous => standing.IsAsynchronous;
 
     /// <summary>What an operator should look at.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. standing.Alarms, .. OtherAlarms()];
@@ -64,6 +70,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     public IReadOnlyList<MemberRow> Members()
     {
         Dictionary<ClientId, SessionRow> sessions = (Sessions?.Sessions ?? []).ToDictionary(row => row.Client);
+        Dictionary<ClientId, string> objections = (Sessions?.Objections ?? []).Where(each => each.RunId == standing.RunId).ToDictionary(each => each.Client, each => each.Reason);
         lock (_participationGate)
         {
             if (standing.OpenlySampledRun is { } run)
@@ -77,7 +84,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
                 (long refused, string? last) = Sessions?.RefusedOf(site.Site.Client) ?? default;
                 return Row(site, sessions.GetValueOrDefault(site.Site.Client), cluster.GetValueOrDefault(site.Site.Name) == "up") with
                 {
-                    Cluster = cluster.GetValueOrDefault(site.Site.Name), Refused = refused > 0 ? refused : null, RefusedFor = last,
+                    Cluster = cluster.GetValueOrDefault(site.Site.Name), Refused = refused > 0 ? refused : null, RefusedFor = last, Objection = objections.GetValueOrDefault(site.Site.Client),
                 };
             })];
         }
@@ -87,6 +94,19 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     {
         IRoundJournal journal = Journal();
         return [.. Known.All().Select(run => Row(run, journal.Last(run.RunId)?.Round.Value ?? 0))];
+    }
+
+    /// <summary>The started runs that wait for their turn, the next one first.</summary>
+    public IReadOnlyList<string> Queued() => [.. StartedRuns.After(Known.All(), standing.RunId).Where(run => !run.HasBegun).Select(run => run.RunId)];
+
+    /// <summary>The present run's settings under a name that is free, for an operator to edit; empty where they are not known.</summary>
+    public string NextSettings()
+    {
+        string present = standing.RunId;
+        IReadOnlyList<RegisteredRun> all = Known.All();
+        FederationOptions? options = OwnRun?.Name == present ? OwnRun
+            : all.FirstOrDefault(run => run.RunId == present) is { } known ? StartedRuns.Read(known.Settings, $"settings of run {present}", door.Store.Blobs) : null;
+        return options is null ? "" : NextRun.Settings(options, all.Select(run => run.RunId).ToHashSet());
     }
 
     private static RunRow Row(RegisteredRun run, int committed) =>
@@ -332,6 +352,6 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         return new MemberRow(
             client.Value, site.Site.Name, site.Incarnation.Value, state, session?.Examples ?? (isTold && part.Examples > 0 ? part.Examples : null), standing.TaskOf(client)?.ToString(), session?.Software, site.FirstSeen,
             session?.ConnectedAt ?? Sessions?.LeftAt(client),
-            isTold ? part.Asked : null, isTold ? part.Counted : null, Centres: session?.Centres);
+            isTold ? part.Asked : null, isTold ? part.Counted : null, Centres: session?.Centres ?? Sessions?.CentresOf(client)) { SilentSince = state == "suspected" ? session?.HeardAt : null };
     }
 }

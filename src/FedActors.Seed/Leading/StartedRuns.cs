@@ -30,9 +30,7 @@ internal static class StartedRuns
     /// <summary>The first started run that has not ended; null where none waits.</summary>
     public static FederationOptions? Next(FederationStore store, string after)
     {
-        IReadOnlyList<RegisteredRun> all = store.Runs.All();
-        int last = all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index;
-        foreach (RegisteredRun run in all.Skip(last + 1).Where(run => run.Wish != RunWish.Stop && run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal)))
+        foreach (RegisteredRun run in After(store.Runs.All(), after))
         {
             FederationOptions options = Read(run.Settings, $"settings of run {run.RunId}", store.Blobs);
             if ((store.LastEntry(run.RunId)?.Round.Value ?? 0) < options.Run.RoundsMax)
@@ -42,6 +40,13 @@ internal static class StartedRuns
         }
 
         return null;
+    }
+
+    /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>
+    public static IEnumerable<RegisteredRun> After(IReadOnlyList<RegisteredRun> all, string after)
+    {
+        int last = all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index;
+        return all.Skip(last + 1).Where(run => run.Wish != RunWish.Stop && run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal));
     }
 
     /// <summary>The run that its settings in the store describe.</summary>
@@ -55,7 +60,7 @@ internal static class StartedRuns
         }
         catch (HoconException error)
         {
-            throw new MalformedInputException(source, error.Message);
+            throw new MalformedInputException($"{error.Origin}", error.Path.Length == 0 ? error.Problem : $"{error.Path}: {error.Problem}");
         }
     }
 }

@@ -25,6 +25,9 @@ internal sealed record PageData
     /// <summary>The run, where there is one.</summary>
     public RunStatus? Run { get; init; }
 
+    /// <summary>The started runs that wait for their turn, the next one first; empty for those who may not know.</summary>
+    public IReadOnlyList<string> Queued { get; init; } = [];
+
     /// <summary>What an operator should look at.</summary>
     public IReadOnlyList<PageAlarm> Alarms { get; init; } = [];
 

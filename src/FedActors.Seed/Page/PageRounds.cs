@@ -8,6 +8,9 @@ internal sealed record PageRounds
     /// <summary>How long each took.</summary>
     public required IReadOnlyList<double> Seconds { get; init; }
 
+    /// <summary>Whether the run above made the round without this region; null where the federation is no region.</summary>
+    public IReadOnlyList<bool>? Skipped { get; init; }
+
     /// <summary>How many sites were asked; null for those who may not know.</summary>
     public IReadOnlyList<int>? Asked { get; init; }
 

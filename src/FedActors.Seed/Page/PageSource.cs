@@ -20,6 +20,8 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
 
     public string Policy => _file.Policy;
 
+    public string NextSettings() => view.NextSettings();
+
     public async Task<byte[]> ReadAsync(PeerIdentity who, string? run, int after, long heard, string? measure, CancellationToken cancellation)
     {
         Look look = await PresentAsync(cancellation);
@@ -82,7 +84,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
                 status = view.Status() is { Run: { } later } now && later.RunId == run.RunId ? now : status;
             }
 
-            return _last = new Look(status, members, SummedOf(status)) { Heard = sites.Heard };
+            return _last = new Look(status, members, SummedOf(status)) { Heard = sites.Heard, Queued = status.Run is null ? [] : view.Queued() };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
@@ -135,12 +137,13 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         {
             MayWish = true,
             Run = look.Status.Run,
+            Queued = look.Queued,
             RegionOf = look.Status.RegionOf,
             Alarms = [.. view.Alarms().Select(PageAlarm.Of)],
             News = view.News?.Lines() ?? [],
             Judged = measure is { } shown ? JudgedBy(look, run, shown, after) : [],
             SitesHidden = view.SitesHidden,
-            Delay = sites.Delay(run),
+            Delay = view.IsAsynchronous ? null : sites.Delay(run),
             SiteCount = look.Members.Count,
             SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
             Sites = [.. Shown(look.Members).Select(member => SiteOf(look, member, measure, after))],
@@ -189,7 +192,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         {
             Run = look.Status.Run is not { } run ? null
                 : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
-                    run.Epsilon, run.EpsilonMax, run.Delta, MeasuredOn: run.MeasuredOn == "test" ? "test" : null),
+                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null),
             Sites = [.. look.Members.Where(member => member.Client == who.Client?.Value).Select(member => SiteOf(look, member, measure, after))],
         };
     }
@@ -209,7 +212,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
                 LeaderAddress = look.Status.Standing == "following" ? look.Status.LeaderAddress : null,
                 Measures = [.. measures.Select(each => each.Name())],
                 Measure = measure?.Name(),
-                Rounds = _rounds.After(look.Status.Run?.RunId, after.Round, measure, isOperator),
+                Rounds = _rounds.After(look.Status.Run?.RunId, after.Round, measure, isOperator, look.Status.RegionOf is not null),
                 Best = isOperator && _rounds.Run == look.Status.Run?.RunId ? _rounds.Best : null,
                 Heard = look.Heard,
                 Sites = [],
@@ -222,7 +225,10 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? default, after.Heard, look.Heard);
         return new PageSite(
             member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, StateOf(member, look.Status.Run?.Round), member.Since, member.Examples, member.Asked, member.Counted,
-            [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], view.SitesHidden is null ? judged : []);
+            [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], view.SitesHidden is null ? judged : [])
+        {
+            IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
+        };
     }
 
     /// <summary>Who is at work is told of the moment at which the round's updates were counted.</summary>
@@ -243,6 +249,8 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
     {
         /// <summary>How much was heard of sites by then.</summary>
         public long Heard { get; init; }
+
+        public IReadOnlyList<string> Queued { get; init; } = [];
 
         public ConcurrentDictionary<(string Reader, int Round, long Heard, string? Measure), byte[]> Answers { get; } = new();
     }

@@ -59,13 +59,15 @@ internal sealed class RoundHistory
     /// <param name="after">The last round that is known already.</param>
     /// <param name="measure">By what they say how good the model is.</param>
     /// <param name="isOfOperator">Whether all may be told; else only what the seed itself has measured.</param>
-    public PageRounds After(string? run, int after, ModelMeasure? measure, bool isOfOperator)
+    /// <param name="isRegion">Whether a record without tasks and updates stands for a round that the run above made alone.</param>
+    public PageRounds After(string? run, int after, ModelMeasure? measure, bool isOfOperator, bool isRegion)
     {
         Round[] told = run == Run ? Thinned(after) : [];
         return new PageRounds
         {
             Numbers = [.. told.Select(round => round.Number)],
             Seconds = [.. told.Select(round => Math.Round(round.Seconds, 3))],
+            Skipped = isRegion ? [.. told.Select(round => round is { Asked: 0, Counted: 0 })] : null,
             Asked = isOfOperator ? [.. told.Select(round => round.Asked)] : null,
             Counted = isOfOperator ? [.. told.Select(round => round.Counted)] : null,
             Values = measure is not { } shown ? null : [.. told.Select(round => Shown(round.Of(shown, isOfOperator)))],

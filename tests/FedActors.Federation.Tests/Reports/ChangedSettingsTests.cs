@@ -33,6 +33,15 @@ public sealed class ChangedSettingsTests
         Assert.Contains("another release", ChangedSettings.Between(run, Texts.Options(Run)), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [MemberData(nameof(Configuration.RunIdentityTests.Texts), MemberType = typeof(Configuration.RunIdentityTests))]
+    public void The_text_of_the_changed_settings_reads_back_to_the_same_run(string text, string digest)
+    {
+        string changed = ChangedSettings.AsText(FederationReader.ReadText(text, "run.conf"));
+        Assert.Equal(digest, $"{FederationReader.ReadText(changed, "changed").Configuration}");
+        Assert.DoesNotContain("tensorboard", changed, StringComparison.Ordinal);
+    }
+
     private static string Between(FederationOptions before, string now) => ChangedSettings.Between(Registered(before), Texts.Options(now));
 
     private static RegisteredRun Registered(FederationOptions options) =>

@@ -105,6 +105,31 @@ public sealed class SeedViewTests : IDisposable
     }
 
     [Fact]
+    public void The_next_run_starts_from_the_present_one_and_is_queued_until_it_is_cancelled()
+    {
+        Open();
+        _view.OwnRun = FederationReader.ReadText("name = trial, description = \"Zürich\", model { kind = mlp, hidden = [8] }, export.tensorboard = board", "run.conf");
+        Assert.Equal("name = \"trial-2\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\n", _view.NextSettings());
+        _view.Start($"{_view.NextSettings()}training.epochs = 4", "olga", out _);
+        _view.Start(_view.NextSettings(), "olga", out _);
+        Assert.Equal(["trial-2", "trial-3"], _view.Queued());
+        _view.SetWish("trial-3", RunWish.Stop, "olga", out _);
+        Assert.Equal(["trial-2"], _view.Queued());
+
+        _standing.Begin(_view.OwnRun.Run with { RunId = "trial-2" });
+        Assert.Empty(_view.Queued());
+        Assert.Equal("name = \"trial-4\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\ntraining.epochs = 4\n", _view.NextSettings());
+    }
+
+    [Fact]
+    public void A_mistake_in_the_next_run_names_its_place_once()
+    {
+        Open();
+        _view.Start("name = second\nrun.rounds = many", "olga", out Problem? problem);
+        Assert.Matches(@"^the run's configuration:2:\d+: run\.rounds: ", problem!.Detail);
+    }
+
+    [Fact]
     public void A_run_that_nobody_knows_is_none()
     {
         Open();

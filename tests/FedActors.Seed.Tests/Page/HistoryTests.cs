@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Federation.Stores;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Metrics;
@@ -77,6 +78,8 @@ public sealed class HistoryTests
     [InlineData("a fraction of a second", null, 0, 0.06, 0.06, 0.087)]
     [InlineData("somebody is always last", null, 0, 20.0, 24.0, 30.0)]
     [InlineData("each round waits", 2, 30, 5.0, 6.0, 9.0)]
+    [InlineData("quick rounds", 1, 3, 0.16, 0.58, 0.28)]
+    [InlineData("two are slow", null, 0, 0.16, 2.0, 2.1)]
     [InlineData("frozen once", 2, 39.98, 0.02, 0.02, 0.02)]
     public void Who_holds_the_others_up_is_told_where_it_matters_and_is_no_chance(string which, int? expected, double waited, params double[] seconds)
     {
@@ -97,6 +100,62 @@ public sealed class HistoryTests
         PageDelay? delay = history.Delay("trial");
         Assert.Equal((expected, waited), (delay?.Client, delay?.Seconds ?? 0));
         Assert.Null(history.Delay("another"));
+    }
+
+    [Fact]
+    public void The_site_that_is_usually_last_is_named_from_the_third_round_on_although_another_started_slowly()
+    {
+        var waits = new RoundWaits();
+        for (int round = 1; round <= 60; round++)
+        {
+            waits.Add(round, new ClientId(0), round == 1 ? 5.5 : 0.28, SlotOutcome.Counted);
+            waits.Add(round, Client, 0.58, SlotOutcome.Counted);
+            waits.Commit(round);
+            Assert.Equal(round < 3 ? null : Client.Value, waits.Longest()?.Client);
+        }
+
+        Assert.Equal(new PageDelay(Client.Value, Seconds: 6, Share: 0.517, Rounds: 20, Last: 20), waits.Longest());
+    }
+
+    [Fact]
+    public void A_site_that_is_last_whenever_it_is_asked_is_named_although_most_rounds_ask_others()
+    {
+        var waits = new RoundWaits();
+        for (int round = 1; round <= 20; round++)
+        {
+            waits.Add(round, new ClientId(0), 0.28, SlotOutcome.Counted);
+            waits.Add(round, round % 3 == 0 ? Client : new ClientId(1), round % 3 == 0 ? 0.78 : 0.16, SlotOutcome.Counted);
+            waits.Commit(round);
+        }
+
+        Assert.Equal((Client.Value, 6), (waits.Longest()?.Client, waits.Longest()?.Last));
+    }
+
+    [Fact]
+    public void A_site_that_trains_alone_holds_nobody_up()
+    {
+        var waits = new RoundWaits();
+        for (int round = 1; round <= 5; round++)
+        {
+            waits.Add(round, Client, 30, SlotOutcome.Counted);
+            waits.Commit(round);
+        }
+
+        Assert.Null(waits.Longest());
+    }
+
+    [Fact]
+    public void A_regions_record_without_tasks_is_a_round_that_it_was_not_in()
+    {
+        var journal = new MemoryJournal();
+        RoundRecord first = Records.Make(1, new Epoch(1), null) with { Cohort = [], Stragglers = [] };
+        journal.TakeLease(first.RunId);
+        journal.Append(first);
+        journal.Append(Records.Make(2, new Epoch(1), first));
+        var history = new RoundHistory();
+        history.CatchUp(first.RunId, journal);
+        Assert.Equal([true, false], history.After(first.RunId, 0, null, isOfOperator: true, isRegion: true).Skipped);
+        Assert.Null(history.After(first.RunId, 0, null, isOfOperator: true, isRegion: false).Skipped);
     }
 
     private static CentreReport Scored(int round, int right, int wrong)

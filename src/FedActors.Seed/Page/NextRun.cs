@@ -1,0 +1,26 @@
+namespace FedActors.Seed.Page;
+
+/// <summary>The configuration that the page offers for the next run.</summary>
+internal static class NextRun
+{
+    // A name has 200 characters at most, its number included.
+    private const int StemMax = 188;
+
+    /// <summary>The present run under a free name, without the settings that seeds write or take from their own file.</summary>
+    public static string Settings(FederationOptions present, IReadOnlySet<string> taken) => ChangedSettings.AsText(present with
+    {
+        Name = NameAfter(present.Name, taken),
+        Run = present.Run with { StartedBy = null },
+        Data = present.Data with { AgreedSchema = null },
+        Model = present.Model with { Whole = null },
+        Export = new ExportOptions(),
+    });
+
+    /// <summary>trial-2 follows trial, and trial-3 follows trial-2.</summary>
+    private static string NameAfter(string name, IReadOnlySet<string> taken)
+    {
+        int dash = name.LastIndexOf('-');
+        (string stem, int last) = dash > 0 && ushort.TryParse(name.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort number) ? (name[..dash], number) : (name, 1);
+        return Enumerable.Range(last + 1, taken.Count + 1).Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}").First(next => !taken.Contains(next));
+    }
+}
