@@ -1,0 +1,32 @@
+using System.Diagnostics;
+using System.Text;
+using System.Text.Json;
+using Contracts;
+using FedActors.Seed.Page;
+
+namespace FedActors.Seed.Tests.Page;
+
+/// <summary>The page in Chromium, 390 px wide and in virtual time, with the made-up answers of <c>scenes.js</c> in the place of a seed.</summary>
+public sealed class PageScriptTests
+{
+    private static readonly string? Browser = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+        .SelectMany(_ => (string[])["chromium", "chromium-browser", "google-chrome"], Path.Combine).FirstOrDefault(File.Exists);
+
+    [Fact]
+    public async Task Each_scene_shows_the_right_words_and_figures()
+    {
+        Assert.SkipWhen(Browser is null, "There is no Chromium on this machine.");
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        using var directory = new TemporaryDirectory();
+        string file = Path.Combine(directory.Path, "scenes.html"), scenes = await File.ReadAllTextAsync(Path.Combine(AppContext.BaseDirectory, "Page", "scenes.js"), stop);
+        await File.WriteAllTextAsync(file, $"<!doctype html><meta charset=utf-8><body><script>const html = {JsonSerializer.Serialize(Encoding.UTF8.GetString(PageFile.Load().Html))};\n{scenes}</script>", stop);
+        using Process shown = Process.Start(new ProcessStartInfo(Browser!,
+        [
+            "--headless", "--no-sandbox", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync",
+            $"--user-data-dir={Path.Combine(directory.Path, "profile")}", "--virtual-time-budget=600000", "--dump-dom", new Uri(file).AbsoluteUri,
+        ]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        string[] said = await Task.WhenAll(shown.StandardOutput.ReadToEndAsync(stop), shown.StandardError.ReadToEndAsync(stop));
+        await shown.WaitForExitAsync(stop);
+        Assert.True(said[0].Contains("<body>0 failed</body>", StringComparison.Ordinal), string.Concat(said));
+    }
+}
