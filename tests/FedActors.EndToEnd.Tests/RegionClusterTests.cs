@@ -104,9 +104,50 @@ public sealed class RegionClusterTests
         AssertSound(top);
     }
 
+    [Fact]
+    public void A_region_takes_strategy_and_compression_from_above_and_outlasts_runs_that_it_cannot_train()
+    {
+        using var top = new Cluster($"{Run(asked: 1, rounds: 2)}\ndata.centres = 2");
+        using Cluster north = top.Region("north", 10, $"{Run(asked: 2)}\ndata.centres = 2");
+        Site seed = top.Seed(), region = north.Seed();
+        Site[] centres = [north.Node(0), north.Node(1)];
+        string kit = top.Operator();
+        region.Until("run-ended");
+        Array.ForEach(centres, centre => centre.Terminate());
+        Array.ForEach(centres, centre => centre.End());
+
+        Start("unsigned", "run.receipts=off");
+        AssertPassedOver("unsigned", "run.receipts = \"off\" (here \"accepted\")");
+        Assert.Contains("passed-over: run unsigned", $"{OperatorCommand.Ask("status", "--kit", north.Operator())}", StringComparison.Ordinal);
+        OperatorCommand.Ask("stop", "--yes", "--kit", kit);
+
+        // This run is in the region's store before its tensors are known, and ends above while the region is away.
+        Start("wider", "data.blobs.features=9");
+        AssertPassedOver("wider", "need the file of that run");
+        region.Terminate();
+        region.End();
+        Site other = top.Node(0, "data.blobs.features=9", "node.exit-when-run-ends=true");
+        other.End();
+        region = north.Seed();
+        AssertPassedOver("wider", "its last model");
+
+        string[] settings = ["compression.values=int8", "strategy.name=fedadam"];
+        Start("small", settings);
+        north.Node(0);
+        north.Node(1);
+        Assert.Equal(top.InProcess(null, [.. settings, "run.cohort = 2"]).Model.ToString(), region.Until("run-ended").GetProperty("model").GetString());
+        Assert.True(seed.IsRunning);
+
+        void Start(string name, params string[] changes) =>
+            OperatorCommand.Ask(["start", top.RunFile, "--kit", kit, "--set", $"name={name}", .. changes.SelectMany(change => (string[])["--set", change])]);
+
+        void AssertPassedOver(string run, string words) =>
+            Assert.Contains(words, region.Until("passed-over", line => line.GetProperty("run").GetString() == run).GetProperty("reason").GetString(), StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("data.blobs.features=9", "need the file of that run")]
-    [InlineData("compression.values=int8", "compression.values = \"float32\" (here \"int8\")")]
+    [InlineData("run.receipts=required", "run.receipts = \"accepted\" (here \"required\")")]
     public void A_region_that_differs_from_the_run_above_is_told_in_what(string setting, string words)
     {
         using var top = new Cluster(Run(asked: 3));

@@ -37,6 +37,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
     {
         string model = download.Digest.Short, last = "no seed is known";
         int failures = 0, unknown = 0;
+        bool isMalformed = false;
         for (int turn = 0; failures < options.TriesMax; turn++)
         {
             IReadOnlyList<Uri> seeds = sources();
@@ -50,6 +51,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             {
                 unknown = error is ProblemException { Problem.Reason: Reasons.UnknownBlob } ? unknown + 1 : 0;
                 last = transport.Explain(error, seed);
+                isMalformed = error is MalformedInputException;
             }
 
             if (unknown >= seeds.Count)
@@ -64,7 +66,7 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
             }
         }
 
-        throw new TransferException($"model {model} could not be had in {options.TriesMax} tries; the last: {last}");
+        throw new TransferException($"model {model} could not be had in {options.TriesMax} tries; the last: {last}") { IsMalformed = isMalformed };
     }
 
     private async Task<ModelVector> TryAsync(Uri seed, CancellationToken cancellation)

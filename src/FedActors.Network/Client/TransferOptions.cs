@@ -50,4 +50,7 @@ internal sealed class TransferException(string message) : Exception(message)
 {
     /// <summary>Whether every seed said that it does not have what was asked for.</summary>
     public bool IsGone { get; init; }
+
+    /// <summary>Whether the last try brought a file that is no model with the expected tensors.</summary>
+    public bool IsMalformed { get; init; }
 }

@@ -68,6 +68,18 @@ internal abstract record Alarm
         public override string Next => "ask the operators above to write data.schema into the file of that run";
     }
 
+    /// <param name="Run">The run above, which the region cannot train.</param>
+    public sealed record PassedOver(string Run, string Reason) : Alarm
+    {
+        public override string Event => "passed-over";
+
+        public override string Cause => $"run {Run} is passed over: {Reason}";
+
+        public override string Concerns => "This region is missing in that run; its centres wait";
+
+        public override string Next => "nothing, and the region takes part in the next run that fits; or mend what is named and start its seeds again";
+    }
+
     /// <param name="Finding">What was found of the certificate, its key or the lists beside it, with what mends it.</param>
     public sealed record Kit(string Finding) : Alarm
     {

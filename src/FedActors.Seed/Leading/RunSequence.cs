@@ -9,6 +9,9 @@ internal sealed class RunSequence
     // Nodes that stay for the next run ask for it so often; those with tables hear of it at once.
     private const int NextRunMilliseconds = 5000;
 
+    // An aggregator that steps down for this reason does not cost its seed the lead.
+    private const string PassedOver = "its run is passed over";
+
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1), JudgingMax = TimeSpan.FromSeconds(3), JudgingLook = TimeSpan.FromMilliseconds(50);
 
     private readonly SeedOptions _options;
@@ -28,6 +31,7 @@ internal sealed class RunSequence
     private RegionLink? _link;
     private CancellationTokenSource? _leading;
     private Epoch _epoch;
+    private volatile bool _hasEndedRun;
 
     // What aggregators of earlier runs still ask of the store.
     private Task _work = Task.CompletedTask;
@@ -52,13 +56,13 @@ internal sealed class RunSequence
             },
             Ended = (epoch, end) =>
             {
-                if (end.Reason == RunEndReason.SteppedDown)
-                {
-                    aggregators.Ended(epoch, end);
-                }
-                else
+                if (end.Reason != RunEndReason.SteppedDown)
                 {
                     OnEnded(epoch, end);
+                }
+                else if (end.Detail != PassedOver)
+                {
+                    aggregators.Ended(epoch, end);
                 }
             },
         };
@@ -156,17 +160,30 @@ internal sealed class RunSequence
         RegionBridge? bridge = _above is null ? null : new RegionBridge();
         _led = new AggregatorHost(_above is null ? options : options with { Above = bridge, Asking = run => RegionCentres.Asking(_options, run) }, _epoch);
         _network.Lead(_led, options.Federation, _options.Seeds, options.Task);
-        _link = bridge is null ? null : _above!.Join(options.Federation, options.Task, _led.Actor, bridge);
+        AggregatorHost led = _led;
+        _link = bridge is null ? null : _above!.Join(options.Federation, options.Task, led.Actor, bridge, reason => _ = Task.Run(() => Abandon(led, reason)));
     }
 
     /// <summary>A region trains what is led above, one run after the other.</summary>
     /// <param name="isFirst">Whether nodes have not been told yet what is waited for; behind a run they have been told of its end.</param>
-    private async Task FollowAsync(RunAbove above, bool isFirst, CancellationToken leading)
+    /// <param name="misfit">A run that the region has just found that it cannot train; null for none.</param>
+    private async Task FollowAsync(RunAbove above, bool isFirst, CancellationToken leading, (string Run, string Reason)? misfit = null)
     {
         try
         {
+            if (misfit is var (run, reason))
+            {
+                if (_options.ExitWhenRunEnds || !HasServedBefore(run))
+                {
+                    _stop.Ask($"the region cannot train what the run above wants: {reason}", HostExit.Refused);
+                    return;
+                }
+
+                above.PassOver(run, reason);
+            }
+
             string? said = null;
-            LastRun? last = isFirst ? LastLed() : null;
+            LastRun? last = isFirst && misfit is null ? LastLed() : null;
             RunBrief brief = await above.NextAsync(
                 last?.Run.Name,
                 detail =>
@@ -193,7 +210,7 @@ internal sealed class RunSequence
                 }
                 else
                 {
-                    Begin(above.OptionsOf(brief), task: null, RegionCentres.ForCentres(brief, _options.Federation));
+                    BeginAsAbove(above, brief, isFirst, leading);
                 }
             }
         }
@@ -204,6 +221,59 @@ internal sealed class RunSequence
         catch (Exception error)
         {
             _stop.Ask($"the region cannot train what the run above wants: {error.Message}", error is MalformedInputException ? HostExit.Refused : HostExit.Failed);
+        }
+    }
+
+    /// <summary>Begins the run that is led above, under the lock, or looks for the next one.</summary>
+    private void BeginAsAbove(RunAbove above, RunBrief brief, bool isFirst, CancellationToken leading)
+    {
+        FederationOptions run;
+        SeedTask task;
+        try
+        {
+            run = above.OptionsOf(brief);
+            task = FederatedTaskFactory.CreateForSeed(run);
+        }
+        catch (Exception error) when (error is MalformedInputException or ArgumentException)
+        {
+            _ = Task.Run(() => FollowAsync(above, isFirst, leading, (brief.Run, HostFailure.MessageOf(error))), CancellationToken.None);
+            return;
+        }
+
+        Begin(run, task, RegionCentres.ForCentres(brief, _options.Federation));
+    }
+
+    /// <summary>Leaves a run that the region has begun: a brief does not name the tensors, so only the link above finds that they differ.</summary>
+    private void Abandon(AggregatorHost led, string reason)
+    {
+        lock (_gate)
+        {
+            if (_led != led)
+            {
+                return;
+            }
+
+            led.StepDown(PassedOver);
+            _network.Sessions.StepDown(new Refusal(Reasons.NoLeader, $"this region passes over run {_run.Name}; connect again.", Retryable: true, RetryAfterMilliseconds: 500));
+            _exports.End(RunOutcome.Stopped, model: "");
+            _work = Task.WhenAll(_work, led.Ended, _link!.DisposeAsync().AsTask());
+            (_led, _link) = (null, null);
+            (string run, CancellationToken leading) = (_run.Name, _leading!.Token);
+            _ = Task.Run(() => FollowAsync(_above!, isFirst: true, leading, (run, reason)), CancellationToken.None);
+        }
+    }
+
+    /// <summary>Whether the region's file has fitted another run. The store knows that after a restart or a takeover, too.</summary>
+    private bool HasServedBefore(string run)
+    {
+        try
+        {
+            return _hasEndedRun || _aggregators.Store.Runs.All().Any(known => known.RunId != run && _aggregators.Store.LastEntry(known.RunId) is not null);
+        }
+        catch (IOException)
+        {
+            // The lease tells about a store that does not answer, which ends no seed.
+            return true;
         }
     }
 
@@ -307,6 +377,7 @@ internal sealed class RunSequence
             leading = _leading.Token;
         }
 
+        _hasEndedRun = true;
         _standing.End(end);
         bool isFailed = end.Reason == RunEndReason.Failed;
         _exports.End(isFailed ? RunOutcome.Failed : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done, $"{end.Model}");

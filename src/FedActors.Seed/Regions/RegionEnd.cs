@@ -1,7 +1,8 @@
 namespace FedActors.Seed.Regions;
 
 /// <summary>Brings a region the model that the run above has ended with, which is what became of the region's last round.</summary>
-internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport transport, HostLog log, CancellationToken leaving)
+/// <param name="misfit">Told why, where that model has other tensors than the region's.</param>
+internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport transport, Action<string> misfit, HostLog log, CancellationToken leaving)
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(10);
 
@@ -25,14 +26,20 @@ internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport t
 
     private async Task<bool> TryAsync(NodeLink link, string reason)
     {
+        RoundNumber? counted = null;
         try
         {
             var seeds = new SeedClient(transport, [.. link.Seeds.Select(seed => seed.AbsoluteUri)]);
             ModelPlace place = await seeds.LastModelAsync(run, leaving);
-            RoundNumber? counted = place.LastCounted is { } told ? new RoundNumber(told) : null;
+            counted = place.LastCounted is { } told ? new RoundNumber(told) : null;
             place = place.LastRound is { } round && round != place.Round ? await seeds.ModelAsync(run, round, leaving) : place;
             var digest = Sha256Digest.Parse(place.Digest);
             bridge.End(new RoundNumber(place.Round), digest, await link.ModelAsync(digest, leaving), counted, reason);
+            return true;
+        }
+        catch (TransferException error) when (error.IsMalformed && counted is null or { Value: 0 })
+        {
+            misfit($"its last model is not one that the region's file describes: {error.Message}");
             return true;
         }
         catch (Exception error)

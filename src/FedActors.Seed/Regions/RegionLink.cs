@@ -11,6 +11,7 @@ internal sealed class RegionLink : IAsyncDisposable
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1), ComesBackAfter = TimeSpan.FromSeconds(30);
 
     private readonly RunAbove _above;
+    private readonly Action<string> _misfit;
     private readonly HostLog _log;
     private readonly StopRequest _stop;
     private readonly LinkWords _words = new(TimeProvider.System);
@@ -23,12 +24,13 @@ internal sealed class RegionLink : IAsyncDisposable
     private Task _comingBack = Task.CompletedTask;
 
     public RegionLink(
-        RunAbove above, SeedOptions options, FederationOptions run, SeedTask task, SiteKit kit, PeerTransport transport, IInbox<RunInput> aggregator, RegionBridge bridge, HostLog log, StopRequest stop)
+        RunAbove above, SeedOptions options, FederationOptions run, SeedTask task, SiteKit kit, PeerTransport transport, IInbox<RunInput> aggregator, RegionBridge bridge,
+        Action<string> misfit, HostLog log, StopRequest stop)
     {
-        (_above, _log, _stop) = (above, log, stop);
+        (_above, _misfit, _log, _stop) = (above, misfit, log, stop);
         string state = Path.Combine(options.State, "upstream");
         _receipts = new SiteReceipts(Path.Combine(state, "receipts"), NodeSettings.Defaults.ReceiptsMax);
-        _end = new RegionEnd(run.Name, bridge, transport, log, _leaving.Token);
+        _end = new RegionEnd(run.Name, bridge, transport, misfit, log, _leaving.Token);
         _join = () =>
         {
             var link = new NodeLink(
@@ -140,10 +142,13 @@ internal sealed class RegionLink : IAsyncDisposable
                 $"run above: another process takes part there for this region. If this seed still leads in {ComesBackAfter.TotalSeconds:0} s, it comes back; if that happens again and again, another region has the same kit.");
             _comingBack = ComeBackAsync();
         }
+        else if (refusal.Reason == Reasons.BadTensors)
+        {
+            _misfit($"the region's seeds need the file of that run, so that both describe one model ({refusal.Reason}): {refusal.Detail}");
+        }
         else if (!_leaving.IsCancellationRequested)
         {
-            string advice = refusal.Reason == Reasons.BadTensors ? "The region's seeds need the file of that run, so that both describe one model: " : "";
-            _stop.Ask($"the run above has refused this region ({refusal.Reason}): {advice}{refusal.Detail}", HostExit.Refused);
+            _stop.Ask($"the run above has refused this region ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
         }
     }
 

@@ -12,6 +12,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
 
     private volatile Trouble? _trouble;
     private volatile string? _withoutSchema;
+    private volatile Alarm.PassedOver? _passedOver;
     private volatile IReadOnlyList<string> _seeds = options.Upstream;
 
     private readonly PeerTransport _transport = new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable));
@@ -25,6 +26,11 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
         if (_withoutSchema is { } run)
         {
             yield return new Alarm.NoSchema(run);
+        }
+
+        if (_passedOver is { } passed)
+        {
+            yield return passed;
         }
 
         if (_trouble is { } away)
@@ -57,6 +63,13 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
         }
     }
 
+    /// <summary>The region stays out of that run: <see cref="NextAsync"/> waits for another.</summary>
+    public void PassOver(string run, string reason)
+    {
+        (_passedOver, _withoutSchema, _trouble) = (new Alarm.PassedOver(run, reason), null, null);
+        log.Say(LogLevel.Warning, "passed-over", $"run {run} is passed over: {reason}", ("run", run), ("reason", reason));
+    }
+
     /// <summary>What the run above wants of the region next, as soon as one is led there.</summary>
     /// <param name="last">The run that the region has led last: that it is over is news, too. Null where that is known.</param>
     /// <param name="waits">Told what is waited for, as a clause.</param>
@@ -76,6 +89,13 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
                     RunStage.Judge when known != brief.Version => JsonSerializer.SerializeToUtf8Bytes(new JudgedModel(0, 0), AgreementJson.Default.JudgedModel),
                     _ => null,
                 });
+                if (brief.Run == _passedOver?.Run && !IsOver(brief))
+                {
+                    waits($"run {brief.Run} is passed over, and the next one has not begun");
+                    continue;
+                }
+
+                _passedOver = null;
                 if (brief.Stage == RunStage.Train || (brief.Run == last && IsOver(brief)))
                 {
                     return brief;
@@ -128,16 +148,11 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
 
     private static bool IsOver(RunBrief brief) => brief.Stage is RunStage.Ended or RunStage.Judge or RunStage.AddScores;
 
-    /// <summary>The region's run: its name, its model and how rows are read come from above, the rest from the region's own file.</summary>
+    /// <summary>The region's run: its name, model, strategy, compression and how rows are read come from above, the rest from the region's own file.</summary>
     /// <exception cref="MalformedInputException">The file does not go with that run; the message says what to change.</exception>
     public FederationOptions OptionsOf(RunBrief brief)
     {
-        FederationOptions own = options.Federation;
-        if (ChangedSettings.InRegion(brief.Settings ?? new Dictionary<string, string>(), own) is { } changed)
-        {
-            throw new MalformedInputException("the region's file", $"the run above is set otherwise: {changed}. Set it here as it is there, or include the file of that run.");
-        }
-
+        FederationOptions own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), options.Federation);
         if (own.Run.Privacy is not null)
         {
             throw new MalformedInputException("privacy.mechanism", "the run above promises privacy, which a region cannot promise its own centres. Have them take part there themselves.");
@@ -163,8 +178,9 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
     /// <param name="run">The region's run, which has its name.</param>
     /// <param name="aggregator">Leads the region's run.</param>
     /// <param name="bridge">Where that and the run above meet.</param>
-    public RegionLink Join(FederationOptions run, SeedTask task, IInbox<RunInput> aggregator, RegionBridge bridge) =>
-        new(this, options, run, task, kit, _transport, aggregator, bridge, log, stop);
+    /// <param name="misfit">Told why, where the model above turns out not to be the region's.</param>
+    public RegionLink Join(FederationOptions run, SeedTask task, IInbox<RunInput> aggregator, RegionBridge bridge, Action<string> misfit) =>
+        new(this, options, run, task, kit, _transport, aggregator, bridge, misfit, log, stop);
 
     public void Dispose() => _transport.Dispose();
 
