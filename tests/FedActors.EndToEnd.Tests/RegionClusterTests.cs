@@ -145,6 +145,27 @@ public sealed class RegionClusterTests
             Assert.Contains(words, region.Until("passed-over", line => line.GetProperty("run").GetString() == run).GetProperty("reason").GetString(), StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void A_region_with_the_cohort_of_the_run_above_names_the_setting_with_which_its_run_goes_on_with_all()
+    {
+        string run = Run(asked: 1, rounds: 100_000);
+        using var top = new Cluster(run);
+        using Cluster north = top.Region("north", 10, run);
+        top.Seed();
+        Site region = north.Seed();
+        north.Node(0);
+        north.Node(1);
+        Assert.Contains("--set seed-node.ask-all-centres=true", $"{region.Until("region-cohort")}", StringComparison.Ordinal);
+        region.UntilRound(1);
+        region.Terminate();
+        region.End();
+
+        int round = north.Seed("seed-node.ask-all-centres=true").Until("round", line => line.GetProperty("counted").GetInt32() == 2).GetProperty("round").GetInt32();
+        RoundRecord[] records = Records(top);
+        Assert.Equal((1, 2), (records[0].Accepted[0].Centres, records[round - 1].Accepted[0].Centres));
+        AssertSound(north);
+    }
+
     [Theory]
     [InlineData("data.blobs.features=9", "need the file of that run")]
     [InlineData("run.receipts=required", "run.receipts = \"accepted\" (here \"required\")")]

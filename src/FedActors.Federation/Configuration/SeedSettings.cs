@@ -25,6 +25,8 @@ internal sealed record SeedOptions
 
     public required string UpstreamKit { get; init; }
 
+    public bool AskAllCentres { get; init; }
+
     public bool SaysCohort { get; init; }
 
     public bool SaysQuorum { get; init; }
@@ -120,6 +122,9 @@ internal static class SeedSettings
             + "the sum of its own centres' updates. Models, the run's seed and how centres train come from there. null: a federation of its own.")
         .Set("upstream-kit", HostSettings.Place, o => o.UpstreamKit,
             "The directory with the region's kit for the federation above, which the operator there makes as that of a node. All seeds of the region have the same.")
+        .Set("ask-all-centres", Flag, o => o.AskAllCentres,
+            "true: a region asks all its centres in each round, whatever run.cohort says. For a region with the file of the run above, whose cohort counts the nodes "
+            + "there. A run that has begun goes on when this changes.")
         .Then((_, o) => o with { Lease = o.Store.StartsWith("postgres", StringComparison.Ordinal) ? new LeadershipOptions() : Embedded })
         .Section("lease", Lease, o => o.Lease)
         .Section("limits", SeedLimitSettings.Section, o => o.Limits,

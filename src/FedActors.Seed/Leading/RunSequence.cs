@@ -48,6 +48,7 @@ internal sealed class RunSequence
             {
                 standing.Hear(happened);
                 _lines.Observe(now, happened);
+                above?.Hear(happened);
                 exports.Observe(now, happened);
                 if (standing.OpenlySampledRun is { } run)
                 {

@@ -11,6 +11,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
     private static readonly byte[] NoTable = "null"u8.ToArray();
 
     private volatile Trouble? _trouble;
+    private volatile bool _hasWarnedOfCohort;
     private volatile string? _withoutSchema;
     private volatile Alarm.PassedOver? _passedOver;
     private volatile IReadOnlyList<string> _seeds = options.Upstream;
@@ -60,6 +61,16 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
         if (happened is LinkEvent.Connected { Terms.Seeds: var learnt })
         {
             _seeds = [.. options.Upstream, .. learnt.Where(seed => !options.Upstream.Contains(seed) && SeedRoute.Parse(seed) is not null)];
+        }
+    }
+
+    /// <summary>The region's own run has news.</summary>
+    public void Hear(RunEvent happened)
+    {
+        if (!_hasWarnedOfCohort && happened is RunEvent.MemberJoined joined && RegionCentres.LeftOut(options, joined.Members) is { } warning)
+        {
+            _hasWarnedOfCohort = true;
+            log.Say(LogLevel.Warning, "region-cohort", warning);
         }
     }
 

@@ -12,6 +12,7 @@ public sealed class RegionCentresTests
     [Theory]
     [InlineData("", 100, 2)]
     [InlineData("run.cohort = 5", 5, 2)]
+    [InlineData("run.cohort = 5, seed-node.ask-all-centres = true", 100, 2)]
     [InlineData("run.cohort = 1", 1, 1)]
     [InlineData("run.uploads-min = 1", 100, 1)]
     [InlineData("run.uploads-min = 7", 100, 7)]
@@ -35,6 +36,14 @@ public sealed class RegionCentresTests
         Assert.Equal(asked, run.SlotsMax);
         MaskedCohort.Require(run.Validated());
     }
+
+    [Theory]
+    [InlineData("run.cohort = 3", 4, true)]
+    [InlineData("run.cohort = 3", 3, false)]
+    [InlineData("run.cohort = 3, seed-node.ask-all-centres = true", 4, false)]
+    [InlineData("", 100, false)]
+    public void A_region_warns_only_where_its_cohort_leaves_centres_out(string file, int centres, bool warns) =>
+        Assert.Equal(warns, RegionCentres.LeftOut(Read(file), centres) is not null);
 
     [Fact]
     public void Centres_with_tables_wait_for_a_schema_from_above()
