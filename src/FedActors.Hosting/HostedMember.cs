@@ -12,13 +12,16 @@ internal sealed class HostedMember(
     : MemberService(host), IDisposable
 {
     private readonly StopRequest _stop = new();
+    private readonly WaitHandle[] _startedOrStopping = [host.ApplicationStarted.WaitHandle, host.ApplicationStopping.WaitHandle];
+    private string _path = "";
     private MemberTerms? _terms;
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
         // What is wrong in the file ends the start, as its sentence says.
         var program = services.GetService(typeof(IConfiguration)) as IConfiguration;
-        _terms = read(Path.Combine(options.Kit ?? ProgramSettings.Kit(program) ?? ".", file), [.. ProgramSettings.Read(program), .. options.Settings], services);
+        _path = Path.Combine(options.Kit ?? ProgramSettings.Kit(program) ?? ".", file);
+        _terms = File.Exists(_path) ? read(_path, [.. ProgramSettings.Read(program), .. options.Settings], services) : null;
         page.Terms = _terms;
         actors.Failed = error => _stop.Ask($"the program's actors do not start: {error.Message}", HostExit.Failed);
         return base.StartAsync(cancellationToken);
@@ -30,8 +33,25 @@ internal sealed class HostedMember(
 
     protected override void Run()
     {
-        HostExit exit;
         var log = new ProgramLog(logs);
+        HostExit exit = _terms is null ? EndWithoutKit(log) : TakePart(_terms, log);
+
+        // A run that has ended, a refusal or a failure: as a process of its own it would end, too.
+        Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;
+
+        // A web server that is stopped while it starts throws, which aborts the program.
+        WaitHandle.WaitAny(_startedOrStopping);
+    }
+
+    private HostExit EndWithoutKit(ProgramLog log)
+    {
+        string path = Path.GetFullPath(_path);
+        End(log, $"there is no kit at {Path.GetDirectoryName(path)} ({file} is not found); make one with fedactors provision issue, or name its directory in FedActors:Kit.", null);
+        return HostExit.Refused;
+    }
+
+    private HostExit TakePart(MemberTerms terms, ProgramLog log)
+    {
         try
         {
             using var lines = new HostLog((level, happened, text, fields) =>
@@ -39,17 +59,21 @@ internal sealed class HostedMember(
                 standing.Hear(happened, text, fields);
                 log.Say(level, happened, text, fields);
             });
-            exit = _terms!.Run(lines, _stop, actors.Any ? actors : null);
+            HostExit exit = terms.Run(lines, _stop, actors.Any ? actors : null);
             standing.End(_stop.IsRequested ? _stop.Wait().Reason : "the member has ended");
+            return exit;
         }
         catch (Exception error)
         {
-            log.Other.LogCritical(error, "The member has ended: {Reason}", error.Message);
-            standing.End(error.Message);
-            exit = HostExit.Failed;
+            // The message about a damaged kit or table names the fix, and a stack would bury it.
+            End(log, error.Message, error is MalformedInputException ? null : error);
+            return HostExit.Failed;
         }
+    }
 
-        // A run that has ended, a refusal or a failure: as a process of its own it would end, too.
-        Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;
+    private void End(ProgramLog log, string reason, Exception? error)
+    {
+        log.Other.LogCritical(error, "The member has ended: {Reason}", reason);
+        standing.End(reason);
     }
 }
