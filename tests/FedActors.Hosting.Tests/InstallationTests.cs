@@ -36,10 +36,17 @@ public sealed class InstallationTests : IDisposable
         await RunAsync("dotnet", "new", "install", Path.Combine(packages, $"FedActors.Templates.{version}.nupkg"));
         await RunAsync("dotnet", "new", "fedactors-node", "-o", "Clinic");
         await RunAsync(Tool, "provision", "issue", "--ca", "ca", "--role", "node", "--name", "clinic", "--seed", address, "--run", "run.conf", "--to", "Clinic/kit");
-        await RunAsync("dotnet", "build", "Clinic", "-nodeReuse:false", "--nologo", "--source", packages);
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(_directory, "Clinic/kit/state")).FullName, "private.json"), "{}");
+        await RunAsync("dotnet", "publish", "Clinic", "-o", "published", "-nodeReuse:false", "--nologo", "--source", packages);
+        Assert.False(Directory.Exists(Path.Combine(_directory, "published/kit")));
+        Assert.Contains("/kit/", File.ReadAllLines(Path.Combine(_directory, "Clinic/.gitignore")));
+
+        string refused = await RunAsync(3, "dotnet", "published/Clinic.dll", "--FedActors:Kit", "nowhere", "--Urls", "http://127.0.0.1:0");
+        Assert.Contains("nowhere (node.conf is not found); make one with fedactors provision issue", refused, StringComparison.Ordinal);
+        Assert.DoesNotContain("Exception", refused, StringComparison.Ordinal);
 
         using Process seed = Start(Tool, "seed", "--kit", "kits/seed-1", "--listen", $"127.0.0.1:{new Uri(address).Port}", "--set", $"seed-node.advertise=\"{address}\"", "--with-parent");
-        using Process clinic = Start("dotnet", "Clinic/bin/Debug/net10.0/Clinic.dll", "--FedActors:Kit", "Clinic/kit", "--Urls", "http://127.0.0.1:0");
+        using Process clinic = Start("dotnet", "published/Clinic.dll", "--FedActors:Kit", "Clinic/kit", "--Urls", "http://127.0.0.1:0");
         try
         {
             await SaysAsync(clinic, "; counted");
@@ -67,14 +74,16 @@ public sealed class InstallationTests : IDisposable
         Assert.Fail($"It has ended without '{wanted}':\n{string.Join('\n', said)}\n{await process.StandardError.ReadToEndAsync(patience.Token)}");
     }
 
-    private async Task<string> RunAsync(string program, params string[] arguments)
+    private Task<string> RunAsync(string program, params string[] arguments) => RunAsync(0, program, arguments);
+
+    private async Task<string> RunAsync(int code, string program, params string[] arguments)
     {
         using var patience = new CancellationTokenSource(Patience);
         using Process process = Start(program, arguments);
         Task<string> errors = process.StandardError.ReadToEndAsync(patience.Token);
         string said = await process.StandardOutput.ReadToEndAsync(patience.Token);
         await process.WaitForExitAsync(patience.Token);
-        Assert.True(process.ExitCode == 0, $"{Path.GetFileName(program)} {string.Join(' ', arguments)} ended with code {process.ExitCode}:\n{said}\n{await errors}");
+        Assert.True(process.ExitCode == code, $"{Path.GetFileName(program)} {string.Join(' ', arguments)} ended with code {process.ExitCode}:\n{said}\n{await errors}");
         return said;
     }
 
