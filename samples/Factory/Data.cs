@@ -1,8 +1,10 @@
 #:property RestorePackagesWithLockFile=false
 // Writes machines.csv: a row for each day of 30 machines, and whether the machine failed within a week.
+// The old presses are hydraulic and also fail when they lose oil. They are the ones to which the seed in run.conf gives a slow computer.
+int[] old = [1, 4, 10, 12, 13, 14, 16, 20, 21];
 var random = new Random(1);
 using var file = new StreamWriter("machines.csv");
-file.WriteLine("machine,vibration_mm_s,temperature_c,current_a,hours_since_service,fails_within_week");
+file.WriteLine("machine,vibration_mm_s,temperature_c,current_a,hours_since_service,oil_lost_ml,fails_within_week");
 for (int machine = 0; machine < 30; machine++)
 {
     double loose = Noise(0.5), warm = Noise(3);
@@ -10,8 +12,9 @@ for (int machine = 0; machine < 30; machine++)
     {
         double hours = random.Next(4000), wear = hours / 4000, load = 0.5 + (random.NextDouble() / 2);
         double vibration = 2 + loose + (3 * wear) + Noise(0.6), temperature = 45 + warm + (20 * load) + (8 * wear) + Noise(2), current = 12 + (9 * load) + Noise(0.5);
-        double risk = (1.5 * (vibration - 4.2)) + (0.15 * (temperature - 68)) + (2 * (wear - 0.5));
-        file.WriteLine(FormattableString.Invariant($"press-{machine},{vibration:0.00},{temperature:0.0},{current:0.0},{hours:0},{(random.NextDouble() < 1 / (1 + Math.Exp(-risk)) ? "yes" : "no")}"));
+        double oil = old.Contains(machine) && random.NextDouble() < 0.4 ? 100 + random.Next(200) : 0;
+        double risk = (1.5 * (vibration - 4.2)) + (0.15 * (temperature - 68)) + (2 * (wear - 0.5)) + (0.04 * oil);
+        file.WriteLine(FormattableString.Invariant($"press-{machine:00},{vibration:0.00},{temperature:0.0},{current:0.0},{hours:0},{oil:0},{(random.NextDouble() < 1 / (1 + Math.Exp(-risk)) ? "yes" : "no")}"));
     }
 }
 

@@ -1,41 +1,81 @@
 using System.Diagnostics;
+using System.Net;
+using System.Net.Sockets;
 using Shared;
 
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>The samples do what their pages say, with the one command that these name.</summary>
-public sealed class SampleRunsTests
+public sealed class SampleRunsTests : IDisposable
 {
-    [Theory]
-    [InlineData("Phones", "accuracy 72.5 %")]
-    [InlineData("Factory", "30 of 30 centres took part")]
-    [InlineData("Banks", "8 of 8 centres took part")]
-    [InlineData("Traffic", "R2 0.9")]
-    [InlineData("Hospitals", "3 sites agree on 5 columns", "counted 3/3", "healthy,", ": sound")]
-    public async Task One_command_makes_the_data_and_trains(string name, params string[] words)
-    {
-        DirectoryInfo directory = Directory.CreateTempSubdirectory("fedactors-test-");
-        try
-        {
-            string sample = directory.CreateSubdirectory($"samples/{name}").FullName;
-            foreach (string file in (string[])["Data.cs", "run", "run.conf"])
-            {
-                File.Copy(Path.Combine(Cluster.Root, "samples", name, file), Path.Combine(sample, file));
-            }
+    private readonly DirectoryInfo _directory = Directory.CreateTempSubdirectory("fedactors-test-");
 
-            var start = new ProcessStartInfo("bash", [Path.Combine(sample, "run")]) { RedirectStandardOutput = true, RedirectStandardError = true };
-            start.Environment["FEDACTORS"] = $"dotnet {Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll"))}";
-            start.Environment["PORT"] = $"{FreePorts.Take(1)[0]}";
-            using Process process = Process.Start(start)!;
-            Task<string> errors = process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
-            string output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-            await process.WaitForExitAsync(TestContext.Current.CancellationToken);
-            Assert.True(process.ExitCode == 0, $"{output}\n{await errors}");
-            Assert.All(words, word => Assert.Contains(word, output, StringComparison.Ordinal));
-        }
-        finally
+    public void Dispose() => _directory.Delete(recursive: true);
+
+    [Theory]
+    [InlineData("Phones", "accuracy 72.5 %, loss 0.6484")]
+    [InlineData("Banks", "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.1890")]
+    [InlineData("Traffic", "mean absolute error 15.6827, mean squared error 683.6163", "1 min 24 s virtual")]
+    public async Task One_command_makes_the_data_and_prints_the_figures_of_the_page(string name, params string[] words)
+    {
+        Copy(name);
+        AssertAsOnPage(name, await RunAsync($"samples/{name}/run"), words);
+    }
+
+    [Fact]
+    public async Task The_factory_has_a_better_model_with_task_sizing()
+    {
+        Copy("Factory");
+        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run"), "AUC 0.937, F1 0.856", "30 of 30 centres took part");
+        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run --set run.task-sizing.enabled=false"), "AUC 0.876, F1 0.786", "21 of 30 centres took part");
+    }
+
+    [Fact]
+    public async Task The_hospitals_end_where_their_port_is_taken_and_train_on_another()
+    {
+        Copy("Hospitals");
+        using (var taken = new TcpListener(IPAddress.Loopback, FreePorts.Take()))
         {
-            directory.Delete(recursive: true);
+            taken.Start();
+            Assert.Contains("name another: PORT=", await RunAsync($"PORT={((IPEndPoint)taken.LocalEndpoint).Port} samples/Hospitals/run", code: 1), StringComparison.Ordinal);
         }
+
+        string output = await RunAsync($"PORT={FreePorts.Take()} samples/Hospitals/run");
+        Assert.All(
+            ["3 sites agree on 5 columns", "counted 3/3", "fedactors model show samples/Hospitals/model.safetensors", "healthy,", ": sound"],
+            word => Assert.Contains(word, output, StringComparison.Ordinal));
+    }
+
+    private static void AssertAsOnPage(string name, string output, params string[] words) => Assert.All(words, word =>
+    {
+        Assert.Contains(word, output, StringComparison.Ordinal);
+        Assert.Contains(word, File.ReadAllText(Path.Combine(Cluster.Root, "samples", name, "README.md")), StringComparison.Ordinal);
+    });
+
+    /// <summary>Copies a sample, and puts a command beside it that is named as the installed tool.</summary>
+    private void Copy(string name)
+    {
+        _directory.CreateSubdirectory($"samples/{name}");
+        foreach (string file in (string[])["common.sh", $"{name}/Data.cs", $"{name}/run", $"{name}/run.conf"])
+        {
+            File.Copy(Path.Combine(Cluster.Root, "samples", file), Path.Combine(_directory.FullName, "samples", file));
+        }
+
+        string program = Path.GetFullPath(Path.Combine(AppContext.BaseDirectory, "..", "..", "FedActors.Cli", "release", "FedActors.Cli.dll"));
+        File.WriteAllText(Path.Combine(_directory.CreateSubdirectory("tools").FullName, "fedactors"), $"#!/bin/sh\nexec dotnet '{program}' \"$@\"\n");
+    }
+
+    private async Task<string> RunAsync(string command, int code = 0)
+    {
+        var start = new ProcessStartInfo("bash", ["-c", $"chmod +x tools/fedactors && PATH=\"$PWD/tools:$PATH\" FEDACTORS=fedactors {command} 2>&1"])
+        {
+            WorkingDirectory = _directory.FullName,
+            RedirectStandardOutput = true,
+        };
+        using Process process = Process.Start(start)!;
+        string output = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
+        await process.WaitForExitAsync(TestContext.Current.CancellationToken);
+        Assert.True(process.ExitCode == code, output);
+        return output;
     }
 }
