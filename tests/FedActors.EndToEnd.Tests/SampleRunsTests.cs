@@ -14,7 +14,7 @@ public sealed class SampleRunsTests : IDisposable
 
     [Theory]
     [InlineData("Phones", "accuracy 72.5 %, loss 0.6484")]
-    [InlineData("Banks", "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.1890")]
+    [InlineData("Banks", "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.2053")]
     [InlineData("Traffic", "mean absolute error 15.6827, mean squared error 683.6163", "1 min 24 s virtual")]
     public async Task One_command_makes_the_data_and_prints_the_figures_of_the_page(string name, params string[] words)
     {

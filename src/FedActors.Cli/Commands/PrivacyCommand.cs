@@ -117,9 +117,8 @@ internal static class PlannedFile
             throw new UsageException($"{file} does not say how many examples a centre has (data.source = declared), on which its privacy depends; plan with --mechanism dp-sgd --examples N.");
         }
 
-        // Who has the fewest examples spends the most.
         FederatedTask task = FederatedTaskFactory.Create(options);
-        long fewest = Enumerable.Range(0, task.Centres).Min(centre => task.ExamplesOf(new ClientId(centre)));
-        return PrivacyPlanWords.Of(ExamplePlan.Of(run.Local, fewest, run.RoundsMax, task.Shape.Dimension));
+        IEnumerable<long> examples = Enumerable.Range(0, task.Centres).Select(centre => task.ExamplesOf(new ClientId(centre)));
+        return PrivacyPlanWords.Of(ExamplePlan.OfCostliest(run.Local, examples, run.RoundsMax, task.Shape.Dimension));
     }
 }

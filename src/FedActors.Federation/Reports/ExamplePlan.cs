@@ -6,7 +6,7 @@ internal sealed record ExamplePlan : NoisePlan
     /// <summary><c>dp-sgd</c> or <c>dp-ftrl</c>.</summary>
     public required string Mechanism { get; init; }
 
-    /// <summary>Examples of the centre; fewer cost more.</summary>
+    /// <summary>Examples of the centre.</summary>
     public required long Examples { get; init; }
 
     /// <summary>Examples in a step's batch, on average.</summary>
@@ -54,6 +54,17 @@ internal sealed record ExamplePlan : NoisePlan
             NoiseMultiplier = privacy.NoiseMultiplier,
             Curve = [.. EpsilonPoint.Stops(rounds).Select(round => new EpsilonPoint(round, accountant.Epsilon(ExampleUse.Of(local, examples, round), privacy.Delta)))],
         };
+    }
+
+    /// <summary>The plan of the centre that spends most. That need not be the smallest: one example beyond a whole batch is one more step in each pass.</summary>
+    /// <param name="examples">Of each centre.</param>
+    public static ExamplePlan OfCostliest(LocalTraining local, IEnumerable<long> examples, int rounds, int? dimension)
+    {
+        // Among centres with as many steps, the smallest draws each example most often.
+        long[] candidates = [.. examples.GroupBy(local.StepsOn, (_, alike) => alike.Min()).Order()];
+        double delta = Require(local, candidates[0]).Delta;
+        var accountant = new RdpAccountant();
+        return Of(local, candidates.MaxBy(count => accountant.Epsilon(ExampleUse.Of(local, count, rounds), delta)), rounds, dimension);
     }
 
     private static ExamplePrivacy Require(LocalTraining local, long examples)

@@ -34,7 +34,7 @@ internal static class PrivacyPlanWords
         [
             OnCoordinate("mean gradient", plan.StddevOfMean, plan.CoordinateSignal, plan.Dimension is null),
             .. plan.VectorSignal is { } signal ? (string[])[$"noise on the whole gradient of {plan.Dimension} parameters: {Times(1 / signal)} times the clip bound in each step"] : [],
-            "Accounted is a centre that takes part in every round; one with fewer examples, or with rounds of other runs, has spent more. Each centre keeps that account itself.",
+            "Accounted is a centre that takes part in every round; one with fewer examples, with one more step in a pass, or with rounds of other runs may have spent more. Each centre keeps that account itself.",
         ],
         JsonSerializer.Serialize(plan, ReportJson.Default.ExamplePlan));
 

@@ -54,6 +54,17 @@ public sealed class PrivacyPlanTests
     }
 
     [Fact]
+    public void A_run_is_planned_for_the_centre_that_spends_most_which_need_not_be_the_smallest()
+    {
+        var local = new LocalTraining { BatchSize = 100, ExamplePrivacy = new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 1.2, Delta = 1e-5 } };
+        long[] centres = [900, 250, 201, 200];
+
+        ExamplePlan plan = ExamplePlan.OfCostliest(local, centres, rounds: 3, dimension: null);
+
+        Assert.Equal((201, centres.Max(examples => ExamplePlan.Of(local, examples, rounds: 3, dimension: null).Epsilon)), (plan.Examples, plan.Epsilon));
+    }
+
+    [Fact]
     public void Node_writes_down_what_was_planned_for_its_examples()
     {
         FederationOptions options = Texts.Options("""
