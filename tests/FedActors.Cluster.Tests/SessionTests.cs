@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Remote;
 using FedActors.Cluster.Members;
 using FedActors.Cluster.Membership;
 using FedActors.Cluster.Messages;
@@ -65,6 +66,45 @@ public sealed class SessionTests
         await seed.SeesAsync("up", "up");
         await centre.SeesAsync("up", "up");
         Assert.NotSame(before, centre.Member.System);
+    }
+
+    [Fact]
+    public async Task A_data_centre_that_is_put_out_while_it_is_connected_and_silent_joins_anew()
+    {
+        using TestFederation federation = Federation();
+        await using SeedFixture one = await SeedFixture.Start(federation: federation);
+        await using RealMember seed = RealMember.Seed(federation, "seed-1", one), centre = RealMember.Centre(federation, "hospital-a", one);
+        seed.OfSeed!.Lead();
+        await Task.WhenAll(seed.SeesAsync("up", "up"), centre.SeesAsync("up", "up"));
+        var cluster = Akka.Cluster.Cluster.Get(seed.Member.System!);
+        await RealMember.Until(() => cluster.State.SeenBy.Count == 2, "the end of the gossip");
+        int? before = seed.Member.ProcessOf(centre.Name);
+
+        // Akka's gossip of the Down races with the quarantine that follows it; here the quarantine wins.
+        ((IRemoteActorRefProvider)((ExtendedActorSystem)seed.Member.System!).Provider).Quarantine(centre.Name.Address, before);
+        await centre.SaysAsync("has ended the association");
+        cluster.Down(centre.Name.Address);
+
+        await RealMember.Until(() => seed.Member.ProcessOf(centre.Name) is { } now && now != 0 && now != before, "a new actor system of the data centre");
+        await Task.WhenAll(seed.SeesAsync("up", "up"), centre.SeesAsync("up", "up"));
+        Assert.Single(centre.Said, said => said.Contains("it joins again", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_seed_that_leaves_in_order_puts_none_of_its_data_centres_out()
+    {
+        using TestFederation federation = Federation();
+        await using SeedFixture one = await SeedFixture.Start(federation: federation), two = await SeedFixture.Start(federation: federation, leads: false);
+        await using RealMember first = RealMember.Seed(federation, "seed-1", one), second = RealMember.Seed(federation, "seed-2", two), centre = RealMember.Centre(federation, "hospital-a", one);
+        first.OfSeed!.Lead();
+        second.OfSeed!.Follow("seed-1", one.Address);
+        await Task.WhenAll(first.SeesAsync("up", "up", "up"), second.SeesAsync("up", "up", "up"), centre.SeesAsync("up", "up", "up"));
+        ActorSystem before = centre.Member.System!;
+
+        await first.Member.LeaveAsync(Patience);
+
+        await centre.SaysAsync("the connection with seed seed-1 in the cluster has ended");
+        Assert.Same(before, centre.Member.System);
     }
 
     [Fact]

@@ -44,7 +44,7 @@ internal readonly record struct Frame
     /// <summary>Whether the bytes of a frame say that it goes before others; nothing else of them is looked at.</summary>
     public static bool IsUrgentIn(ReadOnlySpan<byte> bytes) => bytes.Length > 1 && bytes[1] == 1;
 
-    /// <summary>The payload as the number that it is in <see cref="FrameKind.Greeting"/>; null where that has none.</summary>
+    /// <summary>The payload as the number that it is in <see cref="FrameKind.Greeting"/> and <see cref="FrameKind.PutOut"/>; null where that has none.</summary>
     public int? Process => Payload.Length == sizeof(int) ? BitConverter.ToInt32(Payload.Span) : null;
 
     public byte[] ToBytes()
@@ -73,9 +73,9 @@ internal readonly record struct Frame
             return $"has {span.Length} bytes; allowed are {HeadBytes} to {BytesMax}";
         }
 
-        if (span[0] is < (byte)FrameKind.Greeting or > (byte)FrameKind.Refused || span[1] > 1)
+        if (span[0] is < (byte)FrameKind.Greeting or > (byte)FrameKind.PutOut || span[1] > 1)
         {
-            return $"is of kind {span[0]} in lane {span[1]}; there are kinds 1 to {(byte)FrameKind.Refused} in lanes 0 and 1";
+            return $"is of kind {span[0]} in lane {span[1]}; there are kinds 1 to {(byte)FrameKind.PutOut} in lanes 0 and 1";
         }
 
         (long number, long acknowledged) = (BinaryPrimitives.ReadInt64LittleEndian(span[10..]), BinaryPrimitives.ReadInt64LittleEndian(span[18..]));
@@ -144,4 +144,7 @@ internal enum FrameKind : byte
 
     /// <summary>Something that the receiver has sent was refused; the payload says what and why. Nothing else ends by it.</summary>
     Refused = 8,
+
+    /// <summary>The cluster has put out the receiver's actor system with the number in the payload. From a seed to a data centre only.</summary>
+    PutOut = 9,
 }

@@ -4,7 +4,6 @@ using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
-using Akka.Remote;
 
 namespace FedActors.Cluster.Membership;
 
@@ -76,6 +75,15 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         ? cluster.State.Members.FirstOrDefault(member => member.Address == name.Address && member.Status != MemberStatus.Down)?.UniqueAddress.Uid ?? 0
         : null;
 
+    /// <summary>Starts anew if the actor system with that number is the present one; news of an earlier one changes nothing.</summary>
+    internal void OnPutOut(int? process)
+    {
+        if (_system is { } system && Akka.Cluster.Cluster.Get(system).SelfUniqueAddress.Uid == process)
+        {
+            _ = PutOutAsync(system);
+        }
+    }
+
     /// <summary>Leaves in order; the others find out by themselves where that takes too long.</summary>
     public Task LeaveAsync(TimeSpan timeMax) => InTurnAsync(async () =>
     {
@@ -141,7 +149,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         cluster.RegisterOnMemberUp(() => _ = UpAsync(cluster));
         cluster.RegisterOnMemberRemoved(() => _ = PutOutAsync(system));
         Action putOut = () => _ = PutOutAsync(system);
-        system.ActorOf(Props.Create(() => new Listener(putOut)), "put-out");
+        system.ActorOf(Props.Create(() => new PutOutListener(putOut, seed)), "put-out");
         system.ActorOf(Props.Create(() => new UndeliveredMessages(say)), "untravelled");
         system.ActorOf(Props.Create(() => new AggregatorProxy(() => _contact, () => Run())), AggregatorProxy.Path["/user/".Length..]);
         return system;
@@ -215,23 +223,6 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         finally
         {
             _turn.Release();
-        }
-    }
-
-    private sealed class Listener : ReceiveActor
-    {
-        public Listener(Action putOut)
-        {
-            Receive<ThisActorSystemQuarantinedEvent>(_ => putOut());
-            Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
-
-            // Akka removes a member that was put out only once it is away; its process may still be there, and begin anew. Data centres do not talk with each other.
-            var cluster = Akka.Cluster.Cluster.Get(Context.System);
-            Receive<ClusterEvent.CurrentClusterState>(_ => { });
-            Receive<ClusterEvent.MemberDowned>(
-                put => put.Member.Address != cluster.SelfAddress && (put.Member.HasRole(MemberName.SeedRole) || cluster.SelfRoles.Contains(MemberName.SeedRole)),
-                put => ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider).Quarantine(put.Member.Address, put.Member.UniqueAddress.Uid));
-            cluster.Subscribe(Self, typeof(ClusterEvent.MemberDowned));
         }
     }
 }

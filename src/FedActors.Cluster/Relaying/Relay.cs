@@ -68,6 +68,10 @@ internal sealed class Relay : IFrameRoute
         }
     }
 
+    /// <summary>Tells a data centre that is connected here which of its actor systems is out. Akka tells only a member that writes, and data centres only answer.</summary>
+    public void TellPutOut(MemberName centre, int process) => LineTo(centre)?.Outgoing.TryAdd(
+        new Frame { Kind = FrameKind.PutOut, Sender = _port.Self, Receiver = centre, Payload = BitConverter.GetBytes(process) }.ToBytes(), isUrgent: true);
+
     void IFrameRoute.Send(in Frame frame) => Pass(frame, frame.ToBytes(), isOwn: true);
 
     /// <summary>A connection is over. The member is still there where it has another one.</summary>

@@ -9,6 +9,9 @@ internal sealed class Uplink(AssociationTable port)
     /// </summary>
     public Action<MemberName, int?>? Connected { get; set; }
 
+    /// <summary>Told the number of this member's actor system that the cluster has put out.</summary>
+    public Action<int?>? PutOut { get; init; }
+
     /// <summary>There is a connection. It carries all frames once the seed has greeted; one before it may still stand.</summary>
     public IChannelEnd Attach(ChannelQueue outgoing) => new Line(this, outgoing);
 
@@ -32,6 +35,10 @@ internal sealed class Uplink(AssociationTable port)
                 Carry();
 
                 uplink.Connected?.Invoke(frame.Sender, frame.Process);
+            }
+            else if (frame.Kind == FrameKind.PutOut)
+            {
+                uplink.PutOut?.Invoke(frame.Process);
             }
             else if (FrameGuard.Objection(frame) is { } objection)
             {

@@ -19,7 +19,7 @@ internal static class FrameGuard
         }
 
         string? flaw = frame.Sender != from ? $"sends a frame as {frame.Sender}; its certificate lets it speak only for itself"
-            : frame.Kind is FrameKind.Greeting or FrameKind.Here or FrameKind.Gone ? $"sends a frame of the kind {frame.Kind}, which only seeds send"
+            : frame.Kind is FrameKind.Greeting or FrameKind.Here or FrameKind.Gone or FrameKind.PutOut ? $"sends a frame of the kind {frame.Kind}, which only seeds send"
             : !frame.Receiver.IsSeed ? $"writes to {frame.Receiver}; data centres talk with seeds only"
             : null;
         return flaw is null ? Objection(frame) : $"{from} {flaw}.";
