@@ -17,7 +17,7 @@ internal static class PageBench
     // With the first site's row all of the page is drawn.
     private const string Site = "#sites tbody tr";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3), Every = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3), Every = TimeSpan.FromSeconds(2), RoundTripMax = TimeSpan.FromMilliseconds(100);
 
     public static void Run(BenchReport report)
     {
@@ -103,17 +103,20 @@ internal static class PageBench
         double without = Share(seed, time);
         using var closed = new CancellationTokenSource();
         var client = new SeedClient(transport, [seed.Address]);
-        Task[] pages = [.. Enumerable.Range(0, Pages).Select(page => WatchAsync(client, Every * ((double)page / Pages), closed.Token))];
+        Task[] pages = [.. Enumerable.Range(0, Pages).Select(page => WatchAsync(client, Every * page / Pages, RoundTripMax * page / Pages, closed.Token))];
         Thread.Sleep(Every * 2);
         double with = Share(seed, time);
+
+        // A page that has failed costs nothing, and must not pass for a cheap one.
+        Array.Find(pages, page => page.IsFaulted)?.GetAwaiter().GetResult();
         closed.Cancel();
         Task.WhenAll(pages).ContinueWith(_ => { }, TaskScheduler.Default).GetAwaiter().GetResult();
         report.Ours($"what {Pages} open pages take of a core", 100 * (with - without), "%", atMost: 2, note: string.Create(
             CultureInfo.InvariantCulture, $"the seed takes {100 * with:0.0} % with them, {100 * without:0.0} % without"));
     }
 
-    /// <summary>Asks as the page does: for what it does not have.</summary>
-    private static async Task WatchAsync(SeedClient client, TimeSpan offset, CancellationToken closed)
+    /// <summary>Asks as the page does: for what it does not have, and when the seed says, later by the way between them.</summary>
+    private static async Task WatchAsync(SeedClient client, TimeSpan offset, TimeSpan roundTrip, CancellationToken closed)
     {
         await Task.Delay(offset, closed);
         string known = "";
@@ -124,7 +127,7 @@ internal static class PageBench
             JsonNode told = JsonNode.Parse(answer.Body)!;
             last = told["rounds"]!["numbers"]!.AsArray() is [.., { } round] ? (int)round : last;
             known = $"?run=bench&after={last}&heard={told["heard"]}";
-            await Task.Delay(Every, closed);
+            await Task.Delay(TimeSpan.FromMilliseconds((int)told["askInMillis"]!) + roundTrip, closed);
         }
     }
 

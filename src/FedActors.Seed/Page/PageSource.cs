@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>
-/// What the page shows. However many pages are open, the store is asked once a second, and only while somebody looks. Safe for many threads.
+/// What the page shows. However many pages are open, the store is asked at most once a second, and only while somebody looks. Safe for many threads.
 /// </summary>
 internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, TimeProvider time) : IPageSource
 {
@@ -24,7 +24,12 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
 
     public async Task<byte[]> ReadAsync(PeerIdentity who, string? run, int after, long heard, string? measure, CancellationToken cancellation)
     {
-        Look look = await PresentAsync(cancellation);
+        byte[] answer = AnswerOf(await PresentAsync(cancellation), who, run, after, heard, measure);
+        return PageBeat.AddTo(answer, time.GetUtcNow());
+    }
+
+    private byte[] AnswerOf(Look look, PeerIdentity who, string? run, int after, long heard, string? measure)
+    {
         (int Round, long Heard) known = run is not null && run == look.Status.Run?.RunId ? (after, heard) : default;
         (string, int, long, string?) reader = (who.Role == PeerRole.Node ? who.Name : "", known.Round, known.Heard, measure);
         if (look.Answers.TryGetValue(reader, out byte[]? answer))
