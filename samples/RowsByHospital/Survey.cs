@@ -7,12 +7,19 @@ namespace RowsByHospital;
 /// <summary>Asks each hospital as soon as it is a member.</summary>
 internal sealed class Survey : ReceiveActor
 {
+    private readonly HashSet<string> _answered = [];
+
     public Survey(ILogger<Survey> log)
     {
         Cluster.Get(Context.System).Subscribe(Self, typeof(ClusterEvent.MemberUp));
         Receive<ClusterEvent.CurrentClusterState>(state => state.Members.Where(member => member.Status == MemberStatus.Up).ToList().ForEach(Ask));
         Receive<ClusterEvent.MemberUp>(up => Ask(up.Member));
-        Receive<RowCount>(count => log.LogInformation("{Hospital} has {Rows} rows", count.Hospital, count.Rows));
+        Receive<CountAnswers>(_ => Sender.Tell(_answered.Count));
+        Receive<RowCount>(count =>
+        {
+            log.LogInformation("{Hospital} has {Rows} rows", count.Hospital, count.Rows);
+            _answered.Add(count.Hospital);
+        });
     }
 
     private static void Ask(Member member)
@@ -22,4 +29,7 @@ internal sealed class Survey : ReceiveActor
             Context.ActorSelection($"{member.Address}/user/rows").Tell(new CountRows());
         }
     }
+
+    /// <summary>Asks how many hospitals have answered.</summary>
+    public sealed record CountAnswers;
 }

@@ -1,6 +1,11 @@
 using System.Net;
 using System.Net.Sockets;
+using Akka.Actor;
+using Akka.Hosting;
+using FedActors.Cluster.Membership;
+using FedActors.Cluster.Messages;
 using FedActors.Network.Identity;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 
 namespace RowsByHospital;
@@ -19,7 +24,7 @@ internal static class Trial
         string address = $"https://localhost:{port}";
         File.WriteAllText(Path.Combine(directory, "run.conf"), $$"""
             name = hospitals
-            run { rounds = 1000000, time-budget = 8s, cohort = {{Hospitals.Length}}, members-min = {{Hospitals.Length}}, uploads-min = 2 }
+            run { rounds = 20, cohort = {{Hospitals.Length}}, members-min = {{Hospitals.Length}}, uploads-min = 2 }
             """);
         var authority = CertificateAuthority.Init(Path.Combine(directory, "ca"), "hospitals", TimeSpan.FromDays(30));
         string Kit(PeerRole role, string name, string settings)
@@ -31,15 +36,45 @@ internal static class Trial
             return kit;
         }
 
-        List<IHost> members = [Seed.Create(Kit(PeerRole.Seed, "seed-1", "data.source = declared\nseed-node.exit-when-run-ends = true\n"))];
+        IHost seed = Seed.Create(Kit(PeerRole.Seed, "seed-1", "data.source = declared\n"));
+        List<IHost> members = [seed];
         foreach ((int i, string name) in Hospitals.Index())
         {
-            string kit = Kit(PeerRole.Node, name, "data { source = csv, csv { file = patients.csv, label = outcome } }\nnode.exit-when-run-ends = true\n");
+            string kit = Kit(PeerRole.Node, name, "data { source = csv, csv { file = patients.csv, label = outcome } }\n");
             File.WriteAllLines(Path.Combine(kit, "patients.csv"), Patients(rows: 200 + (100 * i), seed: i).Prepend("age,pressure,outcome"));
             members.Add(Hospital.Create(kit));
         }
 
-        await Task.WhenAll(members.Select(member => member.RunAsync()));
+        CancellationToken stopping = seed.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        try
+        {
+            await TrainAndSurveyAsync(seed, members[1..], stopping);
+        }
+        catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+        {
+            // Ctrl-C, or the seed has said why it ends.
+        }
+
+        foreach (IHost member in Enumerable.Reverse(members))
+        {
+            await member.StopAsync();
+            member.Dispose();
+        }
+
+        Directory.Delete(directory, recursive: true);
+    }
+
+    /// <summary>Starts the hospitals once the seed's actors are there, and waits for all answers and the last round.</summary>
+    private static async Task TrainAndSurveyAsync(IHost seed, List<IHost> hospitals, CancellationToken stopping)
+    {
+        await seed.StartAsync(stopping);
+        IActorRef survey = await seed.Services.GetRequiredService<IRequiredActor<Survey>>().GetAsync(stopping);
+        IActorRef aggregator = await seed.Services.GetRequiredService<IRequiredActor<AggregatorProxy>>().GetAsync(stopping);
+        await Task.WhenAll(hospitals.Select(hospital => hospital.StartAsync(stopping)));
+        while (await survey.Ask<int>(new Survey.CountAnswers(), stopping) < hospitals.Count || (await aggregator.Ask<RunState>(new GetRunState(), stopping)).Phase != "ended")
+        {
+            await Task.Delay(TimeSpan.FromMilliseconds(100), stopping);
+        }
     }
 
     private static IEnumerable<string> Patients(int rows, int seed)

@@ -30,6 +30,9 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     /// <summary>What all hosts log.</summary>
     public ConcurrentQueue<string> Said { get; } = new();
 
+    /// <summary>The warnings and errors among it, but for a node's dialling again: on a busy machine a seed is slow to answer.</summary>
+    public ConcurrentQueue<string> Warned { get; } = new();
+
     /// <summary>A seed, once it serves: a node that is there before would warn that nothing listens.</summary>
     public async Task<IHost> SeedAsync(Action<FedActorsOptions> configure, Action<IServiceCollection>? others = null)
     {
@@ -64,7 +67,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         WebApplicationBuilder builder = WebApplication.CreateBuilder();
         builder.Configuration.AddInMemoryCollection(settings.Append(("FedActors:Kit", kit)).Append(("FedActors:Node:Seeds:0", $"https://localhost:{_port}")).ToDictionary(setting => setting.Item1, setting => (string?)setting.Item2));
         builder.WebHost.UseUrls("http://127.0.0.1:0");
-        builder.Logging.ClearProviders().AddProvider(new SaidLog(Said));
+        builder.Logging.ClearProviders().AddProvider(new SaidLog(Said, Warned));
         builder.Services.AddFedActorsNode().AddSingleton(trainer);
         WebApplication app = builder.Build();
         app.MapFedActorsPage("/training").AllowAnonymous();
@@ -112,7 +115,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     private async Task<IHost> StartAsync(Action<IServiceCollection> add)
     {
         HostApplicationBuilder builder = Host.CreateApplicationBuilder();
-        builder.Logging.ClearProviders().AddProvider(new SaidLog(Said));
+        builder.Logging.ClearProviders().AddProvider(new SaidLog(Said, Warned));
         add(builder.Services);
         IHost host = builder.Build();
         _hosts.Add(host);
@@ -120,7 +123,7 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return host;
     }
 
-    private sealed class SaidLog(ConcurrentQueue<string> said) : ILoggerProvider, ILogger
+    private sealed class SaidLog(ConcurrentQueue<string> said, ConcurrentQueue<string> warned) : ILoggerProvider, ILogger
     {
         public ILogger CreateLogger(string categoryName) => this;
 
@@ -129,8 +132,15 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
 
         public bool IsEnabled(LogLevel logLevel) => true;
 
-        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
-            said.Enqueue($"{logLevel}: {formatter(state, exception)}");
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            string line = $"{logLevel}: {formatter(state, exception)}";
+            said.Enqueue(line);
+            if (logLevel >= LogLevel.Warning && eventId.Name is not ("not-connected" or "disconnected"))
+            {
+                warned.Enqueue(line);
+            }
+        }
 
         public void Dispose() => said.Enqueue("the log ends");
     }

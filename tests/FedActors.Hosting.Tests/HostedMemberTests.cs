@@ -65,7 +65,7 @@ public sealed class HostedMemberTests
         }
 
         await AskAllAsync(atSeed, count: 3, "after");
-        Assert.DoesNotContain(federation.Said, said => said.StartsWith("Warning", StringComparison.Ordinal) || said.StartsWith("Error", StringComparison.Ordinal));
+        Assert.True(federation.Warned.IsEmpty, string.Join('\n', federation.Warned));
     }
 
     [Fact]
@@ -84,7 +84,7 @@ public sealed class HostedMemberTests
         await AskAllAsync(atSeed, count: 3, "after");
 
         await federation.StopAsync();
-        Assert.DoesNotContain(federation.Said, said => said.StartsWith("Warning", StringComparison.Ordinal) || said.StartsWith("Error", StringComparison.Ordinal));
+        Assert.True(federation.Warned.IsEmpty, string.Join('\n', federation.Warned));
     }
 
     [Fact]
@@ -99,6 +99,18 @@ public sealed class HostedMemberTests
         await federation.SaysAsync("the cluster has its 1 data centres (seed-node.limits.members); this one takes part in rounds as a guest");
         await federation.SaysAsync("counted 2/2");
         Assert.DoesNotContain(federation.Said, said => said.Contains("node ben is a member", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_node_that_is_to_exit_with_the_run_stops_its_program()
+    {
+        await using var federation = new Federation();
+        await federation.SeedAsync(member => Array.ForEach(["run.rounds=2", "run.cohort=1", "run.members-min=1"], member.Settings.Add));
+        IHost anna = await federation.NodeAsync("anna", 0, member => member.Settings.Add("node.exit-when-run-ends=true"));
+
+        await anna.WaitForShutdownAsync(Cancellation).WaitAsync(Patience, Cancellation);
+
+        Assert.Contains(federation.Said, said => said.Contains("round 2: 40 examples", StringComparison.Ordinal));
     }
 
     [Fact]

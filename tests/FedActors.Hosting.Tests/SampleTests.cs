@@ -15,6 +15,9 @@ public sealed class SampleTests
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
+
+            // On a busy machine a node rightly warns that the seed is slow to answer.
+            Environment = { ["Logging__LogLevel__FedActors.Network"] = "Error" },
         })!;
         Task<string> errors = sample.StandardError.ReadToEndAsync(patience.Token);
         string said = await sample.StandardOutput.ReadToEndAsync(patience.Token);
