@@ -13,6 +13,8 @@ namespace RowsByHospital;
 /// <summary>A federation on this machine: kits and made-up patients, then each member as a host of its own, in one process for once.</summary>
 internal static class Trial
 {
+    private const int RoundsMin = 20;
+
     private static readonly string[] Hospitals = ["anna", "ben", "carla"];
 
     public static async Task RunAsync(string directory)
@@ -24,7 +26,7 @@ internal static class Trial
         string address = $"https://localhost:{port}";
         File.WriteAllText(Path.Combine(directory, "run.conf"), $$"""
             name = hospitals
-            run { rounds = 20, cohort = {{Hospitals.Length}}, members-min = {{Hospitals.Length}}, uploads-min = 2 }
+            run { rounds = 1000000, cohort = {{Hospitals.Length}}, members-min = {{Hospitals.Length}}, uploads-min = 1 }
             """);
         var authority = CertificateAuthority.Init(Path.Combine(directory, "ca"), "hospitals", TimeSpan.FromDays(30));
         string Kit(PeerRole role, string name, string settings)
@@ -36,42 +38,39 @@ internal static class Trial
             return kit;
         }
 
-        IHost seed = Seed.Create(Kit(PeerRole.Seed, "seed-1", "data.source = declared\n"));
-        List<IHost> members = [seed];
+        using IHost seed = Seed.Create(Kit(PeerRole.Seed, "seed-1", "data.source = declared\n"));
+        List<IHost> hospitals = [];
         foreach ((int i, string name) in Hospitals.Index())
         {
             string kit = Kit(PeerRole.Node, name, "data { source = csv, csv { file = patients.csv, label = outcome } }\n");
             File.WriteAllLines(Path.Combine(kit, "patients.csv"), Patients(rows: 200 + (100 * i), seed: i).Prepend("age,pressure,outcome"));
-            members.Add(Hospital.Create(kit));
+            hospitals.Add(Hospital.Create(kit));
         }
 
         CancellationToken stopping = seed.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
         try
         {
-            await TrainAndSurveyAsync(seed, members[1..], stopping);
+            await TrainAndSurveyAsync(seed, hospitals, stopping);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
             // Ctrl-C, or the seed has said why it ends.
         }
 
-        foreach (IHost member in Enumerable.Reverse(members))
-        {
-            await member.StopAsync();
-            member.Dispose();
-        }
-
+        await Task.WhenAll(hospitals.Select(hospital => hospital.StopAsync()));
+        await seed.StopAsync();
+        hospitals.ForEach(hospital => hospital.Dispose());
         Directory.Delete(directory, recursive: true);
     }
 
-    /// <summary>Starts the hospitals once the seed's actors are there, and waits for all answers and the last round.</summary>
+    /// <summary>Starts the hospitals once the seed's actors are there, and waits for all answers and some rounds.</summary>
     private static async Task TrainAndSurveyAsync(IHost seed, List<IHost> hospitals, CancellationToken stopping)
     {
         await seed.StartAsync(stopping);
         IActorRef survey = await seed.Services.GetRequiredService<IRequiredActor<Survey>>().GetAsync(stopping);
         IActorRef aggregator = await seed.Services.GetRequiredService<IRequiredActor<AggregatorProxy>>().GetAsync(stopping);
         await Task.WhenAll(hospitals.Select(hospital => hospital.StartAsync(stopping)));
-        while (await survey.Ask<int>(new Survey.CountAnswers(), stopping) < hospitals.Count || (await aggregator.Ask<RunState>(new GetRunState(), stopping)).Phase != "ended")
+        while (await survey.Ask<int>(new Survey.CountAnswers(), stopping) < hospitals.Count || (await aggregator.Ask<RunState>(new GetRunState(), stopping)).Committed < RoundsMin)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(100), stopping);
         }

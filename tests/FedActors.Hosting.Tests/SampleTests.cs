@@ -15,9 +15,6 @@ public sealed class SampleTests
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,
-
-            // On a busy machine a node rightly warns that the seed is slow to answer.
-            Environment = { ["Logging__LogLevel__FedActors.Network"] = "Error" },
         })!;
         Task<string> errors = sample.StandardError.ReadToEndAsync(patience.Token);
         string said = await sample.StandardOutput.ReadToEndAsync(patience.Token);
@@ -25,6 +22,8 @@ public sealed class SampleTests
 
         Assert.Equal((0, ""), (sample.ExitCode, await errors));
         Assert.All(["anna has 200 rows", "ben has 300 rows", "carla has 400 rows"], line => Assert.Contains(line, said, StringComparison.Ordinal));
-        Assert.All(said.Split('\n', StringSplitOptions.RemoveEmptyEntries), line => Assert.True(line.StartsWith("info: RowsByHospital", StringComparison.Ordinal) || line.Contains(" rows", StringComparison.Ordinal), line));
+
+        // On a busy machine members rightly warn of each other's slowness; HostedMemberTests looks at warnings.
+        Assert.DoesNotMatch("(?m)^(fail:|crit:|info: (?!RowsByHospital))", said);
     }
 }
