@@ -20,6 +20,14 @@ internal static class AkkaMessages
     /// <summary>The handshake of the member with that host.</summary>
     public static ByteString Handshake(string host) => Message((2, Message((2, Message((1, Message((1, ByteString.CopyFromUtf8("fedactors")), (2, ByteString.CopyFromUtf8(host)))))))));
 
+    /// <summary>A whole handshake, which Akka takes for that of the actor system with this number.</summary>
+    public static ByteString Handshake(string host, long process)
+    {
+        byte[] associate = [0x08, 1], port = [0x18, 1], uid = [0x11, .. BitConverter.GetBytes(process)];
+        ByteString origin = ByteString.CopyFrom([.. Message((1, ByteString.CopyFromUtf8("fedactors")), (2, ByteString.CopyFromUtf8(host))), .. port, .. Message((4, ByteString.CopyFromUtf8("fed")))]);
+        return Message((2, ByteString.CopyFrom([.. associate, .. Message((2, ByteString.CopyFrom([.. Message((1, origin)), .. uid])))])));
+    }
+
     /// <summary>A message as a serializer writes it.</summary>
     public static ByteString Payload(byte[] content, int serializer, string manifest) =>
         Write(output =>

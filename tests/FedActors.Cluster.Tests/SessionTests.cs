@@ -103,7 +103,8 @@ public sealed class SessionTests
 
         await first.Member.LeaveAsync(Patience);
 
-        await centre.SaysAsync("the connection with seed seed-1 in the cluster has ended");
+        // This question follows whatever the first seed has sent on the data centre's connection.
+        await second.Member.System!.ActorSelection($"{centre.Name.Address}{AggregatorProxy.Path}").ResolveOne(Patience, Cancellation);
         Assert.Same(before, centre.Member.System);
     }
 

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Akka.Actor.Dsl;
 using Akka.Cluster;
 using FedActors.Cluster.Members;
 
@@ -25,6 +26,26 @@ public sealed class StarTests
 
         await centre.Cluster.LeaveAsync(Cancellation).WaitAsync(Patience, Cancellation);
         await seed.SeesAsync(1);
+    }
+
+    [Fact]
+    public async Task A_data_centre_still_hears_its_seed_after_an_association_that_the_seed_has_abandoned()
+    {
+        await using TestMember seed = TestMember.Seed("zulu"), centre = TestMember.Centre("alpha");
+        using var line = LocalLine.Between(seed, centre);
+        Inbox atSeed = Inbox.Create(seed.System), atCentre = Inbox.Create(centre.System);
+        seed.System.ActorOf(ear => ear.ReceiveAny((word, _) => atSeed.Receiver.Tell(word)), "ear");
+        centre.System.ActorOf(ear => ear.ReceiveAny((word, _) => atCentre.Receiver.Tell(word)), "ear");
+        centre.System.ActorSelection($"{seed.Name.Address}/user/ear").Tell("here");
+        Assert.Equal("here", await atSeed.ReceiveAsync(Patience));
+
+        // As if opened while the data centre started anew, by a writer that Akka has replaced since.
+        var stray = seed.Port.Open(centre.Name);
+        stray.Write(AkkaMessages.Handshake(seed.Name.Host, seed.Cluster.SelfUniqueAddress.Uid));
+        stray.Write(AkkaMessages.ToActor($"{centre.Name.Address}/user/ear", [7]));
+        Assert.Equal([7], (byte[])await atCentre.ReceiveAsync(Patience));
+
+        Assert.Equal("later", await AskAsync(seed, centre, "later"));
     }
 
     [Fact]

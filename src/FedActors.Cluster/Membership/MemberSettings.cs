@@ -20,6 +20,8 @@ internal static class MemberSettings
             enabled-transports = ["akka.remote.fed"]
             fed.transport-class = "FedActors.Cluster.Transport.MemberTransport, FedActors.Cluster"
             fed.applied-adapters = []
+            # Each side writes on an association that it has opened. Where both open one at once, Akka otherwise may stop reading the one that the other side writes on.
+            use-passive-connections = off
           }
           cluster {
             seed-nodes = []

@@ -5,8 +5,11 @@ using Akka.Remote;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>Hears that the cluster has put this member out, and cuts off others that it has put out.</summary>
-internal sealed class PutOutListener : ReceiveActor
+internal sealed class PutOutListener : ReceiveActor, IWithTimers
 {
+    // A data centre that begins anew in this time replaces its old member, without the warning that Akka gives of a quarantine.
+    private static readonly TimeSpan RestartUsual = TimeSpan.FromSeconds(1);
+
     private readonly Akka.Cluster.Cluster _cluster = Akka.Cluster.Cluster.Get(Context.System);
     private readonly SeedSetup? _seed;
 
@@ -18,16 +21,33 @@ internal sealed class PutOutListener : ReceiveActor
         _seed = seed;
         Receive<ThisActorSystemQuarantinedEvent>(_ => putOut());
         Receive<ClusterEvent.CurrentClusterState>(_ => { });
-        Receive<ClusterEvent.MemberDowned>(downed =>
+        Receive<ClusterEvent.MemberDowned>(downed => OnDowned(downed.Member));
+        Receive<Member>(centre =>
         {
-            TellCentre(downed.Member);
-            CutOff(downed.Member);
+            if (_cluster.State is var state && state.Members.Except(state.Unreachable).Any(member => member.UniqueAddress == centre.UniqueAddress))
+            {
+                CutOff(centre);
+            }
         });
 
         // A seed that follows may hear of the removal alone.
         Receive<ClusterEvent.MemberRemoved>(removed => TellCentre(removed.Member));
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
         _cluster.Subscribe(Self, typeof(ClusterEvent.MemberDowned), typeof(ClusterEvent.MemberRemoved));
+    }
+
+    public ITimerScheduler Timers { get; set; } = null!;
+
+    private void OnDowned(Member member)
+    {
+        if (member.HasRole(MemberName.SeedRole))
+        {
+            CutOff(member);
+            return;
+        }
+
+        TellCentre(member);
+        Timers.StartSingleTimer(member.UniqueAddress, member, RestartUsual);
     }
 
     private void TellCentre(Member member)
