@@ -80,7 +80,7 @@ public sealed class SessionTests
         await RealMember.Until(() => cluster.State.SeenBy.Count == 2, "the end of the gossip");
         int? before = seed.Member.ProcessOf(centre.Name);
 
-        // Akka's gossip of the Down races with the quarantine that follows it; here the quarantine wins.
+        // After a quarantine, Akka's gossip of the Down does not arrive.
         ((IRemoteActorRefProvider)((ExtendedActorSystem)seed.Member.System!).Provider).Quarantine(centre.Name.Address, before);
         await centre.SaysAsync("has ended the association");
         cluster.Down(centre.Name.Address);

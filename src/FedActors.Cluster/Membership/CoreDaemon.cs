@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Akka.Remote;
 
 namespace FedActors.Cluster.Membership;
 
@@ -16,6 +17,12 @@ internal sealed class CoreDaemon(ActorSystem system)
     /// as they are unless they are leaving. It never asks for a member again that was named here.
     /// </summary>
     public void GoOnWithout(UniqueAddress member) => _daemon.Tell(ExitingConfirmed(member));
+
+    /// <summary>
+    /// That actor system counts as away for good, whoever answers at its address. A quarantine by Akka.Remote has this effect only while nothing has been
+    /// written to a successor.
+    /// </summary>
+    public void MarkEnded(UniqueAddress member) => _daemon.Tell(new QuarantinedEvent(member.Address, member.Uid));
 
     /// <summary>Sends a member the newest state of the cluster at once.</summary>
     public void Inform(Address member) => _daemon.Tell(SendGossipTo(member));

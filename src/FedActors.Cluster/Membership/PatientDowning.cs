@@ -59,6 +59,12 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                     _daemon.GoOnWithout(member.UniqueAddress);
                 }
 
+                // Akka removes a member that was put out only once it is away, and lets no successor join before. Its connection may stand all the while.
+                if (member.Status == MemberStatus.Down && !isAway)
+                {
+                    _daemon.MarkEnded(member.UniqueAddress);
+                }
+
                 // One that was leaving when its connection ended has left.
                 bool isOut = away > _setup.AwayMax || member.Status is MemberStatus.Leaving or MemberStatus.Exiting
                     || (MemberName.Of(member.Address) is { } name && _setup.Relay.ConnectedMembers.IsExpelled(name));
