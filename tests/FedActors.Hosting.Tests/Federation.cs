@@ -109,8 +109,12 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         await StopAsync();
         _hosts.ForEach(host => host.Dispose());
         _federation.Dispose();
-        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', Said));
+
+        // Thousands of rounds would hide the lines that explain a failure.
+        TestContext.Current.TestOutputHelper?.WriteLine(string.Join('\n', Said.Where(said => !IsOfRound(said)).Concat(Said.Where(IsOfRound).TakeLast(3))));
     }
+
+    private static bool IsOfRound(string said) => said.StartsWith("Information: round ", StringComparison.Ordinal) || said.Contains("the model of round", StringComparison.Ordinal);
 
     private async Task<IHost> StartAsync(Action<IServiceCollection> add)
     {

@@ -142,13 +142,15 @@ public sealed class HostedMemberTests
         using var patience = new CancellationTokenSource(Patience);
         while (true)
         {
-            string[] up = await porter.Ask<string[]>(new GetMembers(), Patience, Cancellation);
+            Member[] all = await porter.Ask<Member[]>(new GetMembers(), Patience, Cancellation);
+            string[] up = [.. all.Where(member => member.Status == MemberStatus.Up).Select(member => $"{member.Address}")];
             if (up.Length == count)
             {
                 return up;
             }
 
-            await Task.Delay(50, patience.Token);
+            Assert.False(patience.IsCancellationRequested, $"{count} members should be up: {string.Join(", ", all.Select(member => $"{member.Address.Host} {member.Status}"))}");
+            await Task.Delay(50, Cancellation);
         }
     }
 
@@ -166,7 +168,7 @@ public sealed class HostedMemberTests
         public Porter()
         {
             var cluster = Akka.Cluster.Cluster.Get(Context.System);
-            Receive<GetMembers>(_ => Sender.Tell(cluster.State.Members.Where(member => member.Status == MemberStatus.Up).Select(member => $"{member.Address}").ToArray()));
+            Receive<GetMembers>(_ => Sender.Tell(cluster.State.Members.ToArray()));
             Receive<PutOut>(who => cluster.Down(Address.Parse(who.Address)));
             Receive<PassOn>(word => Context.ActorSelection($"{word.Address}/user/porter").Tell(new Word(word.Text), Sender));
             Receive<Word>(word => Sender.Tell(word));
