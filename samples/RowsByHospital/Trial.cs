@@ -47,14 +47,15 @@ internal static class Trial
             hospitals.Add(Hospital.Create(kit));
         }
 
-        CancellationToken stopping = seed.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        using var stopping = CancellationTokenSource.CreateLinkedTokenSource(
+            [.. hospitals.Append(seed).Select(member => member.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping)]);
         try
         {
-            await TrainAndSurveyAsync(seed, hospitals, stopping);
+            await TrainAndSurveyAsync(seed, hospitals, stopping.Token);
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // Ctrl-C, or the seed has said why it ends.
+            // Ctrl-C, or a member has said why it ends.
         }
 
         await Task.WhenAll(hospitals.Select(hospital => hospital.StopAsync()));
