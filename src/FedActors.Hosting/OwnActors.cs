@@ -67,7 +67,7 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
     public async Task StartAsync(ActorSystem system)
     {
         ActorServices services = _services!;
-        services.Registry.Register<AggregatorProxy>(await system.ActorSelection(AggregatorProxy.Path).ResolveOne(TimeSpan.FromSeconds(5)));
+        services.Registry.Register<AggregatorProxy>(await system.ActorSelection(AggregatorProxy.Path).ResolveOne(TimeSpan.FromMinutes(2)));
         Task starting = services.StartAsync();
         if (await Task.WhenAny(starting, Task.Delay(StartUsual)) != starting)
         {

@@ -13,7 +13,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
             Refused = (by, reason) => say($"refused by {by} in the cluster: {reason}"),
         };
         Member = new ClusterMember(port, seed: null, say, options);
-        _uplink = new Uplink(port) { Connected = (seed, process) => _ = Member.JoinAsync(seed, process), PutOut = Member.OnPutOut };
+        _uplink = new Uplink(port) { Connected = Member.OnGreeting, PutOut = Member.OnPutOut };
         if (options?.Actors is not null)
         {
             _ = Member.BeginAsync();

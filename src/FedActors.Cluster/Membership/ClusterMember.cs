@@ -45,7 +45,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
     /// <summary>Joins the cluster of that seed, unless this is a member already; a seed that names itself begins one.</summary>
     /// <param name="known">By which process the cluster knows this member, as the seed says; another one than this has been put out. Null where it cannot say.</param>
-    public Task JoinAsync(MemberName contact, int? known = null)
+    /// <param name="contactProcess">The seed's own process; null where it has not said it.</param>
+    public Task JoinAsync(MemberName contact, int? known = null, int? contactProcess = null)
     {
         // What the seed says is of this moment: by the time that it is this call's turn, the seed may have let this member in.
         ActorSystem? forgotten = known is not null && _system is { } present && IsMember(present) && Akka.Cluster.Cluster.Get(present).SelfUniqueAddress.Uid != known ? present : null;
@@ -57,7 +58,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
                 return;
             }
 
-            if ((forgotten is not null && forgotten == _system) || (known is not null && ProcessOf(contact) == 0))
+            if ((forgotten is not null && forgotten == _system) || (known is not null && IsStranger(contact, contactProcess)))
             {
                 await StartAnewAsync();
             }
@@ -74,6 +75,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     internal int? ProcessOf(MemberName name) => _system is { } system && Akka.Cluster.Cluster.Get(system) is var cluster && cluster.SelfMember.Status == MemberStatus.Up
         ? cluster.State.Members.FirstOrDefault(member => member.Address == name.Address && member.Status != MemberStatus.Down)?.UniqueAddress.Uid ?? 0
         : null;
+
+    internal void OnGreeting(Greeting greeting) => _ = JoinAsync(greeting.Seed, greeting.Known, greeting.SeedProcess);
 
     /// <summary>Starts anew if the actor system with that number is the present one; news of an earlier one changes nothing.</summary>
     internal void OnPutOut(int? process)
@@ -108,6 +111,10 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     }
 
     private static bool IsMember(ActorSystem system) => Akka.Cluster.Cluster.Get(system).SelfMember.Status is not (MemberStatus.Removed or MemberStatus.Down);
+
+    /// <summary>Whether this is in a cluster in which it does not see that seed. Akka takes no news from a stranger, not even that it has joined.</summary>
+    private bool IsStranger(MemberName contact, int? process) => _system is { } system && IsMember(system) && !Akka.Cluster.Cluster.Get(system).State.Members.Any(
+        member => member.Address == contact.Address && member.Status != MemberStatus.Down && (process is null || member.UniqueAddress.Uid == process));
 
     private async Task<ActorSystem> StartAsync()
     {

@@ -49,6 +49,12 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
                 _ = _here.Remove(gone) && _seen.Remove(gone);
             }
 
+            // Akka has made a data centre its leader, whom no seed believes: nobody would let this seed in. It starts anew, and begins a cluster.
+            if (_setup.Leads && _cluster.SelfMember.Status is MemberStatus.Joining or MemberStatus.WeaklyUp && state.Leader is { } first && MemberName.Of(first) is { IsSeed: false })
+            {
+                _cluster.Down(_cluster.SelfAddress);
+            }
+
             bool isWithLeader = _setup.Leader is { } leader && state.Unreachable.All(member => member.Address != leader.Address);
             foreach (Member member in state.Members.Where(member => member.Address != _cluster.SelfAddress))
             {

@@ -99,11 +99,11 @@ internal sealed class SeedMembership : IAsyncDisposable
     /// Two seeds may each have begun a cluster when the lead has changed while the first members joined. The one of the seed that leads stays: its followers, and
     /// their data centres, hear that it does not know them, and join it anew.
     /// </summary>
-    private void OnGreeting(MemberName from, int? known)
+    private void OnGreeting(Greeting greeting)
     {
-        if (known is not null && from == Leader)
+        if (greeting.Known is not null && greeting.Seed == Leader)
         {
-            _ = _member.JoinAsync(from, known);
+            _member.OnGreeting(greeting);
         }
     }
 

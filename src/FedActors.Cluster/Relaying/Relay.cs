@@ -8,7 +8,7 @@ internal sealed class Relay : IFrameRoute
 {
     private const int LocalBytesMax = 1 << 24;
 
-    // Held while lines come and go, so that of two that end at once one sees that none is left.
+    // Held while lines come and go, so that of two that end at once one sees that none is left, and a new one misses no news after its greeting.
     private readonly Lock _changing = new();
     private readonly ConcurrentDictionary<MemberName, RelayConnection[]> _lines = new();
     private readonly ChannelQueue _local = new(LocalBytesMax);
@@ -30,7 +30,7 @@ internal sealed class Relay : IFrameRoute
     public Func<MemberName, int?> ProcessOf { get; init; } = _ => null;
 
     /// <summary>Told the same of this seed, as another one's cluster knows it.</summary>
-    public Action<MemberName, int?>? Greeted { get; init; }
+    public Action<Greeting>? Greeted { get; init; }
 
     internal ConnectedMembers ConnectedMembers { get; }
 
@@ -38,9 +38,9 @@ internal sealed class Relay : IFrameRoute
     public IChannelEnd Attach(MemberName peer, ChannelQueue outgoing)
     {
         var line = new RelayConnection(this, peer, outgoing, _port.Time);
-        Greet(line);
         lock (_changing)
         {
+            Greet(line);
             _lines.AddOrUpdate(peer, [line], (_, others) => [.. others, line]);
             if (peer.IsSeed)
             {
@@ -59,18 +59,24 @@ internal sealed class Relay : IFrameRoute
     /// <summary>Says again by which processes the cluster knows those who are connected: this seed has just become a member of it.</summary>
     public void Greet()
     {
-        foreach (RelayConnection[] lines in _lines.Values)
+        lock (_changing)
         {
-            if (lines is [.., var line])
+            foreach (RelayConnection[] lines in _lines.Values)
             {
-                Greet(line);
+                Greet(lines[^1]);
             }
         }
     }
 
     /// <summary>Tells a data centre that is connected here which of its actor systems is out. Akka tells only a member that writes, and data centres only answer.</summary>
-    public void TellPutOut(MemberName centre, int process) => LineTo(centre)?.Outgoing.TryAdd(
-        new Frame { Kind = FrameKind.PutOut, Sender = _port.Self, Receiver = centre, Payload = BitConverter.GetBytes(process) }.ToBytes(), isUrgent: true);
+    public void TellPutOut(MemberName centre, int process)
+    {
+        var frame = new Frame { Kind = FrameKind.PutOut, Sender = _port.Self, Receiver = centre, Payload = BitConverter.GetBytes(process) };
+        lock (_changing)
+        {
+            LineTo(centre)?.Outgoing.TryAdd(frame.ToBytes(), isUrgent: true);
+        }
+    }
 
     void IFrameRoute.Send(in Frame frame) => Pass(frame, frame.ToBytes(), isOwn: true);
 
@@ -129,7 +135,7 @@ internal sealed class Relay : IFrameRoute
         switch (frame.Kind)
         {
             case FrameKind.Greeting:
-                Greeted?.Invoke(from, frame.Process);
+                Greeted?.Invoke(Greeting.Of(frame) with { Seed = from });
                 break;
             case FrameKind.Here:
                 ConnectedMembers.Enter(frame.Sender, from);
@@ -226,11 +232,8 @@ internal sealed class Relay : IFrameRoute
         _port.Replay(peer);
     }
 
-    private void Greet(RelayConnection line)
-    {
-        byte[] known = ProcessOf(line.Peer) is { } process ? BitConverter.GetBytes(process) : [];
-        line.Outgoing.TryAdd(new Frame { Kind = FrameKind.Greeting, Sender = _port.Self, Receiver = line.Peer, Payload = known }.ToBytes(), isUrgent: true);
-    }
+    private void Greet(RelayConnection line) =>
+        line.Outgoing.TryAdd(new Greeting(_port.Self, ProcessOf(line.Peer), ProcessOf(_port.Self)).To(line.Peer).ToBytes(), isUrgent: true);
 
     private void TellSeeds(FrameKind kind, MemberName member)
     {

@@ -3,11 +3,8 @@ namespace FedActors.Cluster.Relaying;
 /// <summary>A data centre's way into the cluster: the connection to whichever seed it has a session with. Safe for many threads.</summary>
 internal sealed class Uplink(AssociationTable port)
 {
-    /// <summary>
-    /// Told which seed is at the other side, with each new connection and when that seed becomes a member, and by the number of which process the cluster knows
-    /// this member: 0 where it does not know it, null where the seed cannot say.
-    /// </summary>
-    public Action<MemberName, int?>? Connected { get; set; }
+    /// <summary>Told of each greeting of the seed at the other side.</summary>
+    public Action<Greeting>? Connected { get; set; }
 
     /// <summary>Told the number of this member's actor system that the cluster has put out.</summary>
     public Action<int?>? PutOut { get; init; }
@@ -34,7 +31,7 @@ internal sealed class Uplink(AssociationTable port)
             {
                 Carry();
 
-                uplink.Connected?.Invoke(frame.Sender, frame.Process);
+                uplink.Connected?.Invoke(Greeting.Of(frame));
             }
             else if (frame.Kind == FrameKind.PutOut)
             {
