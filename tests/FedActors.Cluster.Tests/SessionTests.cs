@@ -45,7 +45,8 @@ public sealed class SessionTests
         }
 
         Assert.Equal(Enumerable.Range(0, 1000), await counted.Task.WaitAsync(Patience, Cancellation));
-        Assert.All(second.Member.Members, member => Assert.Equal("up", member.Status));
+        await second.SeesAsync("up", "up", "up");
+        Assert.DoesNotContain(centre.Said, said => said.Contains("it joins again", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -59,7 +60,6 @@ public sealed class SessionTests
         ActorSystem before = centre.Member.System!;
 
         one.Sessions.StepDown(new Refusal(Reasons.NoLeader, "nobody leads.", Retryable: true));
-        await seed.SeesAsync("up", "away");
         await seed.SeesAsync("up");
         one.Sessions.Lead(one.Terms);
 
@@ -82,7 +82,7 @@ public sealed class SessionTests
 
         // After a quarantine, Akka's gossip of the Down does not arrive.
         ((IRemoteActorRefProvider)((ExtendedActorSystem)seed.Member.System!).Provider).Quarantine(centre.Name.Address, before);
-        await centre.SaysAsync("has ended the association");
+        await seed.SeesAsync("up", "away");
         cluster.Down(centre.Name.Address);
 
         await RealMember.Until(() => seed.Member.ProcessOf(centre.Name) is { } now && now != 0 && now != before, "a new actor system of the data centre");

@@ -115,8 +115,7 @@ public sealed class StarTests
         await seed.SeesAsync(2);
 
         const string reason = "node beta wants to join with the role 'seed'; its certificate gives it the role 'centre' and no other.";
-        Assert.Contains(reason, seed.Refusals);
-        Assert.Contains(reason, liar.Refusals);
+        await RealMember.Until(() => seed.Refusals.Contains(reason) && liar.Refusals.Contains(reason), $"both sides to hear: {reason}");
         Assert.DoesNotContain(seed.Cluster.State.Members, member => member.Address == liar.Name.Address);
     }
 

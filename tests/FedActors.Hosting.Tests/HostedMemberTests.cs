@@ -40,6 +40,7 @@ public sealed class HostedMemberTests
             await Task.Delay(50, patience.Token);
         }
 
+        await MembersAsync(await ActorAsync<Porter>(anna), 3);
         await MembersAsync(atSeed, 3);
         Assert.Equal("again", (await atSeed.Ask<Word>(new PassOn(address, "again"), Patience, Cancellation)).Text);
         Assert.Equal("trial", (await (await ActorAsync<AggregatorProxy>(anna)).Ask<RunState>(new GetRunState(), Patience, Cancellation)).Run);
@@ -80,7 +81,8 @@ public sealed class HostedMemberTests
 
         await anna.StopAsync(Cancellation);
         await MembersAsync(atSeed, 2);
-        await federation.AgainAsync("anna", member => member.AddAkka(WithPorter));
+        anna = await federation.AgainAsync("anna", member => member.AddAkka(WithPorter));
+        await MembersAsync(await ActorAsync<Porter>(anna), 3);
         await AskAllAsync(atSeed, count: 3, "after");
 
         await federation.StopAsync();
