@@ -22,7 +22,7 @@ internal sealed class HostedMember(
         var program = services.GetService(typeof(IConfiguration)) as IConfiguration;
         _path = Path.Combine(options.Kit ?? ProgramSettings.Kit(program) ?? ".", file);
         _terms = File.Exists(_path) ? read(_path, [.. ProgramSettings.Read(program), .. options.Settings], services) : null;
-        page.Terms = _terms;
+        (page.Terms, standing.Contact) = (_terms, _terms?.Contact);
         actors.Failed = error => _stop.Ask($"the program's actors do not start: {error.Message}", HostExit.Failed);
         return base.StartAsync(cancellationToken);
     }

@@ -1,5 +1,6 @@
 using FedActors.Cluster.Membership;
 using FedActors.Federation.Hosts;
+using FedActors.Network.Client;
 
 namespace FedActors.Hosting;
 
@@ -8,7 +9,8 @@ namespace FedActors.Hosting;
 /// <param name="Seeds">Where seeds are dialled.</param>
 /// <param name="Proxy">How, as <c>node.proxy</c> says it.</param>
 /// <param name="Run">Runs it until it is asked to stop.</param>
-internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run);
+/// <param name="Contact">Whether a seed answers the node; null for a seed.</param>
+internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run, SeedContact? Contact = null);
 
 /// <summary>Reads a member's configuration file with changes to it.</summary>
 internal delegate MemberTerms MemberReader(string file, IReadOnlyList<string> settings, IServiceProvider services);

@@ -15,7 +15,7 @@ namespace FedActors.Hosting.Tests;
 /// <param name="nodeRun">The same as nodes have it.</param>
 internal sealed class Federation(string seedRun = Federation.Trial, string nodeRun = Federation.Trial) : IAsyncDisposable
 {
-    private const string Trial = """
+    public const string Trial = """
         name = trial
         run { rounds = 100000, cohort = 2, members-min = 2, uploads-min = 1 }
         model.kind = softmax

@@ -49,6 +49,24 @@ public sealed class ProgramTests
     }
 
     [Fact]
+    public async Task A_node_that_trains_on_while_its_seed_is_gone_is_not_healthy()
+    {
+        await using var federation = new Federation($"{Federation.Trial}run {{ cohort = 1, members-min = 1 }}\n");
+        IHost seed = await federation.SeedAsync(_ => { });
+        var done = new TaskCompletionSource();
+        WebApplication app = await federation.WebAsync("anna", 0, new Constant(done.Task), "data { source = declared, declared { features = 2, classes = 2 } }", ("Logging:LogLevel:Default", "Debug"));
+        await federation.SaysAsync("training begins");
+        await seed.StopAsync(Cancellation);
+        await federation.SaysAsync("nothing listens");
+
+        done.SetResult();
+        await federation.SaysAsync("training has ended");
+
+        HealthReport health = await app.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(Cancellation);
+        Assert.Equal((HealthStatus.Degraded, false), (health.Status, health.Entries["fedactors"].Data["connected"]));
+    }
+
+    [Fact]
     public async Task A_program_keeps_the_actor_system_that_it_has_and_finds_the_federations_beside_it()
     {
         await using var federation = new Federation();
@@ -77,12 +95,14 @@ public sealed class ProgramTests
     }
 
     /// <summary>A trainer that finds the same in each round.</summary>
-    private sealed class Constant : ITrainer
+    /// <param name="done">What its training waits for.</param>
+    private sealed class Constant(Task? done = null) : ITrainer
     {
         public long Examples => 42;
 
         public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
         {
+            done?.Wait(cancellation);
             update.Fill(0.001F);
             return new TrainingOutcome.Trained(Examples, Steps: 1, TrainLoss: 0.5, GlobalModel: null);
         }

@@ -46,6 +46,10 @@ spec:
             - {{ .Values.role }}
             - --kit
             - /member/kit
+            {{- if eq .Values.role "node" }}
+            - --set
+            - node.probes="0.0.0.0:8080"
+            {{- end }}
             {{- range .Values.settings }}
             - --set
             - {{ . | quote }}
@@ -57,9 +61,11 @@ spec:
           readinessProbe: { tcpSocket: { port: https } }
           livenessProbe: { tcpSocket: { port: https }, periodSeconds: 20, failureThreshold: 6 }
           {{- else }}
-          # Nodes dial out and listen nowhere: one is ready while it has a connection to a seed.
-          readinessProbe:
-            exec: { command: [grep, -qE, "^ *[0-9]+: [0-9A-F]+:[0-9A-F]{4} [0-9A-F]+:[0-9A-F]{4} 01 ", /proc/net/tcp, /proc/net/tcp6] }
+          # A node is ready while a seed answers it. One without a seed dials on, and needs no restart.
+          ports: [{ name: probes, containerPort: 8080 }]
+          startupProbe: { httpGet: { path: /livez, port: probes }, periodSeconds: 2, failureThreshold: 60 }
+          readinessProbe: { httpGet: { path: /readyz, port: probes }, timeoutSeconds: 5 }
+          livenessProbe: { httpGet: { path: /livez, port: probes }, timeoutSeconds: 10, periodSeconds: 20, failureThreshold: 6 }
           {{- end }}
           securityContext: *contained
           resources: {{ .Values.resources | toJson }}

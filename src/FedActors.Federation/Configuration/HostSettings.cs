@@ -14,6 +14,11 @@ internal static class HostSettings
             Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf(name)), section.HasValue(name) ? section.RequiredString(name) : usual),
     };
 
+    /// <summary>Where a seed listens.</summary>
+    public static SettingType<string> Endpoint { get; } = Text.Unless(written => ValidateEndpoint(written, 7443));
+
+    public static SettingType<string?> EndpointOrNull { get; } = TextOrNull.Unless(written => written is null ? null : ValidateEndpoint(written, 8080));
+
     public static SettingType<string?> AddressOrNull { get; } = TextOrNull with
     {
         Words = "https address, or null",
@@ -58,6 +63,10 @@ internal static class HostSettings
 
         root.RejectUnknown();
     }
+
+    private static string? ValidateEndpoint(string written, int example) => System.Net.IPEndPoint.TryParse(written, out _) && written.Contains(':', StringComparison.Ordinal)
+        ? null
+        : $"found \"{written}\"; wanted is an IP address of this machine and a port, for example 0.0.0.0:{example} for all of its addresses, or [::]:{example}.";
 
     /// <summary>An https address without a path, as it is compared and dialled.</summary>
     private static string Address(ConfigSection section, string name, string written) =>

@@ -18,6 +18,8 @@ internal sealed record NodeOptions
 
     public required string State { get; init; }
 
+    public string? Probes { get; init; }
+
     public int? Centre { get; init; }
 
     public bool TellsExamplesPerClass { get; init; }
@@ -104,6 +106,9 @@ internal static class NodeSettings
         .Set("state", HostSettings.Place, o => o.State,
             "A directory that keeps a finished update until its round is committed: a node that is killed then need not train it again. This site's own models are "
             + "there too, in own-models, where the run's strategy makes some.")
+        .Set("probes", HostSettings.EndpointOrNull, o => o.Probes,
+            "An address and port, such as \"0.0.0.0:8080\", at which the node answers probes by plain HTTP: /livez while its process runs, /readyz with 200 while a "
+            + "seed answers it and with 503 otherwise. null: the node listens nowhere.")
         .Set("centre", Whole(0, Roster.PopulationMax).OrNull(0), o => o.Centre,
             "Which part of divided data this node trains on, from 0; null takes the number in its certificate.")
         .Set("tell-examples-per-class", Flag, o => o.TellsExamplesPerClass,

@@ -98,11 +98,7 @@ internal static class SeedSettings
     public static SettingSection<SeedOptions> Section { get; } = new SettingSection<SeedOptions>()
         .Set("kit", HostSettings.Place, o => o.Kit,
             "The directory with this seed's certificate and key, the federation's roots and its list of revoked certificates, from fedactors provision.")
-        .Set("listen",
-            Text.Unless(v => System.Net.IPEndPoint.TryParse(v, out _) && v.Contains(':', StringComparison.Ordinal)
-                ? null
-                : $"found \"{v}\"; wanted is an IP address of this machine and a port, for example 0.0.0.0:7443 for all of its addresses, or [::]:7443."),
-            o => o.Listen,
+        .Set("listen", HostSettings.Endpoint, o => o.Listen,
             "The address and port to listen on: 0.0.0.0 is all IPv4 addresses of the machine, \"[::]:7443\" its IPv6 addresses too, 127.0.0.1 only itself. Port 0 "
             + "takes a free one.")
         .Set("advertise", HostSettings.AddressOrNull, o => o.Advertise,

@@ -41,6 +41,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             // An attachment's fetch ends on a thread of its own.
             lock (_attachments!)
             {
+                transport.Contact.Hear(happened);
                 observe(happened);
             }
         };

@@ -48,6 +48,9 @@ internal sealed class PeerTransport : IDisposable
     /// <summary>Takes a node's sessions into the cluster, where the seed is in one; null for a guest.</summary>
     public IClusterMembership? Cluster { get; init; }
 
+    /// <summary>Told by a node's links and questions whether a seed answers them.</summary>
+    public SeedContact Contact { get; init; } = new();
+
     internal TimeSpan ConnectTimeout => _connectTimeout;
 
     /// <summary>For WebSockets; each takes a connection of its own.</summary>

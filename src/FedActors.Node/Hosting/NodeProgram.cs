@@ -25,7 +25,8 @@ internal static class NodeProgram
         Exit codes: 0 stopped, or the run has ended; 1 something broke; 2 command line or configuration; 3 kit, data, or refused by the seeds.
         """;
 
-    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(5);
+    // Leaving the cluster may take half of it.
+    private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)
     {
@@ -64,7 +65,8 @@ internal static class NodeProgram
     /// <summary>Takes part until it is asked to stop, or the run has ended for this node.</summary>
     /// <param name="actors">Actors of the program around it; null for none.</param>
     /// <param name="trainer">The program's own trainer; null for what the file describes.</param>
-    public static HostExit TakePart(NodeOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null, ITrainer? trainer = null)
+    /// <param name="contact">Told whether a seed answers, for the program's health check.</param>
+    public static HostExit TakePart(NodeOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null, ITrainer? trainer = null, SeedContact? contact = null)
     {
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
@@ -73,7 +75,8 @@ internal static class NodeProgram
         }
 
         using var state = StateDirectory.Take(options.State, "node.state");
-
+        contact ??= new SeedContact();
+        using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
         if (FirstModelFetch.IsNeeded(options))
         {
             using var early = new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable));
@@ -99,7 +102,7 @@ internal static class NodeProgram
 
         CentreMembership? cluster = NodeCluster.Of(options, kit, log, actors);
         MemberLink? link = cluster is null ? null : NodeCluster.Link(cluster, options, log, stop);
-        using var transport = new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable)) { Cluster = link };
+        using var transport = new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable)) { Cluster = link, Contact = contact };
         try
         {
             link?.Begin(transport);

@@ -234,7 +234,9 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
     {
         try
         {
-            return await seeds.BriefAsync(telling, known, AgreementJson.Default.RunBrief, cancellation);
+            RunBrief brief = await seeds.BriefAsync(telling, known, AgreementJson.Default.RunBrief, cancellation);
+            transport.Contact.Answered();
+            return brief;
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
         {
@@ -246,6 +248,7 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
         }
         catch (Exception error) when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
         {
+            transport.Contact.Missed(null, error.Message);
             Say("not-connected", error.Message);
             return null;
         }

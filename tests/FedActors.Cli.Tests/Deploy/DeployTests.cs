@@ -66,7 +66,10 @@ public sealed partial class DeployTests
         Assert.Equal(role, $"{container["args"]![0]}");
         string[] volumes = [.. pod["volumes"]!.AsArray().Concat(member["spec"]!["volumeClaimTemplates"]!.AsArray()).Select(volume => $"{volume!["name"] ?? volume["metadata"]!["name"]}")];
         Assert.All(container["volumeMounts"]!.AsArray(), mount => Assert.Contains($"{mount!["name"]}", volumes));
-        Assert.Equal(role == "seed" ? Port : "", $"{container["ports"]?[0]!["containerPort"]}");
+        string listened = role == "seed" ? Port : container["args"].Texts().Single(word => word.StartsWith("node.probes=", StringComparison.Ordinal)).Split(':')[^1].TrimEnd('"');
+        JsonNode port = container["ports"]![0]!;
+        Assert.Equal(listened, $"{port["containerPort"]}");
+        Assert.All(["startupProbe", "readinessProbe", "livenessProbe"], probe => Assert.Equal($"{port["name"]}", $"{(container[probe]!["tcpSocket"] ?? container[probe]!["httpGet"])!["port"]}"));
         Assert.Equal(role == "seed", Render("service.yaml", role, kit: "anna").Contains($"port: {Port},", StringComparison.Ordinal));
     }
 

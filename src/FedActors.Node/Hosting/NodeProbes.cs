@@ -1,0 +1,50 @@
+using System.Net;
+using System.Net.Sockets;
+using FedActors.Network.Server;
+using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+
+namespace FedActors.Node.Hosting;
+
+/// <summary>Answers probes at <c>node.probes</c>. Whoever asks has no certificate, and gets one word.</summary>
+internal sealed class NodeProbes(WebApplication app) : IDisposable
+{
+    /// <exception cref="MalformedInputException">The address is in use, or is none of this machine.</exception>
+    public static NodeProbes Start(string address, SeedContact contact, HostLog log)
+    {
+        WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
+        builder.Services.AddSingleton<IHostLifetime, SilentLifetime>().AddRoutingCore();
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Listen(IPEndPoint.Parse(address));
+        });
+        WebApplication app = builder.Build();
+        app.MapGet("/livez", context => TellAsync(context, isWell: true));
+        app.MapGet("/readyz", context => TellAsync(context, contact.Trouble is null));
+        var probes = new NodeProbes(app);
+        try
+        {
+            app.StartAsync().GetAwaiter().GetResult();
+        }
+        catch (Exception error) when (error is IOException or SocketException)
+        {
+            probes.Dispose();
+            throw new MalformedInputException("node.probes", $"{address} cannot be listened on: {error.GetBaseException().Message.TrimEnd('.')}. Name a free port and an address of this machine.");
+        }
+
+        log.Say(LogLevel.Info, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz", ("address", app.Urls.Single()));
+        return probes;
+    }
+
+    public void Dispose() => app.DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+    private static Task TellAsync(HttpContext context, bool isWell)
+    {
+        (context.Response.StatusCode, context.Response.ContentType) = (isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, "text/plain");
+        return context.Response.WriteAsync(isWell ? "ok" : "not-connected", context.RequestAborted);
+    }
+}
