@@ -53,7 +53,7 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
             return;
         }
 
-        SeedAnswer answer = await seeds.AskAsync(HttpMethod.Get, target, null, context.RequestAborted);
+        SeedAnswer answer = await (target == AdminPaths.Page ? seeds.ShowAsync(context.RequestAborted) : seeds.AskAsync(HttpMethod.Get, target, null, context.RequestAborted));
         context.Response.StatusCode = answer.Status;
         context.Response.ContentType = answer.ContentType;
         context.Response.Headers.ContentSecurityPolicy = answer.Policy;

@@ -81,6 +81,21 @@ public sealed partial class PageTests
     }
 
     [Fact]
+    public async Task A_page_that_is_opened_before_its_seed_says_why_it_waits_and_then_shows_the_run()
+    {
+        using var cluster = new Cluster(Run);
+        using var page = new PageProcess(cluster.Operator());
+        using var browser = new HttpClient();
+        using HttpResponseMessage waiting = await browser.GetAsync(page.Link, Stop);
+        Assert.Equal((HttpStatusCode.BadGateway, "text/html"), (waiting.StatusCode, waiting.Content.Headers.ContentType?.MediaType));
+        string text = await waiting.Content.ReadAsStringAsync(Stop);
+        Assert.All(["http-equiv=\"refresh\"", $"nothing listens at localhost:{cluster.Port()}"], words => Assert.Contains(words, text, StringComparison.Ordinal));
+
+        cluster.Seed().Until("serving");
+        Assert.Contains("<title>FedActors</title>", await browser.GetStringAsync(waiting.RequestMessage!.RequestUri, Stop), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_browser_shows_run_sites_and_rounds()
     {
         string? browser = Browsers.FirstOrDefault(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Any(place => File.Exists(Path.Combine(place, name))));

@@ -23,7 +23,7 @@ internal sealed class Browser : IDisposable
     private Browser(string program)
     {
         _profile = Directory.CreateTempSubdirectory("fedactors-browser-");
-        _process = Process.Start(new ProcessStartInfo(program, ["--headless=new", "--no-sandbox", "--disable-gpu", "--remote-debugging-port=0", $"--user-data-dir={_profile.FullName}", "about:blank"])
+        _process = Process.Start(new ProcessStartInfo(program, ["--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--remote-debugging-port=0", $"--user-data-dir={_profile.FullName}", "about:blank"])
         {
             RedirectStandardOutput = true,
             RedirectStandardError = true,

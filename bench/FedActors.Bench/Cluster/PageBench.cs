@@ -83,14 +83,17 @@ internal static class PageBench
             return;
         }
 
+        double[] seconds = [.. Enumerable.Range(0, Looks).Select(_ => FirstVisit(browser, kit, seed))];
+        report.Ours(what, seconds.Order().ElementAt(Looks / 2), "s", atMost: 0.5, note: string.Create(
+            CultureInfo.InvariantCulture, $"median of {Looks} new links, longest {seconds.Max():0.00} s, the browser's first {seconds[0]:0.00} s; load average {Machine.LoadNow():0.0}"));
+    }
+
+    private static double FirstVisit(Browser browser, string kit, SeedProcess seed)
+    {
         using Process relay = Process.Start(new ProcessStartInfo("dotnet", [Programs.Cli, "page", "--kit", kit, "--seed", seed.Address, "--no-browser"]) { RedirectStandardOutput = true })!;
         try
         {
-            string link = relay.StandardOutput.ReadLine()!.Split(' ')[0];
-            double first = browser.SecondsTo(link, Site);
-            double[] seconds = [.. Enumerable.Range(0, Looks).Select(_ => browser.SecondsTo(new Uri(new Uri(link), "/").ToString(), Site)).Order()];
-            report.Ours(what, seconds[Looks / 2], "s", atMost: 0.5, note: string.Create(
-                CultureInfo.InvariantCulture, $"median of {Looks}, longest {seconds[^1]:0.00} s, by the new link {first:0.00} s; load average {Machine.LoadNow():0.0}"));
+            return browser.SecondsTo(relay.StandardOutput.ReadLine()!.Split(' ')[0], Site);
         }
         finally
         {

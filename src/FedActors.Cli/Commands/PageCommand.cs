@@ -6,6 +6,9 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors page</c>: opens the page on which a running cluster can be watched.</summary>
 internal static class PageCommand
 {
+    // A seed that hangs does not keep the link back: the page says what is the matter.
+    private static readonly TimeSpan PrepareMax = TimeSpan.FromSeconds(2);
+
     public static Command Build()
     {
         Option<bool> noBrowser = Options.Flag("--no-browser", "Only print the link.");
@@ -24,7 +27,14 @@ internal static class PageCommand
 
             using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes: true);
             using var stop = new StopRequest(TimeSpan.FromSeconds(1), ExitCode.Interrupted);
-            using PageRelay relay = PageRelay.Start(connection, wanted);
+            SeedPage page = connection.Page();
+            Task<string?> prepared = Task.Run(() => page.PrepareAsync(CancellationToken.None));
+            using PageRelay relay = PageRelay.Start(page, wanted);
+            if (prepared.Wait(PrepareMax) && prepared.Result is { } trouble)
+            {
+                ErrorLine.Warn([$"{trouble} The page shows the run as soon as a seed does."]);
+            }
+
             Console.Out.WriteLine($"{relay.Link} opens the page, once and within {PageRelay.LinkLife.TotalMinutes:0} minutes. It lasts until Ctrl-C.");
             if (!parsed.GetValue(noBrowser))
             {

@@ -21,9 +21,9 @@ internal sealed class PageRelay : IDisposable
     private readonly WebApplication _app;
     private readonly SeedPage _page;
 
-    private PageRelay(ClusterConnection connection, int port)
+    private PageRelay(SeedPage page, int port)
     {
-        _page = connection.Page();
+        _page = page;
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
@@ -38,9 +38,9 @@ internal sealed class PageRelay : IDisposable
     public string Link { get; private set; } = "";
 
     /// <exception cref="MalformedInputException">The port is in use.</exception>
-    public static PageRelay Start(ClusterConnection connection, int port)
+    public static PageRelay Start(SeedPage page, int port)
     {
-        var relay = new PageRelay(connection, port);
+        var relay = new PageRelay(page, port);
         try
         {
             relay._app.StartAsync().GetAwaiter().GetResult();
@@ -79,6 +79,10 @@ internal sealed class PageRelay : IDisposable
             // The browser that has opened the link opens it again.
             context.Response.Redirect(AdminPaths.Page);
         }
+        else if (request.Method == "GET" && path == AdminPaths.Page)
+        {
+            await TellAsync(context, await _page.ShowAsync(context.RequestAborted));
+        }
         else if (IsOfPage(request.Method, path))
         {
             // As it came: a run's name may have any character, and stays one part of the path.
@@ -86,13 +90,13 @@ internal sealed class PageRelay : IDisposable
         }
         else
         {
-            await TellAsync(context, 404, "text/plain; charset=utf-8", "There is nothing at this address."u8.ToArray());
+            await RefuseAsync(context, "There is nothing at this address.", 404);
         }
     }
 
     private static bool IsOfPage(string method, string path) => method switch
     {
-        "GET" => path is AdminPaths.Page or AdminPaths.PageData or AdminPaths.PageNextRun,
+        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun,
         "POST" => path == AdminPaths.Runs || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
         _ => false,
     };
@@ -107,26 +111,21 @@ internal sealed class PageRelay : IDisposable
             body = read.ToArray();
         }
 
-        SeedAnswer answer = await _page.AskAsync(new HttpMethod(context.Request.Method), target, body, context.RequestAborted);
-        if (answer.Policy is { } policy)
-        {
-            context.Response.Headers.ContentSecurityPolicy = policy;
-        }
-
-        await TellAsync(context, answer.Status, answer.ContentType, answer.Body);
+        await TellAsync(context, await _page.AskAsync(new HttpMethod(context.Request.Method), target, body, context.RequestAborted));
     }
 
-    private static Task RefuseAsync(HttpContext context, string sentence) =>
-        TellAsync(context, 403, "text/plain; charset=utf-8", System.Text.Encoding.UTF8.GetBytes(sentence));
+    private static Task RefuseAsync(HttpContext context, string sentence, int status = 403) =>
+        TellAsync(context, new SeedAnswer(status, "text/plain; charset=utf-8", null, Encoding.UTF8.GetBytes(sentence)));
 
-    private static async Task TellAsync(HttpContext context, int status, string? type, byte[] body)
+    private static async Task TellAsync(HttpContext context, SeedAnswer answer)
     {
-        context.Response.StatusCode = status;
-        context.Response.ContentType = type;
-        context.Response.ContentLength = body.Length;
+        context.Response.StatusCode = answer.Status;
+        context.Response.ContentType = answer.ContentType;
+        context.Response.ContentLength = answer.Body.Length;
         context.Response.Headers.CacheControl = "no-store";
+        context.Response.Headers.ContentSecurityPolicy = answer.Policy;
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        await context.Response.Body.WriteAsync(body, context.RequestAborted);
+        await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted);
     }
 }
 

@@ -7,7 +7,7 @@ const usual = () => ({
   rounds: { numbers, seconds: each(2), asked: each(3), counted: each(3), values: each(0.75) },
   delay: { client: 1, seconds: 3.6, share: 0.52, rounds: 12, last: 11 }, siteCount: 3, silentCount: 0, sites: [site(0, 'anna', 47, 0.16), site(1, 'ben', 869, 0.58), site(2, 'carla', 223, 0.28)],
 });
-let seed, frame, posted, scene;
+let seed, frame, posted, scene, askedAt;
 const failures = [], find = selector => frame.contentDocument.querySelector(selector), textOf = selector => find(selector).innerText.replace(/\s+/g, ' ');
 const equal = (expected, found) => { if (expected !== found) failures.push(`${scene}: expected ${expected}, found ${found}`); };
 const says = (selector, words) => { if (!textOf(selector).includes(words)) equal(words, textOf(selector)); };
@@ -16,6 +16,7 @@ const press = selector => { find(selector).focus(); find(selector).click(); retu
 
 window.answer = async (path, { body }) => {
   if (!seed) throw new TypeError('no answer');
+  askedAt.push(performance.now());
   if (body) posted = `${path} ${body}`;
   const isKnown = new URLSearchParams(path.split('?')[1]).get('run') === seed.run.runId;
   const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, ...(isKnown && { rounds: { numbers: [] } }) };
@@ -40,6 +41,11 @@ const scenes = {
     seed.sites[1].examples = 230;
     await look();
     says('#slowest', 'Look at its machine');
+  },
+  async 'the page asks again when the seed says'() {
+    seed.askInMillis = 700;
+    await look();
+    equal('7,7,7', askedAt.slice(1, 4).map((at, i) => Math.round((at - askedAt[i]) / 100)).join());
   },
   async 'figures are those of the last round'() {
     await look();
@@ -111,7 +117,7 @@ const scenes = {
 (async () => {
   for (scene in scenes) {
     frame?.remove();
-    [seed, frame] = [usual(), null];
+    [seed, frame, askedAt] = [usual(), null, []];
     await scenes[scene]().catch(error => failures.push(`${scene}: ${error}`));
   }
   document.body.textContent = [`${failures.length} failed`, ...failures].join('\n');
