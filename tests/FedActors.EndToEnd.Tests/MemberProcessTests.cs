@@ -52,4 +52,19 @@ public sealed class MemberProcessTests
             }
         }
     }
+
+    [Fact]
+    public void One_that_is_stopped_while_its_seed_hangs_ends_in_order()
+    {
+        using var cluster = new Cluster(Run);
+        HostProcess seed = cluster.SeedProcess(), node = cluster.NodeProcess(0);
+        node.Until("cluster");
+        node.Until("task");
+
+        seed.Signal("STOP");
+        node.Terminate();
+
+        Assert.Equal((0, ""), node.End());
+        Assert.Single(node.Said("stopped"));
+    }
 }

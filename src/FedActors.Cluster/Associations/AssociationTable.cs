@@ -40,6 +40,8 @@ internal sealed class AssociationTable : IDisposable
     /// <summary>Who takes associations that others open; null while no actor system listens.</summary>
     internal Action<Association>? Opened { get; set; }
 
+    internal bool IsConnected => Volatile.Read(ref _routes).Length > 0;
+
     internal int Count => _associations.Count;
 
     public void Dispose()

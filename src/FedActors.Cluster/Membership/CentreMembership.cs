@@ -3,6 +3,9 @@ namespace FedActors.Cluster.Membership;
 /// <summary>A data centre in the cluster. Nothing but a program's own actors starts before a seed that is in the cluster has let it in.</summary>
 internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
 {
+    // Leaving takes several exchanges with the seed, which may wait four seconds for another data centre that is silent.
+    private static readonly TimeSpan LeaveConnectedMax = TimeSpan.FromSeconds(5);
+
     private readonly Uplink _uplink;
 
     public CentreMembership(PeerIdentity identity, Action<string> say, MemberOptions? options = null)
@@ -24,7 +27,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
 
     public IChannelEnd Attach(ChannelQueue outgoing) => _uplink.Attach(outgoing);
 
-    public void Leave(TimeSpan timeMax) => Member.LeaveAsync(timeMax).GetAwaiter().GetResult();
+    public void Leave(TimeSpan timeMax) => Member.LeaveAsync(timeMax, LeaveConnectedMax).GetAwaiter().GetResult();
 
     public ValueTask DisposeAsync() => Member.DisposeAsync();
 }

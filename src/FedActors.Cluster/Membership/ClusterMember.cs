@@ -88,12 +88,19 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     }
 
     /// <summary>Leaves in order; the others find out by themselves where that takes too long.</summary>
-    public Task LeaveAsync(TimeSpan timeMax) => InTurnAsync(async () =>
+    /// <param name="connectedMax">How long it may take instead while there is a connection.</param>
+    public Task LeaveAsync(TimeSpan timeMax, TimeSpan connectedMax = default) => InTurnAsync(async () =>
     {
         _isOver = port.IsEnding = true;
         if (_system is { } system && Members.Count > 0)
         {
-            await Akka.Cluster.Cluster.Get(system).LeaveAsync().WaitAsync(timeMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            long began = port.Time.GetTimestamp();
+            Task leaving = Akka.Cluster.Cluster.Get(system).LeaveAsync();
+            do
+            {
+                await leaving.WaitAsync(timeMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+            while (!leaving.IsCompleted && port.IsConnected && port.Time.GetElapsedTime(began) < connectedMax);
 
             // While there still is a connection, so that the others hear of it and do not take it for a failure.
             await EndAsync();

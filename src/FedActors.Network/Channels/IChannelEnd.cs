@@ -21,6 +21,6 @@ internal interface IClusterMembership
     IChannelEnd Attach(ChannelQueue outgoing);
 
     /// <summary>Leaves the cluster in order, while there still is a connection.</summary>
-    /// <param name="timeMax">How long that may take; the seeds find out by themselves otherwise.</param>
+    /// <param name="timeMax">How long that may take, and some seconds more while a seed is connected; the seeds find out by themselves otherwise.</param>
     void Leave(TimeSpan timeMax);
 }
