@@ -14,12 +14,19 @@ public sealed class SampleRunsTests : IDisposable
 
     [Theory]
     [InlineData("Phones", "accuracy 72.5 %, loss 0.6484")]
-    [InlineData("Banks", "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.2053")]
     [InlineData("Traffic", "mean absolute error 15.6827, mean squared error 683.6163", "1 min 24 s virtual")]
     public async Task One_command_makes_the_data_and_prints_the_figures_of_the_page(string name, params string[] words)
     {
         Copy(name);
         AssertAsOnPage(name, await RunAsync($"samples/{name}/run"), words);
+    }
+
+    [Fact]
+    public async Task The_banks_train_and_as_processes_refuse_the_round_beyond_their_budget()
+    {
+        Copy("Banks", "budget");
+        AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"), "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.2053");
+        AssertAsOnPage("Banks", await RunAsync($"PORT={FreePorts.Take()} samples/Banks/budget"), "trains nothing in round 11: it would exceed this site's budget for its examples");
     }
 
     [Fact]
@@ -53,10 +60,10 @@ public sealed class SampleRunsTests : IDisposable
     });
 
     /// <summary>Copies a sample, and puts a command beside it that is named as the installed tool.</summary>
-    private void Copy(string name)
+    private void Copy(string name, params string[] scripts)
     {
         _directory.CreateSubdirectory($"samples/{name}");
-        foreach (string file in (string[])["common.sh", $"{name}/Data.cs", $"{name}/run", $"{name}/run.conf"])
+        foreach (string file in (string[])["common.sh", $"{name}/Data.cs", $"{name}/run", $"{name}/run.conf", .. scripts.Select(script => $"{name}/{script}")])
         {
             File.Copy(Path.Combine(Cluster.Root, "samples", file), Path.Combine(_directory.FullName, "samples", file));
         }
