@@ -27,6 +27,17 @@ public sealed class SweepCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_range_of_times_is_drawn_and_shown_with_its_unit()
+    {
+        CliOutcome run = CliProcess.Run(_directory.Path, [.. Command, "--try", "run.deadline=2s..60s", "--trials", "3", "--report", "report", "--json"]);
+        Assert.Equal((0, ""), (run.Code, run.Errors));
+        string[] tried = [.. JsonDocument.Parse(run.Output).RootElement.GetProperty("runs").EnumerateArray().Select(trial => trial.GetProperty("settings").GetProperty("run.deadline").GetString()!)];
+        Assert.Equal(3, tried.Length);
+        Assert.All(tried, deadline => Assert.Matches(@"^[0-9]{1,2}(\.[0-9]+)?s$", deadline));
+        Assert.Contains(">40s<", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void TensorBoard_finds_a_folder_for_each_trial()
     {
         CliOutcome run = CliProcess.Run(_directory.Path, [.. Command, "--try", "training.epochs=1,3", "--tensorboard", "curves"]);

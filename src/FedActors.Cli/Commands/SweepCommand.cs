@@ -6,7 +6,7 @@ internal static class SweepCommand
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
-        Option<string[]> tries = Options.Several("--try", "path=VALUES", "A setting and what to try for it: path=value,value,... or a range path=low..high, with :log at its end to draw each power of ten alike.");
+        Option<string[]> tries = Options.Several("--try", "path=VALUES", "A setting and what to try for it: path=value,value,... or a range path=low..high such as 1..5 or 2s..60s, with :log at its end to draw each power of ten alike.");
         (tries.Required, tries.DefaultValueFactory) = (true, null);
         Option<string?> search = Options.Text("--search", "HOW", "grid tries every combination; random draws some; halving trains many for few rounds and only the best third of them for longer. grid unless there is a range or --trials.");
         search.AcceptOnlyFromAmong(SweepPlan.Grid, SweepPlan.Drawn, SweepPlan.Halving);

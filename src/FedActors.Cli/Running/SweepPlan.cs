@@ -58,7 +58,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
         try
         {
-            read([setting.Assign((range.Low + 0.5).ToString(CultureInfo.InvariantCulture))]);
+            read([setting.Assign((range.Low + 0.5).ToString(CultureInfo.InvariantCulture) + range.Unit)]);
             return setting with { Range = range with { IsWhole = false } };
         }
         catch (FormatException)

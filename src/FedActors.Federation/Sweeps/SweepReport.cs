@@ -76,10 +76,10 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
             """);
         bool allDone = Results.All(result => result.EndReason == "rounds-done");
         page.Append(ReportPage.Table(
-            [.. Settings.Select(setting => Text(setting.Path)), By.Name(), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
+            [By.Name(), .. Settings.Select(setting => Text(setting.Path)), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
             Ranked.Select(result => (IEnumerable<string>)
             [
-                .. Enumerable.Range(0, Settings.Count).Select(i => Text(ValueOf(result.Trial, i))), Show(result.Value), .. By == ModelMeasure.Loss ? Array.Empty<string>() : [Figures.Loss(result.Loss)],
+                Show(result.Value), .. Enumerable.Range(0, Settings.Count).Select(i => Text(ValueOf(result.Trial, i))), .. By == ModelMeasure.Loss ? Array.Empty<string>() : [Figures.Loss(result.Loss)],
                 $"{result.Rounds}", $"{result.Trial.Number}", .. allDone ? Array.Empty<string>() : [Text(result.EndReason)],
             ])));
         TrialResult[] shown = [.. Results.Where(result => result.Value is not null)];
@@ -114,7 +114,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
 
         foreach ((double at, string name) in range is null
             ? names.Select((name, i) => ((double)i, ShownText.Shorten(name, 14)))
-            : along.Ticks.Where(tick => !range.IsLogarithmic || Math.Abs(tick - Math.Round(tick)) < 1e-9).Select(tick => (tick, $"{(range.IsLogarithmic ? Math.Pow(10, tick) : tick):0.######}")))
+            : along.Ticks.Where(tick => !range.IsLogarithmic || Math.Abs(tick - Math.Round(tick)) < 1e-9).Select(tick => (tick, $"{(range.IsLogarithmic ? Math.Pow(10, tick) : tick):0.######}{range.Unit}")))
         {
             svg.Text(along[at], Height - Bottom + 18, "tick middle", name);
         }
@@ -122,7 +122,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         foreach (TrialResult result in shown)
         {
             string value = ValueOf(result.Trial, setting);
-            double at = range is null ? Array.IndexOf(names, value) : Place(double.Parse(value, CultureInfo.InvariantCulture));
+            double at = range is null ? Array.IndexOf(names, value) : Place(double.Parse(value[..^range.Unit.Length], CultureInfo.InvariantCulture));
             svg.Dot(along[at], up[result.Value!.Value], DotMin + (result.Trial.Rounds is null ? Array.IndexOf(turns, result.Rounds) : 0) + (result == best ? 1 : 0), result == best ? "dropped-out" : "point",
                 $"{value}: {Show(result.Value)} after {result.Rounds} rounds, trial {result.Trial.Number}");
         }

@@ -19,7 +19,7 @@ internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, S
         return SweptRange.Find(path, tried) is { } range ? new SweptSetting(path, [], range) : new SweptSetting(path, Split(tried));
     }
 
-    public string Draw(SeededRandom random) => Assign(Range?.Draw(random) ?? Values[random.NextInt(Values.Count)]);
+    public string Draw(SeededRandom random) => Assign(Range is { } range ? range.Draw(random) + range.Unit : Values[random.NextInt(Values.Count)]);
 
     public string Assign(string value) => HoconDocument.Assignment(Path, value);
 
@@ -47,7 +47,8 @@ internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, S
 /// <summary>Numbers from a lowest to a highest, both included.</summary>
 /// <param name="IsWhole">Whether they are whole, as both ends are written.</param>
 /// <param name="IsLogarithmic">Whether each power of ten is as likely as the others.</param>
-internal sealed record SweptRange(double Low, double High, bool IsWhole, bool IsLogarithmic)
+/// <param name="Unit">What stands behind both ends, such as s in 1s..60s.</param>
+internal sealed record SweptRange(double Low, double High, bool IsWhole, bool IsLogarithmic, string Unit = "")
 {
     private const string Logarithmic = ":log";
 
@@ -56,15 +57,17 @@ internal sealed record SweptRange(double Low, double High, bool IsWhole, bool Is
     public static SweptRange? Find(string path, string text)
     {
         bool isLogarithmic = text.EndsWith(Logarithmic, StringComparison.Ordinal);
-        string[] ends = (isLogarithmic ? text[..^Logarithmic.Length] : text).Split("..");
+        string[] written = (isLogarithmic ? text[..^Logarithmic.Length] : text).Split("..", StringSplitOptions.TrimEntries);
+        string[] units = [.. written.Select(end => string.Concat(end.Reverse().TakeWhile(char.IsAsciiLetter).Reverse()))], ends = [.. written.Zip(units, (end, unit) => end[..^unit.Length])];
         if (ends.Length != 2 || !TryNumber(ends[0], out double low) || !TryNumber(ends[1], out double high))
         {
             return null;
         }
 
-        return low >= high || (isLogarithmic && low <= 0)
+        return units[0] != units[1] ? throw new FormatException($"{path}={text}: write both ends of a range with the same unit, for example 500ms..60000ms.")
+            : low >= high || (isLogarithmic && low <= 0)
             ? throw new FormatException($"{path}={text}: a range goes from a lower number to a higher one{(isLogarithmic ? ", both above 0 with :log" : "")}.")
-            : new SweptRange(low, high, ends.All(end => long.TryParse(end, NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out _)), isLogarithmic);
+            : new SweptRange(low, high, ends.All(end => long.TryParse(end, NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out _)), isLogarithmic, units[0]);
     }
 
     /// <summary>One of them with three digits, which is as much as a sweep can tell apart.</summary>
