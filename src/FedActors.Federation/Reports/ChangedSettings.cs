@@ -64,22 +64,43 @@ internal static class ChangedSettings
         string json = EffectiveConfiguration.Json(options);
         Dictionary<string, string> wanted = Flat(json), read = Read("");
         HashSet<string> said = [];
-        string text = "";
         try
         {
             // Some defaults follow from other settings, so a setting that reads back otherwise gets a line, too.
             while (wanted.Keys.Where(name => !said.Contains(name) && read.GetValueOrDefault(name, "null") != wanted[name]).ToArray() is [_, ..] missing)
             {
                 said.UnionWith(missing);
-                text = string.Concat(wanted.Where(setting => said.Contains(setting.Key)).Select(setting => $"{setting.Key} = {JsonNode.Parse(setting.Value)?.ToJsonString(Legible) ?? "null"}\n"));
-                read = Read(text);
+                read = Read(Text());
             }
 
-            return read.Count == wanted.Count && !read.Except(wanted).Any() ? text : Whole();
+            // Others need none after all; with it they would no longer follow when somebody edits the text.
+            foreach (string name in said.Reverse().ToArray())
+            {
+                if (said.Remove(name) && !ReadsBack())
+                {
+                    said.Add(name);
+                }
+            }
+
+            return ReadsBack() ? Text() : Whole();
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {
             return Whole();
+        }
+
+        string Text() => string.Concat(wanted.Where(setting => said.Contains(setting.Key)).Select(setting => $"{setting.Key} = {JsonNode.Parse(setting.Value)?.ToJsonString(Legible) ?? "null"}\n"));
+
+        bool ReadsBack()
+        {
+            try
+            {
+                return Read(Text()) is var found && found.Count == wanted.Count && !found.Except(wanted).Any();
+            }
+            catch (Exception error) when (error is HoconException or MalformedInputException)
+            {
+                return false;
+            }
         }
 
         static Dictionary<string, string> Read(string text) => Flat(EffectiveConfiguration.Json(FederationReader.ReadText(text, "the changed settings")));

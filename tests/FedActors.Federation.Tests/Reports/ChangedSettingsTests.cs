@@ -42,6 +42,14 @@ public sealed class ChangedSettingsTests
         Assert.DoesNotContain("tensorboard", changed, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public void The_text_has_no_line_for_a_setting_that_follows_from_others()
+    {
+        string changed = ChangedSettings.AsText(FederationReader.ReadText(Run, "run.conf"));
+        Assert.Contains("run.cohort = 3", changed, StringComparison.Ordinal);
+        Assert.DoesNotContain("krum", changed, StringComparison.Ordinal);
+    }
+
     private static string Between(FederationOptions before, string now) => ChangedSettings.Between(Registered(before), Texts.Options(now));
 
     private static RegisteredRun Registered(FederationOptions options) =>
