@@ -43,6 +43,13 @@ public sealed class ScriptClusterTests
 
         OperatorCommand.Ask("model", "export", "--run", "second", "--round", "0", "--to", Path.Combine(directory, "begun.safetensors"), "--kit", kit);
         Assert.Equal(File.ReadAllBytes(Path.Combine(directory, "second.safetensors"))[^8..], File.ReadAllBytes(Path.Combine(directory, "begun.safetensors"))[^8..]);
+
+        // After so many rounds that their first models are not kept.
+        OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=third", "--set", "run.rounds=12", "--set", $"model.from=\"{Path.Combine(directory, "second.safetensors")}\"", "--kit", kit);
+        seed.Until("run-ended", line => line.GetProperty("rounds").GetInt32() == 12);
+        seed.Terminate();
+        seed.End();
+        cluster.Seed().Until("run-ended", line => line.GetProperty("rounds").GetInt32() == 12);
     }
 
     [Fact]

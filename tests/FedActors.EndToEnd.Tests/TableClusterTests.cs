@@ -65,6 +65,12 @@ public sealed class TableClusterTests
             Assert.Equal(5, seed.Said("run-ended")[^1].Int("rounds"));
             Assert.Equal(4 * PatientTables.Rows, OperatorCommand.Ask("data", "statistics", "--run", $"run-{next}", "--kit", kit).GetProperty("rows").GetInt64());
         }
+
+        seed.Terminate();
+        seed.End();
+        Site again = cluster.Seed();
+        again.Until("run-ended", _ => again.Said("run-ended").Length == 2);
+        Assert.Equal("run-4", OperatorCommand.Ask("status", "--kit", kit).GetProperty("run").GetProperty("runId").GetString());
     }
 
     [Fact]

@@ -43,7 +43,8 @@ internal static class CentreWords
         string Text(double value) => isShare ? Figures.Percent(value) : Figures.Loss(value);
         string deviation = isShare ? $"{100 * Math.Sqrt(spread.Variance):0.0} points" : Text(Math.Sqrt(spread.Variance));
         string worst = centres.Rows.FirstOrDefault(row => row.Centre == spread.WorstCentre)?.Name ?? $"centre {spread.WorstCentre}";
-        return $"{what} {Text(spread.Worst)} ({worst}) to {Text(spread.Best)}, mean {Text(spread.Mean)}, deviation {deviation}";
+        string at = spread.Centres > 0 && spread.Centres < centres.TookPart ? $" at {spread.Centres} of them" : "";
+        return $"{what}{at} {Text(spread.Worst)} ({worst}) to {Text(spread.Best)}, mean {Text(spread.Mean)}, deviation {deviation}";
     }
 }
 

@@ -95,6 +95,9 @@ internal sealed record CentresSummary
 /// <remarks>The measures of fairness of T. Li et al., "Fair resource allocation in federated learning", ICLR 2020, section 4.</remarks>
 internal sealed record Spread(double Worst, double Best, double Mean, double Variance, int WorstCentre, int BestCentre)
 {
+    /// <summary>Over how many centres; 0 where a seed of an earlier release has not said it.</summary>
+    public int Centres { get; init; }
+
     /// <summary>The spread of what was measured; null where nothing was.</summary>
     /// <param name="isMoreBetter">True for accuracies, false for losses.</param>
     public static Spread? Of(IEnumerable<(int Centre, double? Value)> measured, bool isMoreBetter)
@@ -108,6 +111,6 @@ internal sealed record Spread(double Worst, double Best, double Mean, double Var
         double mean = known.Average(centre => centre.Value);
         (int Centre, double Value) least = known.MinBy(centre => centre.Value), most = known.MaxBy(centre => centre.Value);
         (int Centre, double Value) worst = isMoreBetter ? least : most, best = isMoreBetter ? most : least;
-        return new Spread(worst.Value, best.Value, mean, known.Average(centre => (centre.Value - mean) * (centre.Value - mean)), worst.Centre, best.Centre);
+        return new Spread(worst.Value, best.Value, mean, known.Average(centre => (centre.Value - mean) * (centre.Value - mean)), worst.Centre, best.Centre) { Centres = known.Length };
     }
 }

@@ -18,6 +18,10 @@ public abstract record RunEvent
     /// <param name="Reason">What it lacks, as a sentence.</param>
     public sealed record MemberUnfit(ClientId Client, Incarnation Incarnation, string Reason) : RunEvent;
 
+    /// <summary>A member announces no examples, and is not asked until it does.</summary>
+    /// <param name="Reason">What that means, as a clause; null where it has examples again.</param>
+    public sealed record MemberEmpty(ClientId Client, string? Reason) : RunEvent;
+
     /// <summary>A member left or was lost.</summary>
     public sealed record MemberLeft(ClientId Client, Incarnation Incarnation, int Members, string Reason) : RunEvent;
 

@@ -14,6 +14,7 @@ internal sealed class RunMembers(RunOptions options)
     private readonly AwayMembers _away = new();
     private readonly Dictionary<ClientId, Capabilities> _capabilities = [];
     private readonly Dictionary<ClientId, RegionSize> _regions = [];
+    private readonly HashSet<ClientId> _empty = [];
     private Instant _silenceDue;
 
     public Roster Roster { get; } = new();
@@ -58,6 +59,12 @@ internal sealed class RunMembers(RunOptions options)
 
         KeepCapabilities(client, incarnation, hello.Capabilities, effects);
         KeepRegion(client, incarnation, hello.Region, outcome != JoinOutcome.StillHere, effects);
+        if (hello.Examples > 0 ? _empty.Remove(client) : _empty.Add(client) || outcome != JoinOutcome.StillHere)
+        {
+            effects.Add(new RoundEffect.Report(new RunEvent.MemberEmpty(client, hello.Examples > 0 ? null
+                : hello.Region is null ? "it has no examples to train on" : "the region is paused, or has too few centres for a round; its own page says which")));
+        }
+
         return outcome;
     }
 

@@ -39,6 +39,9 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
             case RunEvent.MemberUnfit unfit:
                 Say(LogLevel.Warning, "unfit", $"{nameOf(unfit.Client)} is not selected: {unfit.Reason}", ("site", nameOf(unfit.Client)), ("reason", unfit.Reason));
                 break;
+            case RunEvent.MemberEmpty { Reason: { } reason } empty:
+                Say(LogLevel.Warning, "unfit", $"{nameOf(empty.Client)} is not selected: {reason}", ("site", nameOf(empty.Client)), ("reason", reason));
+                break;
             case RunEvent.WaitingForMembers waiting:
                 Say(LogLevel.Info, "waiting", $"waiting for nodes: {waiting.Members} of {waiting.Needed} can take part", ("members", waiting.Members), ("needed", waiting.Needed));
                 break;

@@ -18,13 +18,17 @@ internal abstract record RunNotice
     /// <summary>The cause as every site may know it, without names, counts or words of other sites; null where there is nothing to tell.</summary>
     public string? CauseForSites => this switch
     {
-        NodesMissing or QuorumMissing or ModelRefused or TablesMissing => "it waits until enough sites can take part",
-        TablesDiffer or AgreementFailed => "the sites have not agreed on their columns; the operators see why",
+        NodesMissing or QuorumMissing or ModelRefused or NodesUnfit or TablesMissing => "it waits until enough sites can take part",
+        TablesDiffer or ColumnsNotAdded or AgreementFailed => "the sites have not agreed on their columns; the operators see why",
         NothingAbove => "it waits for the run above",
         AttemptFailed failed => $"round {failed.Round} is tried again",
+        Ended { IsFailure: true } => Ended.FailureForSites,
         ColumnsAreAdded or AboveIsBusy or NotCommitted or Paused => Cause,
         _ => null,
     };
+
+    /// <summary>Whether a round or the run has failed.</summary>
+    public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AgreementFailed or Ended { End.Reason: RunEndReason.Failed };
 
     public sealed record NodesMissing(int Able, int Needed) : RunNotice
     {
@@ -50,6 +54,15 @@ internal abstract record RunNotice
         public override string Next => "stop this run (`fedactors stop`) and start one whose `model` and `data` settings are those of the nodes, which ask again every half minute; or give the nodes this run's settings and start them again";
     }
 
+    /// <summary>Nodes are missing, and some that are here cannot be asked.</summary>
+    /// <inheritdoc cref="ModelRefused"/>
+    public sealed record NodesUnfit(string Missing, int Count, string Site, string Reason) : RunNotice
+    {
+        public override string Cause => $"{Missing}. {Site}{(Count > 1 ? $" and {Count - 1} more are" : " is")} here and cannot be asked: {Reason}";
+
+        public override string Next => $"mend that at {Site}, or start further nodes with `fedactors node --kit DIR`; `fedactors members` lists all that are not selected";
+    }
+
     /// <param name="Here">How many have said it.</param>
     /// <param name="IsQuorum">Whether so many are needed because a round needs their updates.</param>
     /// <param name="Misfits">What others have that does not go with the run, a sentence each.</param>
@@ -73,6 +86,13 @@ internal abstract record RunNotice
         public override string Cause => "the sites add up their columns";
 
         public override string Next => "nothing: the first round follows in a moment";
+    }
+
+    public sealed record ColumnsNotAdded(string Reason) : RunNotice
+    {
+        public override string Cause => $"adding up the sites' columns has failed: {Reason.TrimEnd('.')}";
+
+        public override string Next => "mend that at the site; `policy: runs` says that its node.policy.runs lacks this run's name. It is tried again for two minutes, then each site scales numbers by its own rows";
     }
 
     public sealed record AgreementFailed(string Reason) : RunNotice
@@ -119,16 +139,22 @@ internal abstract record RunNotice
         public override string Next => "`fedactors resume` has it go on";
     }
 
-    public sealed record Ended(RunEnd End) : RunNotice
+    /// <param name="IsStarted">Whether an operator has started it, so that no seed's file describes it.</param>
+    public sealed record Ended(RunEnd End, bool IsStarted = false) : RunNotice
     {
-        public override string Cause => $"it has ended: {End.Detail.TrimEnd('.')}";
+        /// <summary>The reason of a failure quotes a site, and is not for the others.</summary>
+        public const string FailureForSites = "it has failed; the operators see why";
 
-        public override string Next => $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End) is { } more ? $" {more}" : "")}".TrimEnd('.');
+        public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";
+
+        public override string Next => $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
         /// <summary>What has an ended run go on, as a sentence; null where nothing does.</summary>
-        public static string? GoOn(RunEnd end) => end.Reason switch
+        public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch
         {
             RunEndReason.Failed => $"Mend what made it fail and restart the leading seed: the run goes on with round {end.CommittedRounds + 1}.",
+            RunEndReason.RoundsDone or RunEndReason.TargetReached or RunEndReason.NoImprovement or RunEndReason.TimeSpent when isStarted =>
+                "To train its model further, export it and start a run with that file as model.from.",
             RunEndReason.RoundsDone => Raise("raise run.rounds"),
             RunEndReason.TargetReached => Raise("move run.target-accuracy or run.target-loss"),
             RunEndReason.NoImprovement => Raise("raise run.patience"),

@@ -35,6 +35,10 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }
 
+    /// <summary>Whether <see cref="Detail"/> tells of a failure: of the last attempt at a round, or of the run.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsFailing { get; init; }
+
     /// <summary>As much of <see cref="Detail"/> as a site's page may show.</summary>
     [JsonIgnore]
     public string? DetailForSites { get; init; }

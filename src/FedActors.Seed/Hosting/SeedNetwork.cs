@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text.RegularExpressions;
 using System.Security.Cryptography.X509Certificates;
 using Level = Microsoft.Extensions.Logging.LogLevel;
 using LogLevel = FedActors.Federation.Configuration.LogLevel;
@@ -6,7 +7,7 @@ using Microsoft.Extensions.Logging;
 
 namespace FedActors.Seed.Hosting;
 
-internal sealed class SeedNetwork : IDisposable
+internal sealed partial class SeedNetwork : IDisposable
 {
     private readonly SeedServer _server;
     private readonly NetworkMetrics _metrics;
@@ -134,6 +135,10 @@ internal sealed class SeedNetwork : IDisposable
 
     public string NameOf(ClientId client) => Sessions.NameOf(client) ?? $"{client}";
 
+    /// <summary>A sentence of the run's machines, which know sites by number, with the names by which operators know them.</summary>
+    public string WithNames(string sentence) =>
+        NumberedSite().Replace(sentence, match => Sessions.NameOf(new ClientId(int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))) ?? match.Value);
+
     /// <summary>Tells the seeds that watch this one that it stops; returns whether there are any.</summary>
     public bool PartFromSeeds() => _server.PartFromSeeds();
 
@@ -145,6 +150,9 @@ internal sealed class SeedNetwork : IDisposable
         _server.DisposeAsync().AsTask().GetAwaiter().GetResult();
         _metrics.Dispose();
     }
+
+    [GeneratedRegex(@"(?<![\w-])client-([0-9]{1,6})\b")]
+    private static partial Regex NumberedSite();
 }
 
 /// <summary>Lines of the network side and its web server, in the seed's own log; what is less than a warning of theirs is for debugging.</summary>

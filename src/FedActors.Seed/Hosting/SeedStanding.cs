@@ -9,9 +9,10 @@ internal sealed class SeedStanding
     private int _roundsMax;
     private int _membersMin;
     private int? _needed;
+    private bool _isStarted;
     private ClientPrivacy? _privacy;
     private readonly Dictionary<ClientId, TaskKey> _working = [];
-    private readonly Dictionary<ClientId, string> _unfit = [];
+    private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
     private readonly Dictionary<ClientId, (Incarnation Incarnation, bool IsMember)> _known = [];
     private string _standing = "no-leader";
     private Epoch _epoch;
@@ -41,6 +42,9 @@ internal sealed class SeedStanding
     /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
     public string? SitesHidden { get; private set; }
 
+    /// <summary>What example privacy costs the sites; null where the run has none.</summary>
+    public Page.ExampleSpending? Spending { get; private set; }
+
     /// <summary>The present run.</summary>
     public string RunId => _runId;
 
@@ -57,7 +61,8 @@ internal sealed class SeedStanding
             (_runId, _roundsMax, _membersMin, _privacy, _needed) = (run.RunId, run.RoundsMax, run.MembersMin, run.Privacy, null);
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
             _members = _members is null ? null : 0;
-            IsAsynchronous = run.Versions is not null;
+            (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
+            Spending = run.Local.ExamplePrivacy is { } noise ? new Page.ExampleSpending(run.Local, noise) : null;
             SitesHidden = run.Encryption is not null ? "masked" : run.WithholdsLosses ? "private" : null;
             ForgetNodes();
         }
@@ -139,7 +144,7 @@ internal sealed class SeedStanding
     {
         lock (_gate)
         {
-            (_phase, _open, _committed, _end, _notice) = ("ended", null, end.CommittedRounds, end, new RunNotice.Ended(end));
+            (_phase, _open, _committed, _end, _notice) = ("ended", null, end.CommittedRounds, end, new RunNotice.Ended(end, _isStarted));
             _wish = end.Reason == RunEndReason.Stopped ? "stop" : _wish;
             _notTaken = null;
             _working.Clear();
@@ -160,9 +165,12 @@ internal sealed class SeedStanding
                     _members = left.Members;
                     _known[left.Client] = (left.Incarnation, false);
                     _unfit.Remove(left.Client);
+                    _empty.Remove(left.Client);
                     break;
                 case RunEvent.MemberDescribed described: _unfit.Remove(described.Client); break;
                 case RunEvent.MemberUnfit unfit: _unfit[unfit.Client] = unfit.Reason; break;
+                case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
+                case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
                 case RunEvent.WaitingForAbove waiting: (_phase, _needed, _notice) = ("waiting", null, new RunNotice.AboveIsBusy(waiting.Round?.Value)); break;
                 case RunEvent.RoundStarted started: Open(started.Plan); break;
@@ -186,9 +194,9 @@ internal sealed class SeedStanding
             }
 
             // The run says once that it waits; who comes and goes meanwhile is counted here.
-            if (_phase == "waiting" && _needed is { } needed && happened is RunEvent.MemberJoined or RunEvent.MemberLeft or RunEvent.MemberUnfit or RunEvent.MemberDescribed)
+            if (_phase == "waiting" && _needed is { } needed && happened is RunEvent.MemberJoined or RunEvent.MemberLeft or RunEvent.MemberUnfit or RunEvent.MemberDescribed or RunEvent.MemberEmpty)
             {
-                _notice = Missing(_known.Count(client => client.Value.IsMember && !_unfit.ContainsKey(client.Key)), needed);
+                _notice = Missing(_known.Count(client => client.Value.IsMember && LackOf(client.Key) is null), needed);
             }
         }
     }
@@ -200,7 +208,7 @@ internal sealed class SeedStanding
         _gate.Read(() => !_known.TryGetValue(client, out (Incarnation Incarnation, bool IsMember) known) || known.Incarnation != incarnation ? "connected"
             : !known.IsMember ? "suspected"
             : _working.ContainsKey(client) ? "working"
-            : _unfit.TryGetValue(client, out string? lack) ? $"not selected: {lack}"
+            : LackOf(client) is { } lack ? $"not selected: {lack}"
             : "idle");
 
     /// <summary>How that run ended, so that it heeds no wish; null where it is not known to be over.</summary>
@@ -210,19 +218,19 @@ internal sealed class SeedStanding
     public RunState? RunState(string seed) =>
         _gate.Read<RunState?>(() => _standing == "leading" ? new RunState(_runId, _phase, _committed ?? 0, _open?.Round.Value, _roundsMax, seed) : null);
 
-    public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int sessions, string storeKind, IEnumerable<Alarm> alarms, IReadOnlyList<NodeObjection>? objections = null)
+    public SeedStatus Status(
+        string seed, string software, DateTimeOffset startedAt, int sessions, string storeKind, IEnumerable<Alarm> alarms, IReadOnlyList<NodeObjection>? objections = null, Func<ClientId, string?>? nameOf = null)
     {
         lock (_gate)
         {
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
             OpenRound? open = _open is not { } plan ? null : new OpenRound(
                 plan.Round.Value, plan.Attempt, plan.Slots.Count, _counted, plan.UploadsWanted, plan.UploadsMin, Math.Max(0, (plan.Deadline - _clock()).TotalSeconds)) { Working = [.. _working.Keys] };
-            RunNotice? notice = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing && objections?.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing
-                ? new RunNotice.ModelRefused(_notice.Cause, refusing.Length, first.Name, first.Reason) : _notice;
+            RunNotice? notice = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing ? WhyMissing(_notice, objections ?? [], nameOf) : _notice;
 
             // Between taking the lead and reading the journal it is not known how far the run is, and nothing is told rather than something wrong.
             RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, notice?.Cause, _metrics?.MeasuredOn)
-                { Measured = _metrics, Next = notice?.Next, DetailForSites = notice?.CauseForSites } : null;
+                { Measured = _metrics, Next = notice?.Next, DetailForSites = notice?.CauseForSites, IsFailing = notice is { IsFailure: true } } : null;
             return new SeedStatus(
                 seed, software, startedAt, _standing, _epoch.Value, _leader?.Name, _leader?.Address, sessions, _members, store, run, [.. Alarms.Concat(alarms).Select(alarm => $"{alarm}")]);
         }
@@ -235,8 +243,17 @@ internal sealed class SeedStanding
     {
         _working.Clear();
         _unfit.Clear();
+        _empty.Clear();
         _known.Clear();
     }
+
+    private string? LackOf(ClientId client) => _unfit.GetValueOrDefault(client) ?? _empty.GetValueOrDefault(client);
+
+    /// <summary>Names a node that has come and does not count, where there is one.</summary>
+    private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
+        objections.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
+        : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)
+        : missing;
 
     private RunNotice Missing(int able, int needed) => needed > _membersMin ? new RunNotice.QuorumMissing(able, needed) : new RunNotice.NodesMissing(able, needed);
 

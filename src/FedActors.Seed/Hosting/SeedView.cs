@@ -45,7 +45,8 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
         // Between runs only members of the cluster are connected.
         int connected = Math.Max(Math.Max(Sessions?.Count ?? 0, Waiting?.Invoke() ?? 0), cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0);
-        SeedStatus status = standing.Status(kit.Identity.Name, HostSoftware.Name, _startedAt, connected, door.Kind, OtherAlarms(), Sessions?.Objections) with { Cluster = cluster, RegionOf = Above?.Address };
+        SeedStatus status = standing.Status(kit.Identity.Name, HostSoftware.Name, _startedAt, connected, door.Kind, OtherAlarms(), Sessions?.Objections, client => Sessions?.NameOf(client))
+            with { Cluster = cluster, RegionOf = Above?.Address };
         return status.Standing == "leading" ? status with { StandingBy = Watchers?.Invoke() } : status;
     }
 
@@ -54,6 +55,9 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
     /// <inheritdoc cref="SeedStanding.IsAsynchronous"/>
     public bool IsAsynchronous => standing.IsAsynchronous;
+
+    /// <inheritdoc cref="SeedStanding.Spending"/>
+    public ExampleSpending? Spending => standing.Spending;
 
     /// <summary>What an operator should look at.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. standing.Alarms, .. OtherAlarms()];
@@ -299,7 +303,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
             return null;
         }
 
-        string? goesOn = run.Wish == RunWish.Stop ? null : RunNotice.Ended.GoOn(end!);
+        string? goesOn = run.Wish == RunWish.Stop ? null : RunNotice.Ended.GoOn(end!, StartedRuns.IsStarted(run));
         string how = goesOn is null && end?.Reason != RunEndReason.Stopped ? "it was stopped by an operator" : end!.Detail.TrimEnd('.');
         return new Problem(409, Reasons.RunEnded, goesOn is null
             ? $"Run {run.RunId} is over: {how}. That is not taken back; give the run's configuration another name to start another run."

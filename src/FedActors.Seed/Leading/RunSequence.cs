@@ -46,6 +46,7 @@ internal sealed class RunSequence
         {
             Observe = (now, happened) =>
             {
+                happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = network.WithNames(failed.Reason) } : happened;
                 standing.Hear(happened);
                 _lines.Observe(now, happened);
                 above?.Hear(happened);
@@ -59,7 +60,7 @@ internal sealed class RunSequence
             {
                 if (end.Reason != RunEndReason.SteppedDown)
                 {
-                    OnEnded(epoch, end);
+                    OnEnded(epoch, end with { Detail = network.WithNames(end.Detail) });
                 }
                 else if (end.Detail != PassedOver)
                 {
@@ -329,7 +330,15 @@ internal sealed class RunSequence
                 Federation = sums,
                 Task = task,
                 Opened = (_, _, _) => { },
-                Observe = (_, _) => { },
+                Observe = (_, happened) =>
+                {
+                    if (happened is RunEvent.RoundFailed failed && sums.TrainerKind == SumsTrainer.Kind)
+                    {
+                        var notice = new RunNotice.ColumnsNotAdded(_network.WithNames(failed.Reason));
+                        _standing.Wait(notice);
+                        _log.Say(failed.Attempt == 1 ? LogLevel.Warning : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
+                    }
+                },
                 Ended = (_, end) => ended.TrySetResult(end),
                 Failed = (_, cause) => ended.TrySetException(cause),
             });
@@ -421,8 +430,9 @@ internal sealed class RunSequence
                 return;
             }
 
-            _network.Tables.Judge(new RunBrief(_run.Name, RunStage.Ended) { Detail = $"the run has ended: {end.Detail}" });
-            _network.Sessions.StepDown(new Refusal(Reasons.RunEnded, end.Detail, Retryable: true, RetryAfterMilliseconds: NextRunMilliseconds));
+            string detail = isFailed ? RunNotice.Ended.FailureForSites : end.Detail;
+            _network.Tables.Judge(new RunBrief(_run.Name, RunStage.Ended) { Detail = $"the run has ended: {detail}" });
+            _network.Sessions.StepDown(new Refusal(Reasons.RunEnded, detail, Retryable: true, RetryAfterMilliseconds: NextRunMilliseconds));
         }
 
         if (_above is not null && !_options.ExitWhenRunEnds)
@@ -431,11 +441,15 @@ internal sealed class RunSequence
             return;
         }
 
-        while (!leading.IsCancellationRequested)
+        for (bool isFirstLook = true; !leading.IsCancellationRequested; isFirstLook = false)
         {
-            if (Next() is { } next)
+            FederationOptions? waiting = Find(StartedRuns.Next);
+
+            // A seed that begins to lead goes through the runs again: the one that was trained last is the one that operators mean.
+            if ((waiting ?? (isFirstLook ? Find(StartedRuns.TrainedLater) : null)) is { } next)
             {
-                _log.Say(LogLevel.Info, "next-run", $"run {next.Name} begins, as {next.Run.StartedBy} has wished", ("run", next.Name), ("by", next.Run.StartedBy));
+                _log.Say(LogLevel.Info, waiting is null ? "last-run" : "next-run",
+                    waiting is null ? $"run {next.Name} was trained last, and stays the present one" : $"run {next.Name} begins, as {next.Run.StartedBy} has wished", ("run", next.Name), ("by", next.Run.StartedBy));
                 lock (_gate)
                 {
                     if (!leading.IsCancellationRequested)
@@ -470,11 +484,11 @@ internal sealed class RunSequence
         SitesHaveJudged?.Invoke(_run.Name);
     }
 
-    private FederationOptions? Next()
+    private FederationOptions? Find(Func<FederationStore, string, FederationOptions?> behind)
     {
         try
         {
-            return StartedRuns.Next(_aggregators.Store, after: _run.Name);
+            return behind(_aggregators.Store, _run.Name);
         }
         catch (Exception error) when (error is IOException or Core.MalformedInputException)
         {

@@ -42,12 +42,28 @@ internal static class StartedRuns
         return null;
     }
 
-    /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>
-    public static IEnumerable<RegisteredRun> After(IReadOnlyList<RegisteredRun> all, string after)
+    /// <summary>The started run behind that one which has the newest round, if that is newer than its own; else null.</summary>
+    public static FederationOptions? TrainedLater(FederationStore store, string than)
     {
-        int last = all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index;
-        return all.Skip(last + 1).Where(run => run.Wish != RunWish.Stop && run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal));
+        IRoundJournal journal = store.OpenJournal(new Core.Leadership.SeedIncarnation("reader", Guid.Empty));
+        long own = TrainedAt(than);
+        if (Behind(store.Runs.All(), than).Select(run => (Run: run, At: TrainedAt(run.RunId))).Where(run => run.At > own).OrderBy(run => run.At).LastOrDefault().Run is not { } last)
+        {
+            return null;
+        }
+
+        // A run that this release reads otherwise than the one that wrote it cannot be led.
+        FederationOptions options = Read(last.Settings, $"settings of run {last.RunId}", store.Blobs);
+        return options.Configuration == last.Configuration ? options : null;
+
+        long TrainedAt(string run) => journal.Last(run)?.ClosedAt.Microseconds ?? long.MinValue;
     }
+
+    /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>
+    public static IEnumerable<RegisteredRun> After(IReadOnlyList<RegisteredRun> all, string after) => Behind(all, after).Where(run => run.Wish != RunWish.Stop);
+
+    /// <summary>Whether an operator has started it, so that no seed's file describes it.</summary>
+    public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
 
     /// <summary>The run that its settings in the store describe.</summary>
     /// <exception cref="MalformedInputException">This release cannot read them.</exception>
@@ -63,4 +79,7 @@ internal static class StartedRuns
             throw new MalformedInputException($"{error.Origin}", error.Path.Length == 0 ? error.Problem : $"{error.Path}: {error.Problem}");
         }
     }
+
+    private static IEnumerable<RegisteredRun> Behind(IReadOnlyList<RegisteredRun> all, string after) =>
+        all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1).Where(IsStarted);
 }

@@ -43,6 +43,12 @@ internal sealed record PageData
     /// <summary>How good the sites together found the models on their test rows, by that measure: round and value.</summary>
     public IReadOnlyList<double[]> Judged { get; init; } = [];
 
+    /// <summary>Of how many sites the test rows are in it; 0 where that is not known.</summary>
+    public int JudgedBy { get; init; }
+
+    /// <summary>What example privacy has cost the site that has spent most, of those that the reader may see; null where the run has none.</summary>
+    public PageSpending? Spent { get; init; }
+
     /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
     public string? SitesHidden { get; init; }
 

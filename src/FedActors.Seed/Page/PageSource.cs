@@ -146,7 +146,9 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
             RegionOf = look.Status.RegionOf,
             Alarms = [.. view.Alarms().Select(PageAlarm.Of)],
             News = view.News?.Lines() ?? [],
-            Judged = measure is { } shown ? JudgedBy(look, run, shown, after) : [],
+            Judged = measure is { } shown ? Together(look, run, shown, after) : [],
+            JudgedBy = look.Summed is null ? sites.Pooled(run) : 0,
+            Spent = view.Spending?.Most(look.Members),
             SitesHidden = view.SitesHidden,
             Delay = view.IsAsynchronous ? null : sites.Delay(run),
             SiteCount = look.Members.Count,
@@ -155,7 +157,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         };
     }
 
-    private IReadOnlyList<double[]> JudgedBy(Look look, string run, ModelMeasure measure, (int Round, long Heard) after)
+    private IReadOnlyList<double[]> Together(Look look, string run, ModelMeasure measure, (int Round, long Heard) after)
     {
         if (look.Summed is { } summed)
         {
@@ -197,7 +199,8 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         {
             Run = look.Status.Run is not { } run ? null
                 : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
-                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null),
+                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null) { IsFailing = run.IsFailing },
+            Spent = view.Spending?.Most(look.Members.Where(member => member.Client == who.Client?.Value)),
             Sites = [.. look.Members.Where(member => member.Client == who.Client?.Value).Select(member => SiteOf(look, member, measure, after))],
         };
     }

@@ -6,6 +6,8 @@ internal sealed class PooledScores
     private readonly Dictionary<ClientId, PackedScores> _last = [];
     private ScoreCounts? _sum;
 
+    public int Sites => _last.Count;
+
     /// <summary>A site has judged a model.</summary>
     /// <returns>How models do on the test rows of all sites that have judged one; null where the scores are none.</returns>
     public ModelMetrics? Add(ClientId client, PackedScores scores)

@@ -122,6 +122,9 @@ internal sealed class SiteHistory
         }
     }
 
+    /// <summary>How many sites are in <see cref="Together"/>.</summary>
+    public int Pooled(string run) => _gate.Read(() => run == _run ? _pool.Sites : 0);
+
     /// <summary>By which measures sites judge the models.</summary>
     /// <param name="only">Of which site; null for all.</param>
     public IReadOnlyList<ModelMeasure> Measures(string run, ClientId? only = null)

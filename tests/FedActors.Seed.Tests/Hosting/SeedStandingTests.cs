@@ -94,7 +94,7 @@ public sealed class SeedStandingTests
         _standing.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
         Assert.Equal("it waits for nodes: a round needs the updates of 5 (run.uploads-min), and 2 can deliver", Status().Run!.Detail);
         _standing.Hear(new RunEvent.MemberUnfit(new ClientId(1), default, "too little memory"));
-        Assert.EndsWith("and 1 can deliver", Status().Run!.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("and 1 can deliver. client-1 is here and cannot be asked: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
         _standing.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         _standing.Hear(new RunEvent.MemberJoined(new ClientId(2), default, 3));
         Assert.Null(Status().Run!.Detail);
@@ -192,6 +192,22 @@ public sealed class SeedStandingTests
         _standing.Hear(new RunEvent.MemberJoined(new ClientId(4), new Incarnation(1), 1));
         _standing.Begin(new RunOptions { RunId = "second", Seed = 1, RoundsMax = 10, CohortSize = 1 });
         Assert.Equal(0, Status().Members);
+    }
+
+    [Fact]
+    public void A_member_without_examples_is_named_and_not_counted_until_it_has_some()
+    {
+        _standing.Lead("seed-1", "https://seed-1:7443", new Epoch(3));
+        _standing.Resume(new Epoch(3), null, RunWish.Run);
+        _standing.Hear(new RunEvent.WaitingForMembers(0, 2));
+        _standing.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
+        _standing.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
+        _standing.Hear(new RunEvent.MemberEmpty(new ClientId(1), "it has no examples"));
+        Assert.Equal("it waits for nodes: 1 of 2 can take part. client-1 is here and cannot be asked: it has no examples", Status().Run!.Detail);
+        Assert.DoesNotContain("client-1", Status().Run!.DetailForSites, StringComparison.Ordinal);
+
+        _standing.Hear(new RunEvent.MemberEmpty(new ClientId(1), null));
+        Assert.Equal("idle", _standing.StateOf(new ClientId(1), default));
     }
 
     private SeedStatus Status() => _standing.Status("seed-1", "fedactors 0", DateTimeOffset.UnixEpoch, 0, "sqlite", []);

@@ -47,6 +47,24 @@ const scenes = {
     await look();
     equal('7,7,7', askedAt.slice(1, 4).map((at, i) => Math.round((at - askedAt[i]) / 100)).join());
   },
+  async 'a site without whose update the round fails is named'() {
+    Object.assign(seed, { delay: null, run: { ...seed.run, isFailing: true } });
+    seed.sites[2].tasks.push([13, 0.1, 3]);
+    await look();
+    says('#slowest', 'carla holds the others up: round 13 fails without its update.');
+    says('#state', 'fails');
+    seed.run.phase = 'ended';
+    await look();
+    says('#state', 'has failed');
+    equal('⚠ 12/62 trial', frame.contentDocument.title);
+  },
+  async 'some sites are not called all, and example privacy has its figure'() {
+    Object.assign(seed, { judgedBy: 1, spent: { site: 'anna', updates: 12, epsilon: 2.885, delta: 1e-5 } });
+    await look();
+    says('#lines', 'on the test rows of 1 of 3 sites 50.0 %');
+    lacks('#lines', 'all together, on the sites');
+    says('#facts', 'for 12 counted updates of anna, which spends most');
+  },
   async 'figures are those of the last round'() {
     await look();
     says('#facts', '75.0 % round 12, on the seed\'s test rows');
