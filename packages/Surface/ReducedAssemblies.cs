@@ -14,7 +14,8 @@ public sealed class ReducedAssemblies : IDisposable
     private static readonly string[] Named =
     [
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",
-        "FedActors.Core.Strategies.IStrategySettings", "FedActors.Core.Edges.ITrainer", "FedActors.Cluster.Membership.AggregatorProxy", "FedActors.Cluster.Messages.GetRunState",
+        "FedActors.Core.Strategies.IStrategySettings", "FedActors.Core.Edges.ITrainer", "FedActors.Core.Edges.IPrivateTrainer",
+        "FedActors.Cluster.Membership.AggregatorProxy", "FedActors.Cluster.Messages.GetRunState",
     ];
 
     private readonly List<AssemblyDefinition> _assemblies;

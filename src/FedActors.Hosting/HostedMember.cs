@@ -1,6 +1,8 @@
 using FedActors.Federation.Hosts;
+using FedActors.Hocon;
 using FedActors.Network.Hosting;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -13,28 +15,47 @@ internal sealed class HostedMember(
 {
     private readonly StopRequest _stop = new();
     private readonly WaitHandle[] _startedOrStopping = [host.ApplicationStarted.WaitHandle, host.ApplicationStopping.WaitHandle];
-    private string _path = "";
+
+    // A trainer may be scoped, as the database context that it reads is; it lasts as long as the member.
+    private readonly AsyncServiceScope _scope = services.CreateAsyncScope();
+
+    // Why the member does not begin, where it has no terms.
+    private (string Reason, HostExit Exit) _refusal;
     private MemberTerms? _terms;
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
-        // What is wrong in the file ends the start, as its sentence says.
-        var program = services.GetService(typeof(IConfiguration)) as IConfiguration;
-        _path = Path.Combine(options.Kit ?? ProgramSettings.Kit(program) ?? ".", file);
-        _terms = File.Exists(_path) ? read(_path, [.. ProgramSettings.Read(program), .. options.Settings], services) : null;
+        var program = services.GetService<IConfiguration>();
+        string path = Path.Combine(options.Kit ?? ProgramSettings.Kit(program) ?? ".", file);
+        ProgramSetting[] settings = [.. ProgramSettings.Read(program)];
+        try
+        {
+            _terms = File.Exists(path) ? read(path, [.. settings.Select(setting => setting.Assignment), .. options.Settings], _scope.ServiceProvider) : null;
+            _refusal = ($"there is no kit at {Path.GetDirectoryName(Path.GetFullPath(path))} ({file} is not found); make one with fedactors provision issue, or name its directory in FedActors:Kit.", HostExit.Refused);
+        }
+        catch (Exception error) when (error is HoconException or MalformedInputException)
+        {
+            _refusal = (settings.Aggregate(error.Message, (message, setting) => message.Replace($"--set {setting.Assignment}", setting.Key, StringComparison.Ordinal)),
+                error is HoconException ? HostExit.Usage : HostExit.Refused);
+        }
+
         (page.Terms, standing.Contact) = (_terms, _terms?.Contact);
         actors.Failed = error => _stop.Ask($"the program's actors do not start: {error.Message}", HostExit.Failed);
         return base.StartAsync(cancellationToken);
     }
 
-    public void Dispose() => _stop.Dispose();
+    public void Dispose()
+    {
+        _stop.Dispose();
+        _scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
+    }
 
     protected override void AskToStop() => _stop.Ask("the program stops", HostExit.Done);
 
     protected override void Run()
     {
         var log = new ProgramLog(logs);
-        HostExit exit = _terms is null ? EndWithoutKit(log) : TakePart(_terms, log);
+        HostExit exit = _terms is null ? Refuse(log) : TakePart(_terms, log);
 
         // A run that has ended, a refusal or a failure: as a process of its own it would end, too.
         Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;
@@ -43,11 +64,10 @@ internal sealed class HostedMember(
         WaitHandle.WaitAny(_startedOrStopping);
     }
 
-    private HostExit EndWithoutKit(ProgramLog log)
+    private HostExit Refuse(ProgramLog log)
     {
-        string path = Path.GetFullPath(_path);
-        End(log, $"there is no kit at {Path.GetDirectoryName(path)} ({file} is not found); make one with fedactors provision issue, or name its directory in FedActors:Kit.", null);
-        return HostExit.Refused;
+        End(log, _refusal.Reason, null);
+        return _refusal.Exit;
     }
 
     private HostExit TakePart(MemberTerms terms, ProgramLog log)

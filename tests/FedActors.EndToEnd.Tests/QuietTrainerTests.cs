@@ -17,7 +17,7 @@ public sealed class QuietTrainerTests
         TrainingOutcome outcome;
         using (var log = new HostLog(new LogOptions(), said, TimeProvider.System))
         {
-            outcome = new QuietTrainer(new Diverging(), log).Train(new TrainingTask(1, new RoundNumber(3), new ClientId(2), new LocalTraining()), [], [], TestContext.Current.CancellationToken);
+            outcome = new QuietTrainer(new Diverging(), log, tellsReasons: false).Train(new TrainingTask(1, new RoundNumber(3), new ClientId(2), new LocalTraining()), [], [], TestContext.Current.CancellationToken);
         }
 
         Assert.Equal("Training of client-2 in round 3 failed; the node's own log says why.", Assert.IsType<TrainingOutcome.Failed>(outcome).Reason);

@@ -27,6 +27,9 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     private readonly List<IHost> _hosts = [];
     private readonly int _port = FreePorts.Take();
 
+    /// <summary>Has the kits, each in kits/NAME.</summary>
+    public string Directory => _federation.Path;
+
     /// <summary>What all hosts log.</summary>
     public ConcurrentQueue<string> Said { get; } = new();
 
@@ -68,7 +71,8 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         builder.Configuration.AddInMemoryCollection(settings.Append(("FedActors:Kit", kit)).Append(("FedActors:Node:Seeds:0", $"https://localhost:{_port}")).ToDictionary(setting => setting.Item1, setting => (string?)setting.Item2));
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders().AddProvider(new SaidLog(Said, Warned));
-        builder.Services.AddFedActorsNode().AddSingleton(trainer);
+        builder.Services.AddFedActorsNode().AddScoped(_ => trainer);
+        builder.Host.UseDefaultServiceProvider(provider => provider.ValidateScopes = true);
         WebApplication app = builder.Build();
         app.MapFedActorsPage("/training").AllowAnonymous();
         app.MapFedActorsPage("/closed");

@@ -79,13 +79,21 @@ public sealed class ProgramTests
     }
 
     [Fact]
-    public async Task A_setting_of_the_program_that_is_none_ends_its_start_with_a_sentence()
+    public async Task A_setting_of_the_program_that_is_none_ends_it_with_a_sentence_that_names_its_key()
     {
         await using var federation = new Federation();
-        await federation.SeedAsync(_ => { });
-        Exception error = await Assert.ThrowsAnyAsync<Exception>(() => federation.WebAsync("anna", 0, new Constant(), "", ("FedActors:Node:ExitWhenRunStarts", "true")));
-        Assert.Contains("exit-when-run-starts", error.Message, StringComparison.Ordinal);
+        await federation.WebAsync("anna", 0, new Constant(), "", ("FedActors:Node:ExitWhenRunStarts", "true"));
+        await federation.SaysAsync("The member has ended: FedActors:Node:ExitWhenRunStarts");
+        Assert.Contains("exit-when-run-ends", Assert.Single(federation.Warned), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("FEDACTORS:NODE:EXITWHENRUNENDS", "TRUE", "node.exit-when-run-ends=true")]
+    [InlineData("fedactors:seednode:exit_when_run_ends", "True", "seed-node.exit-when-run-ends=true")]
+    [InlineData("FedActors:Export:TensorBoard", "curves", "export.tensorboard=\"curves\"")]
+    [InlineData("FedActors:Akka:Cluster:GossipInterval", "2s", "akka.cluster.gossip-interval=\"2s\"")]
+    public void Names_of_settings_are_read_in_any_case(string key, string value, string assignment) =>
+        Assert.Equal(assignment, Assert.Single(ProgramSettings.Read(new ConfigurationBuilder().AddInMemoryCollection([new(key, value)]).Build())).Assignment);
 
     [Fact]
     public void A_page_without_a_member_is_refused_with_the_way_out()

@@ -21,6 +21,12 @@ public interface ITrainer
     TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation);
 }
 
+/// <summary>
+/// A trainer that does what <see cref="LocalTraining.ExamplePrivacy"/> asks: it draws each batch at <see cref="LocalTraining.SamplingRateOn"/>, clips each example's gradient and adds
+/// the noise, for at most <see cref="LocalTraining.StepsOn"/> steps. A node refuses such tasks for any other trainer of a program's own, because its account would be false.
+/// </summary>
+public interface IPrivateTrainer : ITrainer;
+
 /// <summary>Measures a global model on examples the aggregator's side may hold.</summary>
 public interface IEvaluator
 {

@@ -9,6 +9,9 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
 {
     private readonly RdpAccountant _accountant = new();
 
+    /// <summary>Whether the trainer heeds example privacy; the account would be false for one that does not.</summary>
+    public bool AddsNoise { get; init; } = true;
+
     public long Examples => inner.Examples;
 
     public double LearningRateMax(LocalTraining local) => inner.LearningRateMax(local);
@@ -20,6 +23,11 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
             return budget is null
                 ? inner.Train(task, model, update, cancellation)
                 : Refused(task, "this site trains only with example privacy (node.example-privacy); set training.example-privacy for the run");
+        }
+
+        if (!AddsNoise)
+        {
+            return Refused(task, "the run asks for training.example-privacy, and this program's own trainer is no IPrivateTrainer, which clips each example and adds the noise");
         }
 
         if (!(privacy.NoiseMultiplier > 0) || Examples < 1)

@@ -22,9 +22,12 @@ internal sealed record NodeTask(
     /// <summary>The processes that train; null where this one does. Whoever uses the task ends them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
+    /// <summary>Whether the trainer heeds example privacy, or refuses it by itself.</summary>
+    public bool AddsNoise { get; init; } = true;
+
     /// <summary>For a trainer that has data of its own; the model is what the node's file says.</summary>
     public static NodeTask Of(NodeOptions options, ITrainer trainer) =>
-        new(trainer, SharedLayout.ModelOf(FederatedTaskFactory.CreateForSeed(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm };
+        new(trainer, SharedLayout.ModelOf(FederatedTaskFactory.CreateForSeed(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm, AddsNoise = trainer is IPrivateTrainer };
 
     /// <exception cref="MalformedInputException">The data are missing, damaged, cannot be divided so, or have no such part.</exception>
     public static NodeTask Create(NodeOptions options, ClientId client)

@@ -47,8 +47,11 @@ internal sealed class NodeHost : IAsyncDisposable
 
         ClientId number = kit.Identity.Client!.Value;
         var charged = new ChargedTrainer(
-            options.Tells.Allows(SiteMetrics.TrainLoss) ? task.Trainer : new QuietTrainer(task.Trainer, log), new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), options.ExampleBudget,
-            said => log.Say(LogLevel.Info, "example-privacy", said));
+            new QuietTrainer(task.Trainer, log, options.Tells.Allows(SiteMetrics.TrainLoss)), new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), options.ExampleBudget,
+            said => log.Say(LogLevel.Info, "example-privacy", said))
+        {
+            AddsNoise = task.AddsNoise,
+        };
         var trainer = new TimedTrainer(charged, log, TimeProvider.System);
         bool addsUp = options.Federation.TrainerKind is SumsTrainer.Kind or ScoresTrainer.Kind;
         (_lines, _trace) = (new NodeLines(log, trainer, TimeProvider.System, addsUp), trainer.Trace);

@@ -1,0 +1,29 @@
+namespace FedActors.Node.Hosting;
+
+/// <summary>Keeps in the node's own log why training has failed: the message of an exception may quote a row.</summary>
+/// <param name="tellsReasons">Whether the reasons that the trainer gives by itself may leave the site; they may name a loss.</param>
+internal sealed class QuietTrainer(ITrainer trainer, HostLog log, bool tellsReasons) : ITrainer
+{
+    public long Examples => trainer.Examples;
+
+    public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        try
+        {
+            TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
+            return outcome is TrainingOutcome.Failed failed && !tellsReasons ? Withhold(task, failed.Reason) : outcome;
+        }
+        catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
+        {
+            return Withhold(task, $"training in round {task.Round} broke: {error}");
+        }
+    }
+
+    private TrainingOutcome.Failed Withhold(TrainingTask task, string reason)
+    {
+        log.Say(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
+        return new TrainingOutcome.Failed($"Training of {task.Client} in round {task.Round} failed; the node's own log says why.");
+    }
+}
