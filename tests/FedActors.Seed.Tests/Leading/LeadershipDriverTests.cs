@@ -5,14 +5,14 @@ using FedActors.Seed.Leading;
 
 namespace FedActors.Seed.Tests.Leading;
 
-/// <summary>The driver in real time: short leases, generous waits.</summary>
+/// <summary>The driver in real time: leases that outlast a machine that stalls, but where their end is tested.</summary>
 public sealed class LeadershipDriverTests : IDisposable
 {
     private static readonly SeedIncarnation Self = new("seed-1", Guid.NewGuid());
     private static readonly LeadershipOptions Options = new()
     {
-        TimeToLive = TimeSpan.FromMilliseconds(400),
-        DemoteAfter = TimeSpan.FromMilliseconds(300),
+        TimeToLive = TimeSpan.FromMinutes(4),
+        DemoteAfter = TimeSpan.FromMinutes(3),
         RenewInterval = TimeSpan.FromMilliseconds(10),
         RetryDelay = TimeSpan.FromMilliseconds(10),
         RetryDelayMax = TimeSpan.FromMilliseconds(20),
@@ -22,8 +22,7 @@ public sealed class LeadershipDriverTests : IDisposable
     private readonly RecordingHost _host = new();
     private readonly LeadershipDriver _driver;
 
-    public LeadershipDriverTests() => _driver = new LeadershipDriver(
-        new LeadershipMachine(Self, Options), _lease, Self, "https://seed-1:7443", Options.TimeToLive, new WallClock(TimeProvider.System).Now, _host);
+    public LeadershipDriverTests() => _driver = DriverOf(Options);
 
     public void Dispose()
     {
@@ -40,7 +39,7 @@ public sealed class LeadershipDriverTests : IDisposable
         Assert.InRange(_lease.Claims, 5, int.MaxValue);
         Assert.True(_driver.Stop(TimeSpan.FromSeconds(60)));
         Assert.Equal(TimeSpan.Zero, _lease.Look().Left);
-        Assert.StartsWith("step down", LastOrder(), StringComparison.Ordinal);
+        Assert.Equal("step down 1", _host.Next());
     }
 
     [Fact]
@@ -59,10 +58,14 @@ public sealed class LeadershipDriverTests : IDisposable
     [Fact]
     public void A_leader_whose_store_hangs_steps_down_by_its_own_clock()
     {
-        _driver.Start();
-        Assert.Equal("lead 1", _host.Next());
+        using LeadershipDriver driver = DriverOf(Options with { TimeToLive = TimeSpan.FromMilliseconds(400), DemoteAfter = TimeSpan.FromMilliseconds(300) });
+        driver.Start();
+
+        // A first claim that is answered too late is given back, and the next one has another epoch.
+        string led = _host.Next();
+        Assert.StartsWith("lead ", led, StringComparison.Ordinal);
         _lease.Answers.Reset();
-        Assert.Equal("step down 1", _host.Next());
+        Assert.Equal($"step down {led["lead ".Length..]}", _host.Next());
     }
 
     [Fact]
@@ -91,15 +94,6 @@ public sealed class LeadershipDriverTests : IDisposable
         Assert.Equal("lead 1", _host.Next());
     }
 
-    /// <summary>Renewals may have been too slow for so short a lease: then this seed has led again in between.</summary>
-    private string LastOrder()
-    {
-        string order = _host.Next();
-        while (order.StartsWith("lead", StringComparison.Ordinal) || order != $"step down {_lease.Look().Epoch}")
-        {
-            order = _host.Next();
-        }
-
-        return order;
-    }
+    private LeadershipDriver DriverOf(LeadershipOptions options) =>
+        new(new LeadershipMachine(Self, options), _lease, Self, "https://seed-1:7443", options.TimeToLive, new WallClock(TimeProvider.System).Now, _host);
 }
