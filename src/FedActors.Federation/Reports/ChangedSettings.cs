@@ -73,7 +73,7 @@ internal static class ChangedSettings
                 read = Read(Text());
             }
 
-            // Others need none after all; with it they would no longer follow when somebody edits the text.
+            // A line whose value follows from the other lines goes again: it would keep that value when somebody edits those.
             foreach (string name in said.Reverse().ToArray())
             {
                 if (said.Remove(name) && !ReadsBack())

@@ -17,16 +17,10 @@ internal sealed class ExampleSpending(LocalTraining local, ExamplePrivacy privac
     private readonly RdpAccountant _accountant = new();
 
     /// <summary>That of the site which has spent most; null where none is known.</summary>
-    public PageSpending? Most(IEnumerable<MemberRow> sites)
-    {
-        lock (_accountant)
-        {
-            // A site that hides how many examples it has announces one, and a region's are those of several sites.
-            return sites.Where(site => site is { Examples: > 1, Counted: > 0, Centres: null })
-                .Select(site => (site.Name, Examples: site.Examples!.Value, Updates: site.Counted!.Value))
-                .OrderByDescending(site => (double)site.Updates * local.StepsOn(site.Examples) * Math.Pow(local.SamplingRateOn(site.Examples), 2)).Take(AskedMax)
-                .Select(site => new PageSpending(site.Name, site.Updates, _accountant.Epsilon(ExampleUse.Of(local, site.Examples, site.Updates), privacy.Delta), privacy.Delta))
-                .Where(spent => double.IsFinite(spent.Epsilon)).MaxBy(spent => spent.Epsilon);
-        }
-    }
+    /// <remarks>A site that hides how many examples it has announces one, and a region's are those of several sites: both are left out.</remarks>
+    public PageSpending? Most(IEnumerable<MemberRow> sites) => sites.Where(site => site is { Examples: > 1, Counted: > 0, Centres: null })
+        .Select(site => (site.Name, Examples: site.Examples!.Value, Updates: site.Counted!.Value))
+        .OrderByDescending(site => (double)site.Updates * local.StepsOn(site.Examples) * Math.Pow(local.SamplingRateOn(site.Examples), 2)).Take(AskedMax)
+        .Select(site => new PageSpending(site.Name, site.Updates, _accountant.Epsilon(ExampleUse.Of(local, site.Examples, site.Updates), privacy.Delta), privacy.Delta))
+        .Where(spent => double.IsFinite(spent.Epsilon)).MaxBy(spent => spent.Epsilon);
 }

@@ -63,7 +63,7 @@ public sealed class ReturningMemberTests
     {
         RunDriver run = Running;
         run.Hello(1, incarnation: 2, examples: examples)
-            .Expect("superseded by #2 -> 1#1", "[1#2 joined: 2]", $"[slot {run.KeyOf(1).Slot} DroppedOut]", "drop all of 1");
+            .Expect(["superseded by #2 -> 1#1", "[1#2 joined: 2]", .. examples == 0 ? ["[1 has no examples]"] : Array.Empty<string>(), $"[slot {run.KeyOf(1).Slot} DroppedOut]", "drop all of 1"]);
     }
 
     [Fact]

@@ -53,6 +53,7 @@ internal static class Transcript
     {
         RunEvent.MemberJoined joined => $"[{joined.Client.Value}{joined.Incarnation} joined: {joined.Members}]",
         RunEvent.MemberLeft left => $"[{left.Client.Value}{left.Incarnation} left: {left.Members}]",
+        RunEvent.MemberEmpty empty => $"[{empty.Client.Value} has {(empty.Reason is null ? "examples again" : "no examples")}]",
         RunEvent.WaitingForMembers waiting => $"[waiting {waiting.Members}/{waiting.Needed}]",
         RunEvent.RoundStarted started => $"[round {started.Plan.Round}.{started.Plan.Attempt} started]",
         RunEvent.ClientsInvited invited => $"[{invited.Plan.Slots.Count - invited.FirstSlot} invited]",

@@ -46,7 +46,7 @@ public sealed class ChangedSettingsTests
     public void The_text_has_no_line_for_a_setting_that_follows_from_others()
     {
         string changed = ChangedSettings.AsText(FederationReader.ReadText(Run, "run.conf"));
-        Assert.Contains("run.cohort = 3", changed, StringComparison.Ordinal);
+        Assert.Contains("run.rounds = 5", changed, StringComparison.Ordinal);
         Assert.DoesNotContain("krum", changed, StringComparison.Ordinal);
     }
 
