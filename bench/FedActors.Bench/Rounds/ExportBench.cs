@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Globalization;
 using FedActors.Bench.Harness;
+using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Export;
 using FedActors.Export.OpenTelemetry;
@@ -18,8 +19,10 @@ namespace FedActors.Bench.Rounds;
 /// </summary>
 internal static class ExportBench
 {
-    // Receivers get news once a second: in a turn there are several.
-    private const int TurnRounds = 30, TurnsQuick = 6, TurnsMost = 22, WarmRounds = 10;
+    private const int TurnRounds = 30, TurnsQuick = 6, TurnsMost = 22, WarmRounds = 10, ReplayedQuick = 60, ReplayedMost = 180;
+
+    // Receivers get what waits every five seconds.
+    private static readonly TimeSpan LastDelivery = TimeSpan.FromSeconds(6);
 
     /// <summary>The rounds of <see cref="RoundBench"/>.</summary>
     public static void Run(BenchReport report)
@@ -34,13 +37,16 @@ internal static class ExportBench
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf");
         var log = new RunLog(() => Stopwatch.GetTimestamp() / (double)Stopwatch.Frequency);
         var processor = new List<double>();
+        var events = new List<(Instant Now, RunEvent Happened)>();
         var waits = new List<double> { 0 };
+        double replayedTold;
         using (Telemetry.Start("fedactors-bench", () => "bench", Environment.GetEnvironmentVariable))
         using (RunExports exports = RunExports.Of(new ExportOptions { TensorBoard = files.FullName }, name => name == "MLFLOW_TRACKING_URI" ? receiver.Address : null, Console.Error.WriteLine))
         {
             exports.Begin(new ExportedRun { Options = options });
             log.Heard = (now, happened) =>
             {
+                events.Add((now, happened));
                 if (happened is RunEvent.RoundCommitted)
                 {
                     processor.Add(Environment.CpuUsage.TotalTime.TotalSeconds);
@@ -58,17 +64,44 @@ internal static class ExportBench
                 }
             };
             InProcessFederation.Run(options, FederatedTaskFactory.Create(options, pictures.Directory), new MemoryJournal(), new MemoryModelStore(), log, CancellationToken.None);
+
+            // The same events at their own pace without training, whose time varies by more than the mark. Under another name, so that receivers take them for new.
+            exports.Begin(new ExportedRun { Options = options with { Name = "replayed" } });
+            replayedTold = Replay(events, exports.Observe, report.IsQuick ? ReplayedQuick : ReplayedMost);
         }
 
+        double replayedUntold = Replay(events, (_, _) => { }, report.IsQuick ? ReplayedQuick : ReplayedMost);
         files.Delete(recursive: true);
         double[] wall = [.. log.Rows.Select(row => row.WallSeconds)];
         report.Ours("FedAvg round, told to TensorBoard, MLflow and OpenTelemetry", Turns(wall).Average(turn => turn.Told), "s");
         report.Ours("the same round, told to nobody", Turns(wall).Average(turn => turn.Untold), "s");
-        report.Ours("what telling adds to a round", Added(wall), "%", atMost: 2, note: string.Create(
-            CultureInfo.InvariantCulture, $"median of {turns / 2} pairs of {TurnRounds} rounds each; {receiver.Requests} requests"));
+        double[] added = [.. Turns(wall).Select(turn => 100 * ((turn.Told / turn.Untold) - 1)).Order()];
+        report.Ours("what telling adds to a round", added[added.Length / 2], "%", atMost: 2, note: string.Create(
+            CultureInfo.InvariantCulture, $"median of {added.Length} pairs of {TurnRounds} rounds each, which range from {added[0]:0.0} to {added[^1]:0.0} %; {receiver.Requests} requests"));
         waits.Sort();
         report.Ours("what of it the round itself waits for", waits[waits.Count / 2], "ms", note: "median");
-        report.Ours("what it adds to a round's processor time", Added([.. processor]), "%", atMost: 2);
+        double round = Turns([.. processor]).Average(turn => turn.Untold);
+        report.Ours("what it adds to a round's processor time", 100 * (replayedTold - replayedUntold) / round, "%", atMost: 2, note: string.Create(
+            CultureInfo.InvariantCulture, $"its events replayed take {1e3 * replayedTold:0.00} ms a round, receivers included, and {1e3 * replayedUntold:0.00} ms untold; the round {1e3 * round:0} ms"));
+    }
+
+    /// <returns>The processor time of this process for each round, in seconds.</returns>
+    private static double Replay(List<(Instant Now, RunEvent Happened)> events, Action<Instant, RunEvent> observe, int rounds)
+    {
+        long began = Stopwatch.GetTimestamp();
+        TimeSpan before = Environment.CpuUsage.TotalTime;
+        foreach ((Instant now, RunEvent happened) in events.TakeWhile(each => each.Happened is not RunEvent.RoundStarted started || started.Plan.Round.Value <= rounds))
+        {
+            if (now - events[0].Now - Stopwatch.GetElapsedTime(began) is var wait && wait > TimeSpan.Zero)
+            {
+                Thread.Sleep(wait);
+            }
+
+            observe(now, happened);
+        }
+
+        Thread.Sleep(LastDelivery);
+        return (Environment.CpuUsage.TotalTime - before).TotalSeconds / rounds;
     }
 
     /// <summary>A round's time in each pair of turns, given the clock at the end of each round.</summary>
@@ -78,12 +111,6 @@ internal static class ExportBench
         {
             yield return ((ends[first + TurnRounds] - ends[first]) / TurnRounds, (ends[first + (2 * TurnRounds)] - ends[first + TurnRounds]) / TurnRounds);
         }
-    }
-
-    private static double Added(double[] ends)
-    {
-        double[] ratios = [.. Turns(ends).Select(turn => turn.Told / turn.Untold).Order()];
-        return 100 * (ratios[ratios.Length / 2] - 1);
     }
 
     private static bool IsTold(int roundsBefore) => roundsBefore >= WarmRounds && (roundsBefore - WarmRounds) / TurnRounds % 2 == 0;
