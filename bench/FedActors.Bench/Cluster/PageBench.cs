@@ -107,7 +107,7 @@ internal static class PageBench
         using var closed = new CancellationTokenSource();
         var client = new SeedClient(transport, [seed.Address]);
         Task[] pages = [.. Enumerable.Range(0, Pages).Select(page => WatchAsync(client, Every * page / Pages, RoundTripMax * page / Pages, closed.Token))];
-        Thread.Sleep(Every * 2);
+        Thread.Sleep(Every * 4);
         double with = Share(seed, time);
 
         // A page that has failed costs nothing, and must not pass for a cheap one.

@@ -12,6 +12,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
     private readonly PageFile _file = PageFile.Load();
     private readonly Lock _gate = new();
     private readonly RoundHistory _rounds = new();
+    private readonly PageBeat _beat = new();
     private Task<Look>? _look;
     private long? _lookedAt, _measuredAt;
     private Look? _last;
@@ -25,7 +26,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
     public async Task<byte[]> ReadAsync(PeerIdentity who, string? run, int after, long heard, string? measure, CancellationToken cancellation)
     {
         byte[] answer = AnswerOf(await PresentAsync(cancellation), who, run, after, heard, measure);
-        return PageBeat.AddTo(answer, time.GetUtcNow());
+        return _beat.AddTo(answer, time.GetUtcNow());
     }
 
     private byte[] AnswerOf(Look look, PeerIdentity who, string? run, int after, long heard, string? measure)
