@@ -53,6 +53,8 @@ const scenes = {
     await look();
     says('#slowest', 'carla holds the others up: round 13 fails without its update.');
     says('#state', 'fails');
+    equal(getComputedStyle(find('#pace')).backgroundColor, getComputedStyle(find('.state')).color);
+    lacks('#facts', 'more');
     seed.run.phase = 'ended';
     await look();
     says('#state', 'has failed');
