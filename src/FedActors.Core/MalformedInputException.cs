@@ -5,7 +5,7 @@ namespace FedActors.Core;
 /// </summary>
 /// <param name="source">The file, or whatever else names the thing.</param>
 /// <param name="message">What was found, what is allowed, and the fix, as sentences; the place (line, column, offset) first.</param>
-internal sealed class MalformedInputException(string source, string message) : Exception(ShownText.WithSource(source, message))
+internal class MalformedInputException(string source, string message) : Exception(ShownText.WithSource(source, message))
 {
     public string Origin { get; } = source;
 }

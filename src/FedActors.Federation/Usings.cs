@@ -2,6 +2,7 @@
 global using FedActors.Federation.Agreement;
 global using FedActors.Federation.Centres;
 global using FedActors.Federation.Configuration;
+global using FedActors.Federation.DataSets;
 global using FedActors.Federation.Hosts;
 global using FedActors.Federation.InProcess;
 global using FedActors.Federation.Privacy;

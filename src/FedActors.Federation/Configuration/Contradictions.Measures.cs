@@ -25,7 +25,7 @@ internal static partial class Contradictions
         Refuse(root, otherKind is not null, Name, $"{found} {otherKind}");
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
             $"{found} with strategy.name = {options.Strategy.Name} there is no global model to measure, because layers stay at the centres; remove it.");
-        Refuse(root, options.Data is { Source: DataSource.Csv, Csv.TestShare: 0 }, Name, $"{found} there are no test examples to measure it on; set data.csv.test-share, for example to 0.2.");
+        Refuse(root, options.Data is { IsTable: true, TestShare: 0 }, Name, $"{found} there are no test examples to measure it on; set data.csv.test-share, for example to 0.2.");
         Refuse(root, isDeclared && options.Run.WithholdsLosses, Name,
             $"{found} the seed has no test examples, and the run promises that nothing which centres measure leaves them; give the seed test examples or remove it.");
     }

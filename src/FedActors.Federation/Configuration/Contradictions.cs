@@ -345,7 +345,7 @@ internal static partial class Contradictions
     }
 
     private static bool PredictsNumbers(DataOptions data) =>
-        data.Source == DataSource.Linear || (data.Source == DataSource.Csv && data.Csv.Table.IsRegression)
+        data.Source == DataSource.Linear || (data.IsTable && data.IsRegression)
         || data is { Source: DataSource.Declared, Declared.Classes: 0 };
 
     private static string Show<TEnum>(TEnum choice)

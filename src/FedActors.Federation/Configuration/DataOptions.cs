@@ -17,8 +17,39 @@ internal sealed record DataOptions
 
     public TextOptions Text { get; init; } = new();
 
+    /// <summary>What the run asks of the table, here or at the sites.</summary>
+    public DataRequest Request { get; init; } = DataRequest.None;
+
+    /// <summary>What a seed sends to the sites: <see cref="Request"/>, completed by what the run's file sets in <c>data.csv</c>.</summary>
+    public DataRequest RequestForSites => RequestSettings.ForSites(this);
+
+    /// <summary>The settings of <c>data.csv</c> that a seed's file sets to their default.</summary>
+    public IReadOnlyList<string> SentDefaults { get; init; } = [];
+
+    /// <summary>The rows that were selected already; null to read the source. It is no setting.</summary>
+    public SiteRows? Rows { get; init; }
+
+    /// <summary>Whether the label may be left to the run, as in a site's data set. It is no setting.</summary>
+    public bool RunMayNameLabel { get; init; }
+
+    /// <summary>Whether the examples are rows of a table, which <see cref="Csv"/> describes.</summary>
+    public bool IsTable => Source is DataSource.Csv;
+
+    /// <summary>The column to predict: the request's, or else the table's own.</summary>
+    public string? Label => Request.Label ?? Csv.Table.Label;
+
+    public bool IsRegression => Request.Regression ?? (Csv.Table.IsRegression && (Csv.Table.Label is not { } own || DataRequest.Names([own], Label!)));
+
+    /// <summary>The share of a table's rows, of pictures or of a text that is kept for testing.</summary>
+    public double TestShare => Request.TestShare ?? Source switch
+    {
+        DataSource.Pictures => Pictures.TestShare,
+        DataSource.Text => Text.TestShare,
+        _ => Csv.TestShare,
+    };
+
     /// <summary>Whether examples come from files, which only whoever has them can read.</summary>
-    public bool IsOfFiles => Source is DataSource.Idx or DataSource.Csv or DataSource.Pictures or DataSource.Text;
+    public bool IsOfFiles => IsTable || Source is DataSource.Idx or DataSource.Pictures or DataSource.Text;
 
     /// <summary>Whether there is one set of examples, which <c>partition</c> divides.</summary>
     public bool IsDivided => IsOfFiles || Source == DataSource.Blobs;

@@ -62,6 +62,7 @@ internal static class DataSettings
         .Set("source", OneOf<DataSource>(), o => o.Source, "synthetic, idx, csv, pictures, text, linear, blobs, none, or declared: a seed's, whose nodes hold the data.").CountsAlways()
         .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "How many centres hold data.").CountsAlways()
         .Section("csv", CsvSettings.Section, o => o.Csv, "A table in a file.")
+        .With(RequestSettings.Section, o => o, (_, v) => v)
         .Section("declared", Declared, o => o.Declared,
             "Examples that others hold: what a seed without data has to know of them. Nothing is evaluated then but what nodes report.")
         .Set("schema", SchemaSetting.Type, o => o.Schema,
@@ -82,7 +83,7 @@ internal static class DataSettings
             if (o.Source == DataSource.Csv)
             {
                 section.RequiredString("csv.file");
-                section.RequiredString("csv.label");
+                _ = o.RunMayNameLabel ? null : o.Request.Label ?? section.RequiredString("csv.label");
             }
 
             return o with

@@ -67,7 +67,7 @@ internal static class ExampleLoader
     {
         TextOptions said = options.Data.Text;
         TextExamples data = TextExamples.Read(given ?? said.File ?? throw new MalformedInputException("data.text.file", "there is none. Name a text, or a folder with texts, or give it by --data."), said);
-        return Drawn(options, data.Examples, said.TestShare, data.Keys) with { ClassNames = data.Alphabet.Names, Notes = data.Notes };
+        return Drawn(options, data.Examples, options.Data.TestShare, data.Keys) with { ClassNames = data.Alphabet.Names, Notes = data.Notes };
     }
 
     /// <summary>Sets some examples apart for testing and divides the others.</summary>
@@ -138,7 +138,7 @@ internal static class PictureLoader
     {
         PictureOptions said = OptionsOf(options.Data);
         LabelledPictures data = LabelledPictures.Read(DirectoryOf(options.Data, dataDirectory), said, options.ThreadCount);
-        CentreExamples divided = ExampleLoader.Drawn(options, data.Train, data.Test is null ? said.TestShare : 0);
+        CentreExamples divided = ExampleLoader.Drawn(options, data.Train, data.Test is null ? options.Data.TestShare : 0);
         return divided with { Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes };
     }
 }

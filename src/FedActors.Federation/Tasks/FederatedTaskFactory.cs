@@ -164,7 +164,7 @@ internal static class FederatedTaskFactory
         bool isCsv = options.Data.Source == DataSource.Csv;
         throw new MalformedInputException(
             isCsv ? options.Data.Csv.PathIn(dataDirectory) : $"data.source = {options.Data.Source.ToString().ToLowerInvariant()}",
-            $"{(isCsv ? $"column \"{options.Data.Csv.Table.Label}\" has" : "the data have")} {examples.ClassCount} {(isOne ? "class" : "classes")}; "
+            $"{(isCsv ? $"column \"{options.Data.Label}\" has" : "the data have")} {examples.ClassCount} {(isOne ? "class" : "classes")}; "
             + (isOne
                 ? "two or more are needed to tell apart. Name another column in data.csv.label, or set data.csv.regression = true if it is a number."
                 : "model.kind = logistic tells 2 apart. Set model.kind = softmax or mlp."));
@@ -176,7 +176,7 @@ internal static class FederatedTaskFactory
         bool isClassification = options.Data.SchemaInForce?.Label.IsClass ?? options.Data.Source switch
         {
             DataSource.Linear => false,
-            DataSource.Csv => !options.Data.Csv.Table.IsRegression,
+            _ when options.Data.IsTable => !options.Data.IsRegression,
             DataSource.Declared => options.Data.Declared.Classes > 0,
             _ => true,
         };

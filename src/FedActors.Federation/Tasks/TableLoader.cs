@@ -6,10 +6,18 @@ internal static class TableLoader
     /// <param name="divide">For each centre the examples that it trains on, and those that it keeps for testing.</param>
     public static CentreExamples Load(FederationOptions options, string? dataDirectory, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
     {
-        CsvOptions csv = options.Data.Csv;
+        using SiteRows? opened = options.Data.Rows is null ? SiteRows.OpenLocal(options.Data, dataDirectory) : null;
+        SiteRows selected = options.Data.Rows ?? opened!;
+        CsvOptions csv = opened?.Data.Csv ?? options.Data.Csv;
         Schema? given = options.Data.SchemaInForce;
-        TableOptions said = given is null ? csv.Table : csv.Table.By(given);
-        Table table = Table.Open(csv.PathIn(dataDirectory), said, isReadNext: true);
+        Table table = selected.Table;
+        if (given is not null)
+        {
+            selected.RequireOffered(given, isOfRun: opened is null);
+            table = table.By(given, isReadNext: true);
+        }
+
+        TableOptions said = table.Options;
 
         // What a person writes of columns mostly has no scales. A first model's weights go with the schema that it was trained by, and sites with what they have agreed on.
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
@@ -27,7 +35,7 @@ internal static class TableLoader
         return new CentreExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
             Schema = schema,
-            Notes = [.. TableWords.Of(table.Profile, schema, rows), .. isTested ? OfGroups(table, rows, test) : []],
+            Notes = [.. TableWords.Of(table.Profile, schema, rows), .. opened?.Notes ?? [], .. isTested ? OfGroups(table, rows, test) : []],
         };
     }
 

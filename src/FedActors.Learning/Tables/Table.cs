@@ -9,21 +9,25 @@ internal sealed class Table
     private readonly TableFile _file;
     private readonly TableLayout _layout;
     private readonly IReadOnlyList<ColumnReading> _readings;
+    private readonly RowSelection? _selection;
+    private readonly IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> _signs;
 
-    private Table(string path, TableOptions options, bool isReadNext)
+    /// <param name="selection">The rows to read of a table that was scanned before; null for all rows.</param>
+    private Table(string path, TableFile file, TableOptions options, bool isReadNext, RowSelection? selection)
     {
-        Options = options;
-        _file = TableFile.Open(path, options);
+        (Options, _file, _selection) = (options, file, selection);
         (TableScan scan, IReadOnlyList<ColumnProfile> columns) = _file.ReadWhole(() =>
         {
             Kept?.Dispose();
-            TableLayout layout = LayoutFinder.Find(_file, path, options);
+            TableLayout layout = selection?.Whole.Layout ?? LayoutFinder.Find(_file, path, options);
             Kept = isReadNext ? new KeptRows(layout.Names.Count) : null;
-            var scan = new TableScan(_file, layout, options, Kept);
+            var scan = new TableScan(_file, layout, options, Kept, selection);
             return (scan, scan.Run());
         });
         _layout = scan.Layout;
         _readings = scan.Readings;
+        _signs = scan.Signs;
+        Lines = selection?.Lines ?? [.. scan.Lines];
         Scanned = isReadNext ? scan.Columns : [];
         IReadOnlyList<string> surprises = TableNotes.Surprises(scan);
         Profile = new TableProfile
@@ -35,12 +39,16 @@ internal sealed class Table
             Surprises = surprises,
             MissingWords = options.MissingWords ?? [],
         };
+        Profile = selection?.Complete(Profile, options) ?? Profile;
     }
 
     /// <summary>What the file holds.</summary>
     public TableProfile Profile { get; }
 
     public TableOptions Options { get; }
+
+    /// <summary>The line of each row, ascending.</summary>
+    public long[] Lines { get; }
 
     /// <summary>The position of each column in the file.</summary>
     internal TableLayout Layout => _layout;
@@ -56,13 +64,36 @@ internal sealed class Table
     /// <summary>Reads a file whole to see what it holds.</summary>
     /// <param name="isReadNext">Whether its rows are read at once: then their values are kept until then, and the file is parsed once.</param>
     /// <exception cref="MalformedInputException">It is not there, damaged, or no table.</exception>
-    public static Table Open(string path, TableOptions options, bool isReadNext = false) => new(path, options, isReadNext);
+    public static Table Open(string path, TableOptions options, bool isReadNext = false) =>
+        new(path, TableFile.Open(path, options), options, isReadNext, selection: null);
+
+    /// <summary>The table with only some of its rows, and perhaps another label and fewer columns. Cells are spelled as in all rows.</summary>
+    /// <param name="lines">One or more of <see cref="Lines"/>, ascending.</param>
+    public Table Select(TableOptions options, long[] lines, bool isReadNext)
+    {
+        TakeKept()?.Dispose();
+        Table whole = _selection?.Whole ?? this;
+        return new(Profile.Source, _file, options, isReadNext, new RowSelection(whole, whole._signs, lines));
+    }
+
+    /// <summary>The same rows where a schema says what is missing; they are scanned again only if that is news.</summary>
+    public Table By(Schema schema, bool isReadNext) => Options.By(schema) is var options && ReferenceEquals(options, Options) ? this
+        : _selection is null ? new(Profile.Source, _file, options, isReadNext, selection: null) : Select(options, Lines, isReadNext);
+
+    /// <summary>Goes through the rows. Each step yields the same reader, at the next row.</summary>
+    public IEnumerable<CellRows> EachRow()
+    {
+        using CellRows rows = OpenRows();
+        for (long empty = 0; TableScan.ReadRow(rows, _layout, ref empty);)
+        {
+            yield return rows;
+        }
+    }
 
     /// <summary>What the file holds where a schema says what is missing, and how percentages count; read once more only where the first is news.</summary>
     public TableProfile ProfileBy(Schema schema)
     {
-        TableOptions options = Options.By(schema);
-        TableProfile profile = ReferenceEquals(options, Options) ? Profile : new Table(Profile.Source, options, isReadNext: false).Profile;
+        TableProfile profile = By(schema, isReadNext: false).Profile;
         HashSet<string> percent = [.. schema.Columns.Where(column => column.Unit == SchemaColumn.Percent).Select(column => Wording.Key(column.Name))];
         return percent.Count == 0 ? profile : profile with { Columns = [.. profile.Columns.Select(column => column.IsPercent && percent.Contains(Wording.Key(column.Name)) ? column.WithoutPercent() : column)] };
     }

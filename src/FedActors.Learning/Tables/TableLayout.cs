@@ -17,6 +17,9 @@ internal sealed record TableLayout
     /// <summary>From this line on rows sum up those above, and are none.</summary>
     public long TotalsLine { get; init; } = long.MaxValue;
 
+    /// <summary>The rows that count; null for all.</summary>
+    public RowSelection? Selection { get; init; }
+
     /// <summary>The name of each column, in the order of the file.</summary>
     public required IReadOnlyList<string> Names { get; init; }
 

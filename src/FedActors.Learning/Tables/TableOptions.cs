@@ -29,6 +29,9 @@ internal sealed record TableOptions
 
     public IReadOnlyList<string> Ignored { get; init; } = [];
 
+    /// <summary>Those of <see cref="Ignored"/> that only this run leaves out.</summary>
+    public IReadOnlyList<string> Unused { get; init; } = [];
+
     /// <summary>The character between fields; null to find it.</summary>
     public char? Delimiter { get; init; }
 

@@ -8,19 +8,27 @@ internal sealed class TableScan
     private readonly TableFile _file;
     private readonly TableOptions _options;
     private readonly KeptRows? _kept;
+    private readonly RowSelection? _selection;
     private readonly Cells _cells;
     private readonly float[] _unkept;
     private TableLayout _layout;
     private ColumnScan?[] _columns;
 
-    public TableScan(TableFile file, TableLayout layout, TableOptions options, KeptRows? kept)
+    public TableScan(TableFile file, TableLayout layout, TableOptions options, KeptRows? kept, RowSelection? selection = null)
     {
-        (_file, _layout, _options, _kept) = (file, layout, options, kept);
+        (_file, _layout, _options, _kept, _selection) = (file, layout with { Selection = selection }, options, kept, selection);
         _cells = new Cells(options.MissingWords);
         (_columns, _unkept) = (NewColumns(), new float[layout.Names.Count + 1]);
     }
 
     public long Rows { get; private set; }
+
+    /// <summary>The line of each row.</summary>
+    public List<long> Lines { get; } = [];
+
+    /// <summary>What the spelling of each column's numbers and dates shows.</summary>
+    public IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> Signs =>
+        [.. _columns.Select(column => (column?.NumberSigns ?? 0, column?.DateSigns ?? 0))];
 
     public long EmptyRows { get; private set; }
 
@@ -54,9 +62,14 @@ internal sealed class TableScan
                 _options, _layout.Delimiter, _columns.Aggregate(NumberSigns.None, (all, column) => all | (column?.NumberSigns ?? 0)),
                 _columns.Aggregate(DateSigns.None, (all, column) => all | (column?.DateSigns ?? 0)));
             isClear = true;
-            foreach (ColumnScan column in _columns.OfType<ColumnScan>())
+            foreach ((int place, ColumnScan? column) in _columns.Index())
             {
-                ColumnReading reading = judge.Read(column);
+                if (column is null)
+                {
+                    continue;
+                }
+
+                ColumnReading reading = (_selection?.JudgeOf(place, _options) ?? judge).Read(column);
                 bool isOther = reading != column.Reading with { IsNumeric = reading.IsNumeric };
                 column.IsDone = !column.WantsWords && !isOther;
                 isClear &= column.IsDone;
@@ -71,7 +84,7 @@ internal sealed class TableScan
             }
         }
         while (!isClear && passes < PassesMax);
-        return [.. _columns.Select((column, i) => column is null ? Unread(i) : new ColumnFindings(_options, judge, column).Profile())];
+        return [.. _columns.Select((column, i) => column is null ? Unread(i) : new ColumnFindings(_options, _selection?.JudgeOf(i, _options) ?? judge, column).Profile())];
     }
 
     /// <summary>The rows of the table, from its first one; empty ones are passed over.</summary>
@@ -81,7 +94,7 @@ internal sealed class TableScan
     {
         while (rows.Read() && rows.Line < layout.TotalsLine)
         {
-            if (rows.Line <= layout.LinesBefore)
+            if (rows.Line <= layout.LinesBefore || layout.Selection?.Contains(rows.Line) == false)
             {
                 continue;
             }
@@ -142,7 +155,8 @@ internal sealed class TableScan
 
     private ColumnProfile Unread(int column) => new(_layout.Names[column], ColumnKind.Category)
     {
-        Present = Rows, Missing = 0, PassedOver = _options.Owners().Any(owner => Wording.Key(owner) == Wording.Key(_layout.Names[column])) ? "it says whose the row is" : "data.csv.ignored names it",
+        Present = Rows, Missing = 0, PassedOver = _options.Owners().Any(owner => Wording.Key(owner) == Wording.Key(_layout.Names[column])) ? "it says whose the row is"
+            : _options.Unused.Contains(_layout.Names[column]) ? "the run does not use it" : "data.csv.ignored names it",
     };
 
     private ColumnScan?[] NewColumns()
@@ -150,10 +164,16 @@ internal sealed class TableScan
         string? label = _options.Label is { } named && !_options.IsRegression ? Wording.Key(named) : null;
         HashSet<string> ignored = [.. _options.Ignored.Concat(_options.Owners()).Select(Wording.Key)], categories = [.. _options.Categorical.Concat(_options.Categories.Keys).Select(Wording.Key)];
         bool areNamed = ignored.Count + categories.Count > 0 || label is not null;
-        return [.. _layout.Names.Select(name =>
+        return [.. _layout.Names.Select((name, place) =>
         {
             string spelled = areNamed ? Wording.Key(name) : "";
-            return areNamed && ignored.Contains(spelled) ? null : new ColumnScan(name, areNamed && (spelled == label || categories.Contains(spelled)), _cells, _options);
+            if (areNamed && ignored.Contains(spelled))
+            {
+                return null;
+            }
+
+            bool isCategory = areNamed && (spelled == label || categories.Contains(spelled));
+            return _selection?.NewColumn(place, isCategory, _cells, _options) ?? new ColumnScan(name, isCategory, _cells, _options);
         })];
     }
 
@@ -165,18 +185,32 @@ internal sealed class TableScan
         Action<int[]> thin = scan.Thin;
         long count = 0, empty = 0, emptyBefore = 0;
         bool isCategory = _columns[0] is { IsCategory: true }, isApart = false;
-        var totals = new TotalsFinder();
+
+        // The end of a selection's table is known, and its last row is one like the others.
+        TotalsFinder? totals = _selection is null ? new() : null;
+        Lines.Clear();
         for (; ReadRow(rows, _layout, ref empty, totals); count++)
         {
             bool isSampled = sample.Takes(count, thin);
             Span<float> values = _kept is null ? _unkept : _kept[count];
             scan.Add(rows, isSampled, values);
-            totals.Look(rows, isCategory);
+            totals?.Look(rows, isCategory);
+            Lines.Add(rows.Line);
             values[^1] = BitConverter.Int32BitsToSingle((int)rows.Line);
             (isApart, emptyBefore) = (empty != emptyBefore, empty);
         }
 
-        (Rows, EmptyRows, NamesAgain) = (count, empty, totals.NamesAgain);
+        (Rows, EmptyRows, NamesAgain) = (count, empty, totals?.NamesAgain ?? 0);
+        if (totals is null)
+        {
+            if (count != _selection!.Lines.Length)
+            {
+                throw new MalformedInputException(rows.Source, "the file has changed while it was read. Start again when it is complete.");
+            }
+
+            return;
+        }
+
         if (count == 0)
         {
             throw totals.Refusal ?? new MalformedInputException(rows.Source, "the file has a header and no rows; at least one is needed.");

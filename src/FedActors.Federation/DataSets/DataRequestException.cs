@@ -1,0 +1,9 @@
+namespace FedActors.Federation.DataSets;
+
+/// <summary>A table cannot meet a <see cref="DataRequest"/>. The message is for the site and may quote its data.</summary>
+/// <param name="forOperator">See <see cref="ForOperator"/>.</param>
+internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
+{
+    /// <summary>A sentence that may leave the site: it has words of the request only, and no value, count, path or other column.</summary>
+    public string ForOperator { get; } = forOperator;
+}

@@ -1,0 +1,76 @@
+using static FedActors.Federation.Configuration.SettingType;
+
+namespace FedActors.Federation.DataSets;
+
+/// <summary>The settings of <c>data</c> that make a <see cref="DataRequest"/>.</summary>
+internal static class RequestSettings
+{
+    private static readonly CsvOptions Usual = new();
+
+    public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
+        .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
+            "The data set that the run asks each site for; null for a site's default one.")
+        .Set("label", TextOrNull, o => o.Request.Label, (o, v) => o with { Request = o.Request with { Label = v } },
+            "The column that the run predicts; null for the table's own label. If it is another, the table's own label is a feature only if data.columns names it.")
+        .Set("regression", Flag.OrNull(true), o => o.Request.Regression, (o, v) => o with { Request = o.Request with { Regression = v } },
+            "Whether the label is a number and not a class; null keeps the table's setting for its own label, and means false for another.")
+        .Set("columns", Texts, o => o.Request.Columns, (o, v) => o with { Request = o.Request with { Columns = v } },
+            "The only columns that the run uses as features; none for all that the table offers.")
+        .Set("ignored", Texts, o => o.Request.Ignored, (o, v) => o with { Request = o.Request with { Ignored = v } },
+            "Columns that the run does not use as features. data.where may still name them.")
+        .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
+            "The share of rows kept for testing; null for the table's own setting.")
+        .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
+            "The rows that the run uses, such as \"age >= 18 and ward in (icu, surgery)\"; null for all. docs/DATA-SETS.md has the grammar.")
+        .Set("sent-defaults", Texts, o => o.SentDefaults,
+            "Written into the store: which of data.csv.regression and data.csv.test-share the run's file sets to its default, so that sites are asked for that value.").CountsNever()
+        .Then(Complete);
+
+    /// <summary>The request, completed by what a seed's file sets in <c>data.csv</c>.</summary>
+    public static DataRequest ForSites(DataOptions data)
+    {
+        (DataRequest request, CsvOptions csv) = (data.Request, data.Csv);
+        bool isCsvLabel = request.Label is null || csv.Table.Label is null || DataRequest.Names([csv.Table.Label], request.Label);
+        bool IsSet(string name, bool differs) => differs || data.SentDefaults.Contains(name);
+        return request with
+        {
+            Label = request.Label ?? csv.Table.Label,
+            Regression = request.Regression ?? (isCsvLabel && IsSet("regression", csv.Table.IsRegression) ? csv.Table.IsRegression : null),
+            Ignored = [.. request.Ignored.Concat(csv.Table.Ignored).DistinctBy(Wording.Key)],
+            TestShare = request.TestShare ?? (IsSet("test-share", csv.TestShare != Usual.TestShare) ? csv.TestShare : null),
+        };
+    }
+
+    private static DataOptions Complete(ConfigSection section, DataOptions data)
+    {
+        // An effective configuration has every setting, so that a default in it is nobody's choice.
+        if (data.Source == DataSource.Declared && !(section.HasValue("csv.standardise") && section.HasValue("none.spread")))
+        {
+            (string Name, bool IsUsual)[] settings = [("regression", !data.Csv.Table.IsRegression), ("test-share", data.Csv.TestShare == Usual.TestShare)];
+            data = data with { SentDefaults = [.. settings.Where(each => each.IsUsual && section.HasValue($"csv.{each.Name}")).Select(each => each.Name)] };
+        }
+
+        if ((data.Source == DataSource.Declared ? data.RequestForSites : data.Request).Validate() is var (setting, problem))
+        {
+            throw section.Error(section.HasValue(setting) ? setting : $"csv.{setting}", problem);
+        }
+
+        if (!data.IsTable && data.Source != DataSource.Declared && FirstOfTables(data) is { } name)
+        {
+            throw section.Error(name, $"it applies to tables, and data.source = {Kebab(data.Source)} is none; remove it.");
+        }
+
+        return data;
+    }
+
+    private static string? FirstOfTables(DataOptions data) => data.Request switch
+    {
+        { Label: not null } => "label",
+        { Regression: not null } => "regression",
+        { Columns.Count: > 0 } => "columns",
+        { Ignored.Count: > 0 } => "ignored",
+        { Where: not null } => "where",
+        { TestShare: not null } when data.Source is not (DataSource.Pictures or DataSource.Text) => "test-share",
+        _ => null,
+    };
+}

@@ -1,0 +1,51 @@
+namespace FedActors.Federation.DataSets;
+
+/// <summary>Names rows by their content, whatever their position and the order of the columns. These hashes never leave the site.</summary>
+internal static class RowFingerprints
+{
+    private const ulong FnvOffset = 0xCBF29CE484222325, FnvPrime = 0x100000001B3, Golden = 0x9E3779B97F4A7C15;
+
+    /// <summary>One value for each row; equal rows differ by the number of their occurrence.</summary>
+    /// <remarks>
+    /// An index column, ignored columns and empty cells do not count: no answer depends on them, and a new export may change them in every row.
+    /// </remarks>
+    public static ulong[] Of(Table table)
+    {
+        (int Place, ulong Name)[] columns = [.. table.Layout.Names.Index()
+            .Where(name => table.Profile.Find(name.Item) is not null && !DataRequest.Names(table.Options.Ignored, name.Item))
+            .Select(name => (name.Index, Hash(Wording.Key(name.Item), FnvOffset)))];
+        var occurrences = new Dictionary<ulong, int>(table.Lines.Length);
+        return [.. table.EachRow().Select(row =>
+        {
+            ulong content = 0;
+            foreach ((int place, ulong name) in columns)
+            {
+                ReadOnlySpan<char> cell = row[place];
+
+                // pandas writes whole numbers with ".0" as soon as one of a column is missing.
+                content += cell.IsEmpty ? 0 : Hash(cell is [.. var whole, '.', '0'] ? whole : cell, name);
+            }
+
+            return Mix(content + (Golden * (ulong)CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++));
+        })];
+    }
+
+    /// <summary>FNV-1a, mixed so that sums of such hashes do not cancel.</summary>
+    public static ulong Hash(ReadOnlySpan<char> text, ulong hash = FnvOffset)
+    {
+        foreach (char letter in text)
+        {
+            hash = (hash ^ letter) * FnvPrime;
+        }
+
+        return Mix(hash);
+    }
+
+    /// <summary>The last step of SplitMix64.</summary>
+    public static ulong Mix(ulong value)
+    {
+        value = (value ^ (value >> 30)) * 0xBF58476D1CE4E5B9;
+        value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
+        return value ^ (value >> 31);
+    }
+}
