@@ -24,4 +24,19 @@ public abstract class CentreReportsContract
         Assert.Equal([(new ClientId(2), last), (new ClientId(7), silent)], Reports.Of(Records.Run));
         Assert.Empty(Reports.Of("none"));
     }
+
+    [Fact]
+    public void A_report_of_the_best_round_replaces_a_later_one_and_a_slow_later_one_does_not_replace_it()
+    {
+        var site = new ClientId(2);
+        var best = new CentreReport(3, 0.75) { Rows = 40, Scores = new PackedScores(2, 0, "AQID") { Detail = ScoreDetail.Histograms } };
+        Reports.Keep(Records.Run, site, new CentreReport(8, 0.5), bestRound: 3);
+        Reports.Keep(Records.Run, site, best, bestRound: 3);
+        Reports.Keep(Records.Run, site, new CentreReport(9, 0.25), bestRound: 3);
+        Assert.Equal([(site, best)], Reports.Of(Records.Run));
+
+        var resumed = new CentreReport(12, 0.875) { Rows = 40 };
+        Reports.Keep(Records.Run, site, resumed, bestRound: 11);
+        Assert.Equal([(site, resumed)], Reports.Of(Records.Run));
+    }
 }

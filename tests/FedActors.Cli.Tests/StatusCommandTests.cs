@@ -48,11 +48,14 @@ public sealed class StatusCommandTests
     {
         var centres = new CentresSummary { Centres = 2, TookPart = 2, CountedLeast = 7, CountedMost = 7, MeasuredOn = "test", Metrics = new ModelMetrics { Examples = 96, Accuracy = 0.875 } };
         List<string> lines = StatusCommand.Lines(Leading, Now, centres);
-        Assert.Contains("run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on the sites' 96 test rows", lines);
+        Assert.Contains("run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on 96 test rows of 2 sites, the last model", lines);
         Assert.Contains("centres: 2 of 2 centres took part, each 7 times", lines);
-        Assert.Contains("run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on the sites' 96 test rows", StatusCommand.Lines(Leading, Now, centres with { MetricsCentres = 2, MetricsRound = 7 }));
-        Assert.Contains(
-            "run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on 96 test rows of 1 of 2 sites, round 6", StatusCommand.Lines(Leading, Now, centres with { MetricsCentres = 1, MetricsRound = 6 }));
+        Assert.EndsWith("on 96 test rows of 2 sites, the model of round 7", RunLine(centres with { MetricsCentres = 2, MetricsRound = 7 }));
+        Assert.EndsWith(
+            "on 96 test rows of 1 of 2 sites (bonn), the model of round 6 (model export gives round 7)",
+            RunLine(centres with { MetricsCentres = 1, MetricsSites = ["bonn"], MetricsRound = 6, ExportedRound = 7 }));
+
+        static string RunLine(CentresSummary centres) => StatusCommand.Lines(Leading, Now, centres)[1];
     }
 
     [Fact]

@@ -26,7 +26,8 @@ internal static class CentresCommand
             var table = new FittedTable(("site", 0), ("accuracy", 1), ("loss", 3), ("AUC", 1), ("test rows", 1), ("own accuracy", 0), ("own loss", 3), ("of round", 4), ("asked", 2), ("counted", 1), ("late", 5), ("vanished", 5), ("refused", 6));
             foreach (CentreRow row in centres.Rows.OrderBy(row => row.PersonalAccuracy ?? row.Accuracy ?? 2))
             {
-                table.Add(row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), MetricWords.Score(row.Metrics?.Auc), row.Metrics is { } metrics ? $"{metrics.Examples}" : "-", Figures.Percent(row.PersonalAccuracy), Figures.Loss(row.PersonalLoss),
+                table.Add(row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), MetricWords.Auc(row.Metrics),
+                    (row.TestRows ?? row.Metrics?.Examples) is { } rows ? $"{rows}" : "-", Figures.Percent(row.PersonalAccuracy), Figures.Loss(row.PersonalLoss),
                     row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}");
             }
 
@@ -36,12 +37,14 @@ internal static class CentresCommand
         Console.Out.WriteLine(Screen.Printable($"run {run}: {CentreWords.Line(centres)}"));
         if (centres.Metrics is { } all)
         {
-            Console.Out.WriteLine($"accuracy {Figures.Percent(all.Accuracy)} on {CentreWords.JudgedOn(centres, all)}; {MetricWords.Line(all)}{MetricWords.Worst(centres.WorstFrom, all.Accuracy is not null)}");
+            string accuracy = all.Accuracy is { } share ? $"accuracy {Figures.Percent(share)} " : "";
+            string worst = MetricWords.Worst(centres.WorstFrom, all.MeanAbsoluteError is null);
+            Console.Out.WriteLine(Screen.Printable($"{accuracy}on {CentreWords.JudgedOn(centres, all)}; {MetricWords.Line(all)}{worst}"));
         }
 
         if (centres is { MeasuredOn: null, Metrics: null })
         {
-            Console.Out.WriteLine("No site has said how good the models are for it: it takes examples kept for testing, and a policy that lets test-accuracy leave.");
+            Console.Out.WriteLine("No site has said how good the models are for it: it takes at least node.policy.cell-min test rows, and a policy that lets test-accuracy leave.");
         }
     }
 }

@@ -8,12 +8,9 @@ internal static class CentreWords
     public static string Headline(double? accuracy, double? loss, bool isOfCentres, string? on = null) =>
         $"{Figures.Quality(accuracy, loss, ", ")}{(isOfCentres ? " (mean of the centres' own models; the global one has layers that nobody trains)" : on is null ? "" : $" on {on}")}";
 
-    /// <summary>On whose test rows the last model was judged: in a running run some sites have judged only an earlier one.</summary>
-    public static string JudgedOn(CentresSummary centres, ModelMetrics metrics)
-    {
-        string? rows = MetricWords.Rows("test", metrics.Examples);
-        return centres.MetricsCentres is { } judges && judges < centres.Centres ? $"{rows} of {judges} of {Figures.Count(centres.Centres, "site")}, round {centres.MetricsRound}" : $"the sites' {rows}";
-    }
+    /// <summary>The rows and the model that a cluster's pooled figures were measured on.</summary>
+    public static string JudgedOn(CentresSummary centres, ModelMetrics metrics) =>
+        $"{MetricWords.Coverage(centres, metrics)}, {MetricWords.Model(centres)}";
 
     /// <summary>Who took part, and how far apart the centres are.</summary>
     public static string Line(CentresSummary centres)
@@ -22,15 +19,24 @@ internal static class CentreWords
         string on = centres.MeasuredOn == "train" ? " on their own training rows" : "";
         string? global = Apart($"accuracy{on}", centres, centres.Accuracy, isShare: true) ?? Apart($"loss{on}", centres, centres.Loss, isShare: false);
         string? own = Apart("accuracy of their own models", centres, centres.PersonalAccuracy, isShare: true) ?? Apart("loss of their own models", centres, centres.PersonalLoss, isShare: false);
-        return string.Join("; ", new[] { part, global, WorstAuc(centres), own }.OfType<string>());
+        return string.Join("; ", new[] { part, global, WorstAuc(centres), own, Models(centres) }.OfType<string>());
     }
+
+    /// <summary>Which models the sites' own figures are of; null within one process, where all are of the same.</summary>
+    private static string? Models(CentresSummary centres) => centres.Rows.Select(row => row.Round).OfType<int>().Distinct().Order().ToArray() switch
+    {
+        [] => null,
+        [var only] => $"measured on their test rows with the model of round {only}",
+        [var first, .., var last] => $"measured on their test rows with models of rounds {first} to {last}",
+    };
 
     /// <summary>With the count that it rests on: of two cases, an area under the curve says nothing.</summary>
     private static string? WorstAuc(CentresSummary centres)
     {
         CentreRow? worst = centres.Auc is { } auc ? centres.Rows.FirstOrDefault(row => row.Centre == auc.WorstCentre) : null;
         return worst?.Metrics is not { } metrics ? null
-            : $"AUC {MetricWords.Score(metrics.Auc)} ({worst.Name ?? $"centre {worst.Centre}"}, whose rarest class has {Figures.Count(metrics.RarestClassExamples ?? 0, "row")}) to {MetricWords.Score(centres.Auc!.Best)}";
+            : $"AUC {MetricWords.Auc(metrics)} ({worst.Name ?? $"centre {worst.Centre}"}, whose rarest class has {Figures.Count(metrics.RarestClassExamples ?? 0, "row")}) to "
+                + MetricWords.Auc(centres.Rows.FirstOrDefault(row => row.Centre == centres.Auc!.BestCentre)?.Metrics);
     }
 
     private static string? Apart(string what, CentresSummary centres, Spread? spread, bool isShare)

@@ -8,16 +8,29 @@ namespace FedActors.Core.Metrics;
 public sealed record CentreReport(int Round, double? Accuracy = null, double? Loss = null, double? PersonalAccuracy = null, double? PersonalLoss = null)
 {
     /// <summary>What the global model answers to these examples, added up; null where the site does not say it.</summary>
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    [JsonIgnore]
     public PackedScores? Scores { get; init; }
 
-    public bool IsEmpty => this == new CentreReport(Round);
+    /// <summary>How many test rows the figures were measured on; null if the site does not say.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? Rows { get; init; }
+
+    /// <summary><see cref="Scores"/> in JSON, if they have a confusion matrix or are of a regression.</summary>
+    [JsonInclude, JsonPropertyName("scores"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal PackedScores? WholeScores { get => Scores?.Detail == ScoreDetail.Histograms ? null : Scores; init => Scores ??= value; }
+
+    /// <summary><see cref="Scores"/> in JSON otherwise. Seeds of earlier releases skip this key; under the other they would refuse the report.</summary>
+    [JsonInclude, JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    internal PackedScores? Histograms { get => Scores?.Detail == ScoreDetail.Histograms ? Scores : null; init => Scores ??= value; }
+
+    public bool IsEmpty => this == new CentreReport(Round) { Rows = Rows };
 
     /// <summary>What cannot be, as a sentence; null where it can.</summary>
     public string? Validate() =>
         Round < 1 ? $"round is {Round}; wanted is 1 or more."
         : new[] { Accuracy, PersonalAccuracy }.Any(share => share is not (null or (>= 0 and <= 1))) ? "an accuracy is not between 0 and 1."
         : new[] { Loss, PersonalLoss }.Any(loss => loss is { } value && !double.IsFinite(value)) ? "a loss is not finite."
+        : Rows is < 1 or > 1L << 40 ? $"rows is {Rows}; wanted is 1 to 2^40."
         : Scores is not null && Scores.Open() is null ? "the scores are none that a model could have."
         : null;
 }

@@ -34,6 +34,10 @@ internal sealed record CentreRow
     /// <summary>Loss of the last model on its own examples; null where not measured.</summary>
     public double? Loss { get; init; }
 
+    /// <summary>How many test rows a site measured on; null if it does not say.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public long? TestRows { get; init; }
+
     /// <summary>What else is known of the last model on these examples, as a whole; null where it is not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }

@@ -41,6 +41,14 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MetricsCentres { get; init; }
 
+    /// <summary>Their names; null if they added up under masks, and within one process.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? MetricsSites { get; init; }
+
+    /// <summary>The round of the model that <c>model export</c> gives: the best one with <c>run.best-by</c>, else the last.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ExportedRound { get; init; }
+
     /// <summary>The round that made the model that <see cref="Metrics"/> is about; null where that is not known.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MetricsRound { get; init; }

@@ -50,6 +50,10 @@ internal sealed record ModelMetrics
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? RarestClassExamples { get; init; }
 
+    /// <summary>Whether <see cref="Auc"/> and <see cref="CalibrationError"/> come from merged bins. All other figures are exact or absent.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsApproximate { get; init; }
+
     /// <summary>Class by class; null for values, and where only the whole is told.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<ClassMetrics>? Classes { get; init; }
@@ -72,7 +76,20 @@ internal sealed record ModelMetrics
             throw new ArgumentException("No example is counted; add one or more.", nameof(counts));
         }
 
-        return counts.Classes > 0 ? OfClasses(counts, names) : OfValues(counts);
+        return counts.Classes == 0 ? OfValues(counts) : counts.HasConfusion ? OfClasses(counts, names) : OfHistograms(counts);
+    }
+
+    private static ModelMetrics OfHistograms(ScoreCounts counts)
+    {
+        int[] scored = [.. Enumerable.Range(0, counts.ScoredClasses)];
+        long[] sizes = [.. scored.Select(of => ScoreCounts.Sum(counts.HistogramOf(of, isOfClass: true)))];
+        return new ModelMetrics
+        {
+            Examples = counts.Examples,
+            Auc = scored.Average(of => AucOf(counts, of)),
+            RarestClassExamples = sizes.Append(counts.Examples - sizes.Sum()).Where(size => size > 0).Min(),
+            IsApproximate = true,
+        };
     }
 
     private static ModelMetrics OfClasses(ScoreCounts counts, IReadOnlyList<string>? names)
@@ -99,6 +116,7 @@ internal sealed record ModelMetrics
             F1 = there.Average(one => one.F1),
             CalibrationError = CalibrationOf(counts),
             RarestClassExamples = there.Min(one => one.Examples),
+            IsApproximate = counts.IsMerged,
             Classes = classes,
             Confusion = confusion,
         };

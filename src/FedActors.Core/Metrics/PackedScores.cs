@@ -9,6 +9,9 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
     /// <summary>No vector of more sums travels: that of about a hundred classes.</summary>
     public const int SumsMax = 50_100;
 
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public ScoreDetail Detail { get; init; }
+
     public static PackedScores? Of(ScoreCounts counts)
     {
         ReadOnlySpan<long> sums = counts.Sums;
@@ -30,7 +33,10 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
             }
         }
 
-        return new PackedScores(counts.Classes, counts.Outputs, Convert.ToBase64String([.. bytes]));
+        return new PackedScores(counts.Classes, counts.Outputs, Convert.ToBase64String([.. bytes]))
+        {
+            Detail = !counts.IsMerged ? ScoreDetail.Exact : counts.HasConfusion ? ScoreDetail.Merged : ScoreDetail.Histograms,
+        };
     }
 
     /// <summary>The counts again; null where they are none that a model could have.</summary>
@@ -68,6 +74,7 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
         }
 
         counts.Add(sums);
+        counts.IsMerged = Detail != ScoreDetail.Exact;
         return counts.Examples > 0 ? counts : null;
     }
 
@@ -96,6 +103,18 @@ public sealed record PackedScores(int Classes, int Outputs, string Sums)
 
         return null;
     }
+}
+
+/// <summary>How much disclosure control has left of a site's scores.</summary>
+public enum ScoreDetail
+{
+    Exact,
+
+    /// <summary>The confusion matrix is exact; neighbouring bins and confidence levels are merged.</summary>
+    Merged,
+
+    /// <summary>Only the merged histograms are left.</summary>
+    Histograms,
 }
 
 /// <summary>What a model answers to the examples of several sites, none of which says its own part.</summary>

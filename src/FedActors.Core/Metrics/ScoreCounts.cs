@@ -36,7 +36,13 @@ public sealed class ScoreCounts
     /// <summary>How many values the model gives for each example; 0 where it tells classes.</summary>
     public int Outputs { get; }
 
-    public long Examples => Classes == 0 ? _sums[0] : Sum(_sums.AsSpan(0, Classes * Classes));
+    public long Examples => Classes == 0 ? _sums[0] : Math.Max(InConfusion, Sum(_sums.AsSpan(Classes * Classes, 2 * Bins)));
+
+    /// <summary>Whether neighbouring bins were merged to hide small counts, so that AUC and calibration are approximate.</summary>
+    internal bool IsMerged { get; set; }
+
+    /// <summary>Whether the confusion matrix and the confidence levels hold every example. A site withholds them if a cell is small.</summary>
+    internal bool HasConfusion => Classes > 0 && InConfusion == Examples;
 
     /// <summary>The flat vector of sums; vectors of the same model may be added element by element.</summary>
     public ReadOnlySpan<long> Sums => _sums;
@@ -46,6 +52,8 @@ public sealed class ScoreCounts
 
     /// <summary>The classes whose probabilities are counted: of two the second says it all.</summary>
     internal int ScoredClasses => Classes == 2 ? 1 : Classes;
+
+    private long InConfusion => Sum(_sums.AsSpan(0, Classes * Classes));
 
     private int ConfidencesAt => (Classes * Classes) + (ScoredClasses * 2 * Bins);
 
@@ -84,7 +92,7 @@ public sealed class ScoreCounts
             HistogramOf(scored, isOfClass: truth == of)[BinOf(probabilities[of])]++;
         }
 
-        Span<long> level = _sums.AsSpan(ConfidencesAt + (3 * Math.Min(ConfidenceLevels - 1, (int)(probabilities[answer] * ConfidenceLevels))), 3);
+        Span<long> level = ConfidenceLevel(LevelOf(probabilities[answer]));
         level[0]++;
         level[1] += answer == truth ? 1 : 0;
         level[2] += (long)Math.Round(probabilities[answer] * ConfidenceUnit);
@@ -118,6 +126,9 @@ public sealed class ScoreCounts
         }
     }
 
+    /// <summary>How many examples of a class the model took for each class.</summary>
+    internal Span<long> ConfusionRow(int truth) => _sums.AsSpan(truth * Classes, Classes);
+
     /// <summary>How many examples of that class, or of all others, were given which probability of it, the smallest first.</summary>
     internal Span<long> HistogramOf(int scored, bool isOfClass) => _sums.AsSpan((Classes * Classes) + (((2 * scored) + (isOfClass ? 0 : 1)) * Bins), Bins);
 
@@ -125,7 +136,7 @@ public sealed class ScoreCounts
     internal bool IsWide(int at) => Classes == 0 ? at > 0 : at >= ConfidencesAt && (at - ConfidencesAt) % 3 == 2;
 
     /// <summary>How many answers had this confidence, how many of them were right, and the sum of their confidences.</summary>
-    internal ReadOnlySpan<long> ConfidenceLevel(int level) => _sums.AsSpan(ConfidencesAt + (3 * level), 3);
+    internal Span<long> ConfidenceLevel(int level) => _sums.AsSpan(ConfidencesAt + (3 * level), 3);
 
     /// <summary>Of one output: sums of the errors' magnitudes and squares, and of the true values and their squares.</summary>
     internal Span<long> ValueSum(int output, int which) => _sums.AsSpan(1 + (((4 * output) + which) * WideSum.Length), WideSum.Length);
@@ -141,7 +152,9 @@ public sealed class ScoreCounts
         return total;
     }
 
-    private int BinOf(double probability) =>
+    internal static int LevelOf(double confidence) => Math.Min(ConfidenceLevels - 1, (int)(confidence * ConfidenceLevels));
+
+    internal int BinOf(double probability) =>
         Math.Clamp((int)((Math.Log(probability / (1 - probability)) + LogitMax) * Bins / (2 * LogitMax)), 0, Bins - 1);
 
     private static void ThrowUnless(bool holds, string otherwise)

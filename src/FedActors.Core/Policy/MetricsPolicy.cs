@@ -54,6 +54,7 @@ public sealed record MetricsPolicy
         Blur(SiteMetrics.TestLoss, report.PersonalLoss, Bound, secrets))
     {
         Scores = Allows(SiteMetrics.TestScores) ? report.Scores : null,
+        Rows = Allows(SiteMetrics.Examples) ? report.Rows : null,
     };
 
     /// <summary>Losses and errors have the bound of losses, everything else that of accuracies.</summary>

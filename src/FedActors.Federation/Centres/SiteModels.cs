@@ -45,6 +45,7 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
         return new CentreReport(round.Value, global?.Accuracy, Finite(global?.Loss), personal?.Accuracy, Finite(personal?.Loss))
         {
             Scores = scores is null ? null : PackedScores.Of(scores),
+            Rows = (global ?? personal)?.Examples,
         };
     }
 

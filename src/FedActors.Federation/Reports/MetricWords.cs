@@ -14,11 +14,52 @@ internal static class MetricWords
         _ => null,
     };
 
-    /// <summary>All that one number says of the whole.</summary>
-    public static string Line(ModelMetrics metrics) => metrics.Accuracy is null
-        ? $"mean absolute error {Figures.Loss(metrics.MeanAbsoluteError)}, mean squared error {Figures.Loss(metrics.MeanSquaredError)}, R2 {Score(metrics.R2)}"
-        : $"AUC {Score(metrics.Auc)}, F1 {Score(metrics.F1)}, recall {Figures.Percent(metrics.Recall)} and precision {Figures.Percent(metrics.Precision)} averaged over classes, calibration error {Figures.Percent(metrics.CalibrationError)}"
-            + (metrics.RarestClassExamples < FewExamples ? $" (the rarest class has {Figures.Count(metrics.RarestClassExamples.Value, "row")}: chance decides)" : "");
+    /// <summary>The accuracy, if there is one, and <see cref="Line"/>.</summary>
+    public static string All(ModelMetrics metrics) =>
+        metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, {Line(metrics)}" : Line(metrics);
+
+    /// <summary>All that one number says of the whole, except the accuracy.</summary>
+    public static string Line(ModelMetrics metrics)
+    {
+        if (metrics.MeanAbsoluteError is not null)
+        {
+            return $"mean absolute error {Figures.Loss(metrics.MeanAbsoluteError)}, "
+                + $"mean squared error {Figures.Loss(metrics.MeanSquaredError)}, R2 {Score(metrics.R2)}";
+        }
+
+        if (metrics.RarestClassExamples is not { } rarest)
+        {
+            return "no figures by class";
+        }
+
+        string about = metrics.IsApproximate ? "about " : "";
+        string byClass = metrics.F1 is null ? "F1, recall and precision withheld for small counts"
+            : $"F1 {Score(metrics.F1)}, recall {Figures.Percent(metrics.Recall)} and precision {Figures.Percent(metrics.Precision)} "
+                + $"averaged over classes, calibration error {about}{Figures.Percent(metrics.CalibrationError)}";
+        string few = rarest < FewExamples ? $" (the rarest class has {Figures.Count(rarest, "row")}: chance decides)" : "";
+        return $"AUC {(metrics.Auc is null ? "" : about)}{Score(metrics.Auc)}, {byClass}{few}";
+    }
+
+    /// <summary>The AUC for a table, with a tilde if it is approximate.</summary>
+    public static string Auc(ModelMetrics? metrics) => $"{(metrics is { IsApproximate: true, Auc: not null } ? "~" : "")}{Score(metrics?.Auc)}";
+
+    /// <summary>Which model a cluster's pooled figures are of, and whether it is the one that <c>model export</c> gives.</summary>
+    public static string Model(CentresSummary centres) => centres.MetricsRound is not { } round ? "the last model"
+        : $"the model of round {round}{(centres.ExportedRound is { } other && other != round ? $" (model export gives round {other})" : "")}";
+
+    /// <summary>Whose test rows a cluster's pooled figures cover. If that is not all sites, it names them.</summary>
+    public static string Coverage(CentresSummary centres, ModelMetrics metrics)
+    {
+        string rows = Rows("test", metrics.Examples)!;
+        if (centres.MetricsCentres is not { } sites || sites >= centres.Centres)
+        {
+            return $"{rows} of {Figures.Count(centres.MetricsCentres ?? centres.Centres, "site")}";
+        }
+
+        string names = centres.MetricsSites is not { } known ? ""
+            : $" ({string.Join(", ", known.Take(NamesMax))}{(known.Count > NamesMax ? $" and {known.Count - NamesMax} more" : "")})";
+        return $"{rows} of {sites} of {Figures.Count(centres.Centres, "site")}{names}";
+    }
 
     /// <summary>How good the model is at the worst site, where only the step is known at which it stands.</summary>
     /// <param name="from">Where the step begins; null where nobody says.</param>
@@ -38,6 +79,8 @@ internal static class MetricWords
 
     /// <summary>A number that is at most 1, with three digits; a dash where there is none.</summary>
     public static string Score(double? value) => value is { } score && double.IsFinite(score) ? $"{score:0.000}" : "-";
+
+    private const int NamesMax = 8;
 
     // With ten cases the area under the curve is known to about a tenth.
     private const int FewExamples = 10;

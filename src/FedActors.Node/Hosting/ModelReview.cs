@@ -1,7 +1,7 @@
 namespace FedActors.Node.Hosting;
 
 /// <summary>
-/// Has a run's models judged at this site, beside the rounds: now and then the one that the last task brought, and the last one of all when the run has ended.
+/// Has a run's models judged at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.
 /// No round waits for it. What is found is told to the seeds as far as the site's policy allows.
 /// </summary>
 /// <param name="metrics">What may leave.</param>
@@ -20,7 +20,7 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
     private DateTimeOffset _due;
     private TimeSpan _pause;
 
-    /// <summary>What the last model that was judged answers to the examples that this site keeps for testing; null where it keeps none.</summary>
+    /// <summary>What the run's exported model answers to this site's test rows; null until it is evaluated. No other model's scores may enter a masked sum.</summary>
     public ScoreCounts? Scores { get; private set; }
 
     /// <summary>Hears what the client does; quick.</summary>
@@ -41,7 +41,7 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
         }
     }
 
-    /// <summary>The run has ended: its last model is judged, once.</summary>
+    /// <summary>The run has ended: its exported model, the best or the last, is judged, once.</summary>
     /// <returns>Completes when that is done, or cannot be; never fails.</returns>
     public Task EndAsync()
     {
@@ -69,7 +69,7 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
             if (place.Round > 0)
             {
                 var digest = Sha256Digest.Parse(place.Digest);
-                await JudgeAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token));
+                await JudgeAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token), isExported: true);
             }
         }
         catch (Exception error)
@@ -83,7 +83,7 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
         }
     }
 
-    private async Task JudgeAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model)
+    private async Task JudgeAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model, bool isExported = false)
     {
         long began = time.GetTimestamp();
         ClientMessage.TrainTask asked = last.Asked;
@@ -91,7 +91,7 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
         try
         {
             CentreReport found = models.Judge(run, round, digest, model, last.Task, _stopping.Token);
-            Scores = found.Scores?.Open();
+            Scores = isExported ? found.Scores?.Open() : null;
             Say(run, found);
             CentreReport told = metrics.Within(asked.MayBeTold).Release(found, SystemRandomness.Instance);
             if (!told.IsEmpty)
@@ -124,11 +124,12 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
         string global = found.Accuracy is { } share ? $" has accuracy {Figures.Percent(share)} here" : found.Loss is { } loss ? $" has loss {Figures.Loss(loss)} here" : "";
         string own = isOwn ? $"; this site's own, made from it, is {path}{(found.PersonalAccuracy is { } fit ? $" and has accuracy {Figures.Percent(fit)}" : "")}" : "";
         ModelMetrics? metrics = found.Scores?.Open() is { } counts ? ModelMetrics.Of(counts) : null;
-        string more = metrics is null ? "" : $" on {MetricWords.Rows("test", metrics.Examples)}: {MetricWords.Line(metrics)}";
+        string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricWords.Rows("test", found.Rows)}";
+        string more = metrics is null ? rows : $"{rows}: {MetricWords.Line(metrics)}";
         log.Say(LogLevel.Info, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
             ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss), ("ownAccuracy", found.PersonalAccuracy), ("ownLoss", found.PersonalLoss),
             ("ownModel", isOwn ? path : null),
-            ("examples", metrics?.Examples), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision), ("f1", metrics?.F1),
+            ("examples", found.Rows), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision), ("f1", metrics?.F1),
             ("meanAbsoluteError", metrics?.MeanAbsoluteError), ("r2", metrics?.R2));
     }
 

@@ -1,15 +1,22 @@
 namespace FedActors.Seed.Agreeing;
 
 /// <summary>
-/// Has the sites add up how good the last model is for them when a run has ended that masks its updates: each judges it on the examples that it keeps for testing, and says only
+/// Has the sites add up how good the exported model is for them when a run has ended that masks its updates: each judges it on the examples that it keeps for testing, and says only
 /// that it has done so; then one masked round adds up what they found.
 /// </summary>
+/// <param name="round">The run's last committed round.</param>
 internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch, TableRegistry desk, AgreementPorts ports, HostLog log, TimeProvider time)
 {
     // To judge takes seconds for a million rows. Who has gone with the run is not waited for longer than others took.
     private static readonly TimeSpan JudgeMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10), OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
     private readonly SemaphoreSlim _heard = new(0);
+
+    /// <summary>The round of the run's best model, which sites evaluate instead of the last one; null if the run keeps none.</summary>
+    public int? BestRound { get; init; }
+
+    /// <summary>Told of the evaluated round and of the figures that are published.</summary>
+    public Action<int, ModelMetrics>? Published { get; init; }
 
     /// <summary>Completes when the scores are in the store, or cannot be had; fails only where it is cancelled.</summary>
     /// <param name="sites">The nodes that were in the run at its end and ask here what is wanted; none where this seed leads only since then, and does not know.</param>
@@ -66,7 +73,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         }
     }
 
-    private async Task<SummedScores> AddAsync(IReadOnlyList<JudgedModel> judged, CancellationToken cancellation)
+    private async Task<PublishedScores> AddAsync(IReadOnlyList<JudgedModel> judged, CancellationToken cancellation)
     {
         FederationOptions scores = ScoresRun.For(run, round, epoch, judged[0].Classes, judged[0].Outputs, judged.Count);
         SeedTask task = AddingRun.TaskOf(scores);
@@ -74,16 +81,27 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         desk.Tell(new RunBrief(scores.Name, RunStage.AddScores));
         RunEnd end = await ending.WaitAsync(AddMax, time, cancellation);
         return end.Reason == RunEndReason.RoundsDone && ports.Read(scores, task.Shape, end.Model) is { } sums && ScoreDigits.Read(sums.Values) is { } found
-            ? found : throw new IOException($"adding it up has ended early: {end.Detail}");
+            ? PublishedScores.Of(found, PublishedScores.CellMinOf(scores)) : throw new IOException($"adding it up has ended early: {end.Detail}");
     }
 
-    private void Say(SummedScores found)
+    private void Say(PublishedScores found)
     {
-        ModelMetrics metrics = ModelMetrics.Of(found.Counts);
-        string accuracy = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, " : "";
+        int evaluated = BestRound ?? round;
+        if (found.Metrics is not { } metrics)
+        {
+            log.Say(LogLevel.Warning, "model",
+                $"run {run.Name}: the figures of the model of round {evaluated} are withheld: they rest on too few test rows (cell-min)",
+                ("run", run.Name), ("round", evaluated), ("sites", found.Sites));
+            return;
+        }
+
+        Published?.Invoke(evaluated, metrics);
+        string rows = $"{MetricWords.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
         log.Say(LogLevel.Info, "model",
-            $"run {run.Name}: the model of round {round} has {accuracy}{MetricWords.Line(metrics)} on {MetricWords.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}, added up under masks{MetricWords.Worst(found.WorstFrom, metrics.Accuracy is not null)}",
-            ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples), ("accuracy", metrics.Accuracy), ("auc", metrics.Auc),
-            ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2), ("worstFrom", found.WorstFrom));
+            $"run {run.Name}: the model of round {evaluated} has {MetricWords.All(metrics)} on {rows}, "
+                + $"added up under masks{MetricWords.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
+            ("run", run.Name), ("round", evaluated), ("sites", found.Sites), ("examples", metrics.Examples), ("accuracy", metrics.Accuracy),
+            ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2), ("worstFrom", found.WorstFrom),
+            ("isApproximate", metrics.IsApproximate));
     }
 }

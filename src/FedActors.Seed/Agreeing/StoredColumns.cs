@@ -59,7 +59,7 @@ internal static class StoredColumns
         return SafetensorsReader.ReadModel(file, path);
     }
 
-    private static FederationOptions? OptionsOf(RegisteredRun run)
+    public static FederationOptions? OptionsOf(RegisteredRun run)
     {
         try
         {
@@ -78,13 +78,15 @@ internal static class StoredScores
 {
     /// <summary>What the sites have added up; null where they have not.</summary>
     /// <param name="round">Its last committed round: scores of an earlier one are those of another model.</param>
-    public static SummedScores? Of(string run, int round, IReadOnlyList<RegisteredRun> known, FederationStore store)
+    public static PublishedScores? Of(
+        string run, int round, IReadOnlyList<RegisteredRun> known, FederationStore store, IReadOnlyList<string>? classNames = null)
     {
         foreach (RegisteredRun scores in known.Where(each => ScoresRun.Of(each.RunId) == (run, round)).Reverse())
         {
             if (store.LastEntry(scores.RunId) is { } last && StoredColumns.Read(store, last.Open(store.Name).NextModel) is { } vector)
             {
-                return ScoreDigits.Read(vector.Values);
+                return ScoreDigits.Read(vector.Values) is { } summed && StoredColumns.OptionsOf(scores) is { } options
+                    ? PublishedScores.Of(summed, PublishedScores.CellMinOf(options), classNames) : null;
             }
         }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary>Says how good a run's last model is once the run has ended, where the sites keep the test rows: they judge it then, each in its own time.</summary>
+/// <summary>Says how good a run's exported model is once the run has ended, where the sites keep the test rows: they judge it then, each in its own time.</summary>
 /// <param name="patience">How long further sites are waited for before it is said, or said again.</param>
 internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, HostLog log, TimeSpan patience)
 {
@@ -47,48 +47,12 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
             return;
         }
 
-        int? round = centres.Rows.Max(row => row.Metrics is null ? null : row.Round);
-        int sites = centres.Rows.Count(row => row.Metrics is not null && row.Round == round);
-        Told?.Invoke(round ?? centres.MetricsRound ?? 0, metrics);
-        string which = round is null ? "the last model" : $"the model of round {round}", where = sites == 0 ? "" : $" of {Figures.Count(sites, "site")}";
-        string accuracy = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, " : "";
-        log.Say(LogLevel.Info, "model", $"run {run}: {which} has {accuracy}{MetricWords.Line(metrics)} on {MetricWords.Rows("test", metrics.Examples)}{where}",
-            ("run", run), ("round", round), ("sites", sites), ("examples", metrics.Examples), ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2));
-    }
-}
-
-internal static class ReportedScores
-{
-    /// <summary>How the model does at one site, as a whole; null where it does not say.</summary>
-    public static ModelMetrics? Of(CentreReport? said) => said?.Scores?.Open() is { } counts ? ModelMetrics.Of(counts).Whole with { Loss = said.Loss } : null;
-
-    /// <summary>How the last model that sites have judged does on the examples of all who have, how many these are, and which round made it; null where nobody says.</summary>
-    /// <param name="classNames">What the run calls the classes; null where nobody knows.</param>
-    public static (ModelMetrics Metrics, int Sites, int Round)? Together(IEnumerable<CentreReport> said, IReadOnlyList<string>? classNames)
-    {
-        ScoreCounts? all = null;
-        (int sites, int round) = (0, 0);
-        foreach (CentreReport report in said.Where(report => report.Scores is not null).OrderByDescending(report => report.Round).GroupBy(report => report.Round).FirstOrDefault() ?? Enumerable.Empty<CentreReport>())
-        {
-            round = report.Round;
-            ScoreCounts? counts = report.Scores!.Open();
-            if (counts is null || (all is not null && (counts.Classes, counts.Outputs) != (all.Classes, all.Outputs)))
-            {
-                continue;
-            }
-
-            sites++;
-            if (all is null)
-            {
-                all = counts;
-            }
-            else
-            {
-                all.Add(counts.Sums);
-            }
-        }
-
-        return all is null ? null : (ModelMetrics.Of(all, classNames is { Count: > 0 } ? classNames : null), sites, round);
+        Told?.Invoke(centres.MetricsRound ?? 0, metrics);
+        log.Say(LogLevel.Info, "model",
+            $"run {run}: {MetricWords.Model(centres)} has {MetricWords.All(metrics)} on {MetricWords.Coverage(centres, metrics)}",
+            ("run", run), ("round", centres.MetricsRound), ("sites", centres.MetricsCentres), ("examples", metrics.Examples),
+            ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2),
+            ("isApproximate", metrics.IsApproximate));
     }
 }
 

@@ -169,16 +169,20 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         {
             ParticipationBook known = BookOf(run);
             CentreRow[] rows = [.. door.Store.Sites.All().Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
-            IReadOnlyList<string>? classes = StoredColumns.SchemaOf(Find(run)!)?.Schema?.Label.Classes;
-            int last = Journal().Last(run)?.Round.Value ?? 0;
-            SummedScores? summed = said.Values.Any(report => report.Scores is not null) ? null : StoredScores.Of(run, last, Known.All(), door.Store);
-            (ModelMetrics Metrics, int Sites, int Round)? judged = summed is null ? ReportedScores.Together(said.Values, classes)
-                : (ModelMetrics.Of(summed.Counts, classes is { Count: > 0 } ? classes : null), summed.Sites, last);
+            IReadOnlyList<string>? classes = StoredColumns.SchemaOf(Find(run)!)?.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
+            RoundRecord? last = Journal().Last(run);
+            int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
+            PublishedScores? summed = said.Values.Any(report => report.Scores is not null) ? null
+                : StoredScores.Of(run, last?.Round.Value ?? 0, Known.All(), door.Store, classes);
+            ReportedScores? pooled = summed is null ? ReportedScores.Together(said, exported, classes) : null;
+            HashSet<int> covered = [.. pooled?.Sites.Select(site => site.Value) ?? []];
             CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test") with
             {
-                Metrics = judged?.Metrics,
-                MetricsCentres = judged?.Sites,
-                MetricsRound = judged?.Round,
+                Metrics = summed?.Metrics ?? pooled?.Metrics,
+                MetricsCentres = summed?.Sites ?? pooled?.Sites.Count,
+                MetricsSites = pooled is null ? null : [.. rows.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
+                MetricsRound = summed is null ? pooled?.Round : exported,
+                ExportedRound = last is null ? null : exported,
                 WorstFrom = summed?.WorstFrom,
             };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
@@ -203,14 +207,15 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         }
 
         // A later report takes the place of an earlier one: one of a round to come would stand for good.
-        int committed = Journal().Last(run)?.Round.Value ?? 0;
+        RoundRecord? last = Journal().Last(run);
+        int committed = last?.Round.Value ?? 0;
         if (report.Round > committed)
         {
             problem = new Problem(409, Reasons.FutureRound, $"Run {run} has no model of round {report.Round} yet; its last committed round is {committed}.", Retryable: false);
             return false;
         }
 
-        door.Store.Reports.Keep(run, client, report);
+        door.Store.Reports.Keep(run, client, report, last?.Best?.Round.Value);
         standing.Sites.Hear(run, client, report);
         Exports?.Hear(run, client, report);
         if (standing.EndOf(run) is not null)
@@ -342,6 +347,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         Round = said?.Round,
         Accuracy = said?.Accuracy,
         Loss = said?.Loss,
+        TestRows = said?.Rows,
         Metrics = ReportedScores.Of(said),
         PersonalAccuracy = said?.PersonalAccuracy,
         PersonalLoss = said?.PersonalLoss,

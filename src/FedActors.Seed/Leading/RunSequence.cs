@@ -409,7 +409,11 @@ internal sealed class RunSequence
         if (here.Length == 0 || sites.Length > 0)
         {
             _network.Sessions.StepDown(TableRegistry.ScoresFirst);
-            await new ModelScoring(_run, end.CommittedRounds, epoch, _network.Tables, Ports(epoch), _log, TimeProvider.System).RunAsync(sites, leading);
+            await new ModelScoring(_run, end.CommittedRounds, epoch, _network.Tables, Ports(epoch), _log, TimeProvider.System)
+            {
+                BestRound = _aggregators.Store.LastEntry(_run.Name)?.Open(_aggregators.Store.Name).Best?.Round.Value,
+                Published = _exports.Judge,
+            }.RunAsync(sites, leading);
         }
     }
 

@@ -1,43 +1,41 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>What all sites together find of the models, each with the last one that it has judged. Used by one thread at a time.</summary>
+/// <summary>What all sites together find of the models, each with the latest one that it has evaluated. Used by one thread at a time.</summary>
 internal sealed class PooledScores
 {
-    private readonly Dictionary<ClientId, PackedScores> _last = [];
-    private ScoreCounts? _sum;
+    private readonly Dictionary<ClientId, CentreReport> _last = [];
+    private ReportPool _pool = new();
 
     public int Sites => _last.Count;
 
-    /// <summary>A site has judged a model.</summary>
-    /// <returns>How models do on the test rows of all sites that have judged one; null where the scores are none.</returns>
-    public ModelMetrics? Add(ClientId client, PackedScores scores)
+    /// <summary>A site has evaluated a model.</summary>
+    /// <returns>The figures over all sites; null if the report has no scores, or goes back to an earlier round such as the best one.</returns>
+    public ModelMetrics? Add(ClientId client, CentreReport report)
     {
-        if (scores.Open() is not { } counts)
+        CentreReport? before = _last.GetValueOrDefault(client);
+        if (report.Scores is null || report.Round < before?.Round)
         {
             return null;
         }
 
-        if (_sum is null || (_sum.Classes, _sum.Outputs) != (counts.Classes, counts.Outputs))
+        if (!_pool.Add(report))
         {
-            _last.Clear();
-            _sum = counts;
+            // The model has other classes now.
+            Clear();
+            _pool.Add(report);
         }
-        else
+        else if (before is not null)
         {
-            _sum.Add(counts.Sums);
-            if (_last.TryGetValue(client, out PackedScores? before))
-            {
-                _sum.Add([.. before.Open()!.Sums.ToArray().Select(sum => -sum)]);
-            }
+            _pool.Remove(before);
         }
 
-        _last[client] = scores;
-        return ModelMetrics.Of(_sum).Whole;
+        _last[client] = report;
+        return _pool.Metrics()?.Whole;
     }
 
     public void Clear()
     {
         _last.Clear();
-        _sum = null;
+        _pool = new ReportPool();
     }
 }

@@ -86,10 +86,7 @@ internal sealed class SiteHistory
             Site site = SiteOf(client);
             site.Judged.Add(report.Round, [.. Said(ReportedScores.Of(report)), .. whole], ++_heard);
             _measures.UnionWith(site.Judged.Measures);
-            if (report.Scores is { } scores)
-            {
-                _together.Add(Math.Max(report.Round, _together.LastRound), Said(_pool.Add(client, scores)), _heard);
-            }
+            _together.Add(Math.Max(report.Round, _together.LastRound), Said(_pool.Add(client, report)), _heard);
         }
     }
 

@@ -8,7 +8,7 @@ internal sealed class SqlCentreReports(ISqlDatabase database) : ICentreReports
         on conflict (key) do update set value = excluded.value
         """;
 
-    public void Keep(string runId, ClientId client, CentreReport report) => database.Ahead($"keeping what {client} says of run {runId}", session =>
+    public void Keep(string runId, ClientId client, CentreReport report, int? bestRound = null) => database.Ahead($"keeping what {client} says of run {runId}", session =>
     {
         int changed = session.Execute(
             """
@@ -16,17 +16,18 @@ internal sealed class SqlCentreReports(ISqlDatabase database) : ICentreReports
             values ($1, $2, $3, cast($4 as double precision), cast($5 as double precision), cast($6 as double precision), cast($7 as double precision))
             on conflict (run_id, client) do update set round = excluded.round, accuracy = excluded.accuracy, loss = excluded.loss,
                 personal_accuracy = excluded.personal_accuracy, personal_loss = excluded.personal_loss
-            where excluded.round >= centre_reports.round
+            where excluded.round = $8 or (excluded.round >= centre_reports.round and centre_reports.round <> $8)
             """,
-            runId, client.Value, report.Round, report.Accuracy, report.Loss, report.PersonalAccuracy, report.PersonalLoss);
-        return changed == 0 ? 0 : session.Execute(_keepScores, ScoresEntry.KeyOf(runId, client), ScoresEntry.Write(report.Scores));
+            runId, client.Value, report.Round, report.Accuracy, report.Loss, report.PersonalAccuracy, report.PersonalLoss, bestRound ?? 0);
+        return changed == 0 ? 0 : session.Execute(_keepScores, ScoresEntry.KeyOf(runId, client), ScoresEntry.Write(report));
     });
 
     public IReadOnlyList<(ClientId Client, CentreReport Report)> Of(string runId) => database.Do($"reading what sites say of run {runId}", session => session.Rows(
         row =>
         {
             double? Value(int column) => row.IsDBNull(column) ? null : row.GetDouble(column);
-            return (new ClientId(row.GetInt32(0)), new CentreReport(row.GetInt32(1), Value(2), Value(3), Value(4), Value(5)) { Scores = row.IsDBNull(6) ? null : ScoresEntry.Read(row.GetString(6)) });
+            var report = new CentreReport(row.GetInt32(1), Value(2), Value(3), Value(4), Value(5));
+            return (new ClientId(row.GetInt32(0)), row.IsDBNull(6) ? report : ScoresEntry.Read(row.GetString(6), report));
         },
         """
         select client, round, accuracy, loss, personal_accuracy, personal_loss, value from centre_reports
@@ -43,9 +44,22 @@ internal static class ScoresEntry
 
     public static string KeyOf(string runId, ClientId client) => string.Create(CultureInfo.InvariantCulture, $"{KeyOf(runId)}{client.Value}");
 
-    public static string Write(PackedScores? scores) =>
-        scores is null ? "" : string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums}");
+    /// <summary>Classes, outputs and sums, then the detail and the rows. Earlier releases read an entry of more than three words as no scores.</summary>
+    public static string Write(CentreReport report) => report.Scores is { } scores
+        ? string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums} ;{scores.Detail};{report.Rows}")
+        : string.Create(CultureInfo.InvariantCulture, $";;{report.Rows}");
 
-    public static PackedScores? Read(string value) => value.Split(' ') is [var classes, var outputs, var sums]
-        ? new PackedScores(int.Parse(classes, CultureInfo.InvariantCulture), int.Parse(outputs, CultureInfo.InvariantCulture), sums) : null;
+    public static CentreReport Read(string value, CentreReport report)
+    {
+        string[] parts = value.Split(';');
+        return report with
+        {
+            Scores = parts[0].Split(' ') is not [var classes, var outputs, var sums, ..] ? null
+                : new PackedScores(int.Parse(classes, CultureInfo.InvariantCulture), int.Parse(outputs, CultureInfo.InvariantCulture), sums)
+                {
+                    Detail = parts is [_, var detail, ..] ? Enum.Parse<ScoreDetail>(detail) : ScoreDetail.Exact,
+                },
+            Rows = parts is [_, _, { Length: > 0 } rows, ..] ? long.Parse(rows, CultureInfo.InvariantCulture) : null,
+        };
+    }
 }

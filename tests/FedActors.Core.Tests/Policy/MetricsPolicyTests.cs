@@ -45,6 +45,7 @@ public sealed class MetricsPolicyTests
         [nameof(CentreReport.PersonalAccuracy)] = SiteMetrics.TestAccuracy,
         [nameof(CentreReport.PersonalLoss)] = SiteMetrics.TestLoss,
         [nameof(CentreReport.Scores)] = SiteMetrics.TestScores,
+        [nameof(CentreReport.Rows)] = SiteMetrics.Examples,
     };
 
     [Fact]
@@ -52,7 +53,7 @@ public sealed class MetricsPolicyTests
     {
         var seal = new ReceiptSeal(Guid.Empty, Measured.Body, [1], [1]);
         UpdateNote note = Measured with { WithinClip = true, Seal = seal, Score = new SiteScore(ModelMeasure.Auc, 0.75), Region = new RegionShare(2, 600) };
-        var report = new CentreReport(3, 0.5, 2.5, 0.75, 0.25) { Scores = new PackedScores(2, 0, "AQID") };
+        var report = new CentreReport(3, 0.5, 2.5, 0.75, 0.25) { Scores = new PackedScores(2, 0, "AQID"), Rows = 9 };
 
         AssertDecided(OfNotes, note, policy => policy.Release(note, null));
         AssertDecided(OfReports, report, policy => policy.Release(report, null));

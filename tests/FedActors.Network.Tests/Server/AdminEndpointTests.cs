@@ -85,6 +85,19 @@ public sealed class AdminEndpointTests
         Assert.Equal("a/b c", view.Reports[^1].Run);
     }
 
+    [Theory]
+    [InlineData(ScoreDetail.Exact, "scores")]
+    [InlineData(ScoreDetail.Merged, "scores")]
+    [InlineData(ScoreDetail.Histograms, "histograms")]
+    public void Scores_without_a_confusion_matrix_travel_under_a_key_that_earlier_seeds_skip(ScoreDetail detail, string key)
+    {
+        var report = new CentreReport(3, 0.5) { Rows = 40, Scores = new PackedScores(2, 0, "AQID") { Detail = detail } };
+        JsonElement json = JsonSerializer.SerializeToElement(report, AdminJson.Default.CentreReport);
+
+        Assert.Equal([key], json.EnumerateObject().Where(field => field.Value.ValueKind == JsonValueKind.Object).Select(field => field.Name));
+        Assert.Equal(report, json.Deserialize(AdminJson.Default.CentreReport));
+    }
+
     [Fact]
     public async Task What_sites_have_measured_of_a_model_is_not_told_to_other_sites()
     {

@@ -8,6 +8,7 @@ using FedActors.Core.Rounds;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Hosts;
 using FedActors.Network.Wire;
+using FedActors.Seed.Agreeing;
 using FedActors.Seed.Hosting;
 using FedActors.Storage;
 using Shared;
@@ -233,7 +234,49 @@ public sealed class SeedViewTests : IDisposable
         }
 
         Assert.Contains("run trial: the model of round 2 has accuracy 88.6 %, AUC ", $"{said}", StringComparison.Ordinal);
-        Assert.Contains(" on 35 test rows of 2 sites", $"{said}", StringComparison.Ordinal);
+        Assert.Contains(" on 35 test rows of 2 of 3 sites (site-1, site-4)", $"{said}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void With_a_best_model_the_pooled_figures_are_its_own_and_name_the_sites_that_have_evaluated_it()
+    {
+        Open();
+        var leader = new SeedIncarnation("seed-1", Guid.NewGuid());
+        Epoch epoch = _door.Store.Lease.Claim(new LeaseClaim(leader, "https://localhost:7443", TimeSpan.FromMinutes(5), null)).Epoch;
+        IRoundJournal journal = _door.Store.OpenJournal(leader);
+        RoundRecord first = Records.Make(1, epoch, null, run: "trial");
+        var best = new BestModel(ModelMeasure.Loss, first.Round, first.NextModel, 0.5);
+        Assert.Equal(CommitOutcome.Committed, journal.Append(first));
+        Assert.Equal(CommitOutcome.Committed, journal.Append(Records.Make(2, epoch, first, run: "trial") with { Best = best }));
+        (int Client, int Round, double Accuracy)[] reports = [(1, 2, 0.25), (1, 1, 0.75), (2, 1, 0.5), (2, 2, 0.25), (3, 2, 0.25)];
+        foreach ((int client, int round, double accuracy) in reports)
+        {
+            _door.Store.Sites.Register(new SiteName($"site-{client}", new ClientId(client)), Guid.NewGuid());
+            Assert.True(_view.Report("trial", new ClientId(client), new CentreReport(round, accuracy) { Rows = 20 }, out _));
+        }
+
+        CentresSummary centres = _view.Centres("trial")!;
+        Assert.Equal((1, 1, 40, 0.625), (centres.ExportedRound, centres.MetricsRound, centres.Metrics!.Examples, centres.Metrics.Accuracy));
+        Assert.Equal(["site-1", "site-2"], centres.MetricsSites);
+        Assert.Equal([1, 1, 2], centres.Rows.Select(row => row.Round));
+    }
+
+    [Theory]
+    [InlineData(3, 1, null, false)]
+    [InlineData(30, 2, 0.875, false)]
+    [InlineData(30, 10, 0.9, true)]
+    public void Masked_totals_are_published_by_the_rule_for_a_sites_report(int well, int ill, double? accuracy, bool hasAuc)
+    {
+        // The two rows of each class that are nearest to the other class are taken for it.
+        ScoreCounts counts = ScoreCounts.ForClasses(2);
+        for (int row = 0; row < well + ill; row++)
+        {
+            double risk = 0.5 + (0.01 * (row < well ? 1.5 - row : row - well - 1.5));
+            counts.Add(row < well ? 0 : 1, [1 - risk, risk]);
+        }
+
+        ModelMetrics? metrics = PublishedScores.Of(new SummedScores(counts, Sites: 3, WorstFrom: 0.5), cellMin: 5).Metrics;
+        Assert.Equal((accuracy, hasAuc, null), (metrics?.Accuracy, metrics?.Auc is not null, metrics?.Confusion));
     }
 
     [Fact]

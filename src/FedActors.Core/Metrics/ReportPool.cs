@@ -1,0 +1,54 @@
+namespace FedActors.Core.Metrics;
+
+/// <summary>Adds up the scores of several reports. Used by one thread at a time.</summary>
+internal sealed class ReportPool
+{
+    private ScoreCounts? _sum;
+    private int _merged, _withoutAccuracy;
+    private double _right;
+
+    /// <summary>The figures of one report; null if it has no scores.</summary>
+    public static ModelMetrics? MetricsOf(CentreReport report, IReadOnlyList<string>? classNames = null)
+    {
+        var pool = new ReportPool();
+        pool.Add(report);
+        return pool.Metrics(classNames);
+    }
+
+    /// <returns>False if the report has no scores, or those of another kind of model than the reports before it.</returns>
+    public bool Add(CentreReport report) => Add(report, 1);
+
+    /// <summary>Takes out a report that was added.</summary>
+    public void Remove(CentreReport report) => Add(report, -1);
+
+    /// <summary>The figures over the rows of all reports; null if there are none.</summary>
+    public ModelMetrics? Metrics(IReadOnlyList<string>? classNames = null)
+    {
+        if (_sum is not { Examples: > 0 })
+        {
+            return null;
+        }
+
+        _sum.IsMerged = _merged > 0;
+        ModelMetrics metrics = ModelMetrics.Of(_sum, classNames);
+        return _sum.Classes == 0 || _sum.HasConfusion || _withoutAccuracy > 0 ? metrics
+            : metrics with { Accuracy = Math.Clamp(_right / _sum.Examples, 0, 1) };
+    }
+
+    private bool Add(CentreReport report, int sign)
+    {
+        if (report.Scores?.Open() is not { } counts || (_sum is not null && (_sum.Classes, _sum.Outputs) != (counts.Classes, counts.Outputs)))
+        {
+            return false;
+        }
+
+        double? right = counts.HasConfusion
+            ? Enumerable.Range(0, counts.Classes).Sum(truth => counts.ConfusionRow(truth)[truth]) : report.Accuracy * counts.Examples;
+        _right += sign * (right ?? 0);
+        _withoutAccuracy += right is null ? sign : 0;
+        _merged += counts.IsMerged ? sign : 0;
+        _sum ??= counts.Classes > 0 ? ScoreCounts.ForClasses(counts.Classes) : ScoreCounts.ForValues(counts.Outputs);
+        _sum.Add(sign > 0 ? counts.Sums : [.. counts.Sums.ToArray().Select(sum => -sum)]);
+        return true;
+    }
+}

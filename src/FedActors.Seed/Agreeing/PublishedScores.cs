@@ -1,0 +1,21 @@
+namespace FedActors.Seed.Agreeing;
+
+/// <summary>What the seed may publish of the scores that sites have added up under masks.</summary>
+/// <param name="Metrics">Null if every figure would rest on too few rows.</param>
+/// <param name="WorstFrom">See <see cref="SummedScores.WorstFrom"/>.</param>
+internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double? WorstFrom)
+{
+    /// <summary>The threshold of the run that added the scores up.</summary>
+    public static int CellMinOf(FederationOptions scores) => 5;
+
+    /// <summary>Applies to the totals the rule that a site applies to an unmasked report.</summary>
+    public static PublishedScores Of(SummedScores summed, int cellMin, IReadOnlyList<string>? classNames = null)
+    {
+        ModelMetrics exact = ModelMetrics.Of(summed.Counts, classNames);
+        double? accuracy = ScoreDisclosure.TellsCell(summed.Counts, exact.Accuracy, cellMin) ? null : exact.Accuracy;
+        ModelMetrics? metrics = ScoreDisclosure.Limit(summed.Counts, cellMin) is { } counts
+            ? ModelMetrics.Of(counts, classNames) with { Accuracy = accuracy }
+            : accuracy is not null && exact.Examples >= cellMin ? new ModelMetrics { Examples = exact.Examples, Accuracy = accuracy } : null;
+        return new PublishedScores(metrics, summed.Sites, metrics is null ? null : summed.WorstFrom);
+    }
+}

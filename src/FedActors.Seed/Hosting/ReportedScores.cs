@@ -1,0 +1,35 @@
+namespace FedActors.Seed.Hosting;
+
+/// <summary>One model's figures over the test rows of several sites.</summary>
+/// <param name="Round">The round that made the model.</param>
+/// <param name="Sites">Whose rows the figures cover.</param>
+internal sealed record ReportedScores(ModelMetrics Metrics, int Round, IReadOnlyList<ClientId> Sites)
+{
+    /// <summary>How the model does at one site, as a whole; null if the site sends no scores.</summary>
+    public static ModelMetrics? Of(CentreReport? said) =>
+        said is not null && ReportPool.MetricsOf(said) is { } metrics ? metrics.Whole with { Loss = said.Loss } : null;
+
+    /// <summary>Pools the reports of one round: the exported one if a site has reported it, else the latest. Null if none can be pooled.</summary>
+    /// <param name="exported">The round of the model that <c>model export</c> gives.</param>
+    /// <param name="classNames">What the run calls the classes; null if unknown.</param>
+    public static ReportedScores? Together(IReadOnlyDictionary<ClientId, CentreReport> said, int exported, IReadOnlyList<string>? classNames) =>
+        said.Where(site => site.Value is { Scores: not null } or { Rows: > 0, Accuracy: not null })
+            .GroupBy(site => site.Value.Round).MaxBy(round => (round.Key == exported, round.Key)) is { } chosen
+            ? Pool(chosen.Key, [.. chosen], classNames) : null;
+
+    /// <summary>Covers the sites that send scores; if none does, the accuracy of those that send one.</summary>
+    private static ReportedScores? Pool(int round, KeyValuePair<ClientId, CentreReport>[] said, IReadOnlyList<string>? classNames)
+    {
+        var pool = new ReportPool();
+        ClientId[] scored = [.. said.Where(site => pool.Add(site.Value)).Select(site => site.Key)];
+        if (pool.Metrics(classNames) is { } metrics)
+        {
+            return new ReportedScores(metrics, round, scored);
+        }
+
+        long rows = said.Sum(site => site.Value.Rows ?? 0);
+        double? accuracy = said.Sum(site => site.Value.Accuracy * site.Value.Rows) / rows;
+        return rows == 0 ? null
+            : new ReportedScores(new ModelMetrics { Examples = rows, Accuracy = accuracy }, round, [.. said.Select(site => site.Key)]);
+    }
+}
