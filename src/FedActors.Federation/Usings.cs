@@ -8,6 +8,7 @@ global using FedActors.Federation.InProcess;
 global using FedActors.Federation.Privacy;
 global using FedActors.Federation.Reports;
 global using FedActors.Federation.Reports.Charts;
+global using FedActors.Federation.Sites;
 global using FedActors.Federation.Stores;
 global using FedActors.Federation.Sweeps;
 global using FedActors.Federation.Tasks;

@@ -772,7 +772,10 @@ public sealed class ClientMachine
     /// <summary>d of this site's model, for its policy; null where it is not known.</summary>
     public int? Dimension { get; init; }
 
-    private long Announced => MetricsPolicy.Of(Policy).Release(_examples);
+    /// <summary>What may leave beside updates. A node narrows its policy's list by its disclosure threshold.</summary>
+    internal MetricsPolicy Metrics { get => field ?? MetricsPolicy.Of(Policy); init; }
+
+    private long Announced => Metrics.Release(_examples);
 
     /// <summary>Why the task is not taken, in the words for the aggregator: the rule and nothing else. Its sentence is for this site.</summary>
     private string? PolicyFlaw(ClientMessage.TrainTask task, List<ClientEffect> effects)
@@ -844,7 +847,7 @@ public sealed class ClientMachine
 
     /// <summary>What leaves beside the update is what both this site's policy and the run's promises name.</summary>
     private LocalUpdate.Ready Released(LocalUpdate.Ready update) =>
-        update with { Note = MetricsPolicy.Of(Policy).Within(_task!.MayBeTold).Release(update.Note, Secrets) };
+        update with { Note = Metrics.Within(_task!.MayBeTold).Release(update.Note, Secrets) };
 
     private ReceiptSeal? Seal() => !_task!.IsKept && _task.Terms is { Receipts: not ReceiptDemand.Off } terms && Trust is { } trust && Secrets is { } secrets
         ? ReceiptSeal.Sign(terms.RunId, _task.Key, _client, _task.Model, Outgoing.Note, secrets, trust)

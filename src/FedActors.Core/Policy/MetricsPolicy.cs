@@ -20,6 +20,9 @@ public sealed record MetricsPolicy
     /// </summary>
     public double Noise { get; init; }
 
+    /// <summary>The fewest rows on which a count or measurement may rest; 1 sets no limit.</summary>
+    internal int CellMin { get; init; } = 1;
+
     /// <summary>That of a site; without a policy everything leaves.</summary>
     public static MetricsPolicy Of(SitePolicy? policy) => policy?.Metrics ?? s_everything;
 
@@ -29,11 +32,16 @@ public sealed record MetricsPolicy
     public bool Allows(SiteMetrics metric) => Allowed.HasFlag(metric);
 
     /// <summary>As how many examples so many may be announced.</summary>
-    public long Release(long examples) => Allows(SiteMetrics.Examples) ? examples : Math.Min(1, examples);
+    public long Release(long examples) => Allows(SiteMetrics.Examples) && examples >= CellMin ? examples : Math.Min(1, examples);
 
     // Both build what leaves from what is allowed: a field that is not named here stays at the site.
 
-    public UpdateNote Release(UpdateNote note, ISecretRandomness? secrets) => new(
+    public UpdateNote Release(UpdateNote note, ISecretRandomness? secrets) => For(note.Examples).Released(note, secrets);
+
+    /// <summary>What is left of it for measurements on so many rows.</summary>
+    internal MetricsPolicy For(long rows) => CellMin > 1 && rows < CellMin ? Within(SiteMetrics.None) : this;
+
+    private UpdateNote Released(UpdateNote note, ISecretRandomness? secrets) => new(
         note.Body,
         Release(note.Examples),
         Allows(SiteMetrics.Steps) ? note.Steps : 0,

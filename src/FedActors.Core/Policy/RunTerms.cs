@@ -47,7 +47,9 @@ public sealed record MaskStrength
     public int ThresholdMin { get; init; }
 
     /// <summary>What is weaker than demanded, with what is allowed instead; null where nothing is.</summary>
-    public (string Found, string Allowed)? Judge(SecAggSetting setting)
+    public (string Found, string Allowed)? Judge(SecAggSetting setting) => Judge(MaskPlan.Of(setting));
+
+    internal (string Found, string Allowed)? Judge(MaskPlan setting)
     {
         int colluders = GraphParameters.Corrupt(setting.CohortMax, CollusionMin);
         if (setting.ColludersMax < colluders)
@@ -68,4 +70,11 @@ public sealed record MaskStrength
 
         return setting.Threshold >= ThresholdMin ? null : ($"{setting.Threshold} centres together open what is hidden", $"{ThresholdMin} or more");
     }
+}
+
+/// <summary>The part of a <see cref="SecAggSetting"/> that decides how strong its masks are.</summary>
+internal sealed record MaskPlan(int CohortMax, int ColludersMax, int Degree, int Threshold, int SurvivorsMin, bool IsMasked)
+{
+    public static MaskPlan Of(SecAggSetting setting) =>
+        new(setting.CohortMax, setting.ColludersMax, setting.Degree, setting.Threshold, setting.SurvivorsMin, setting.IsMasked);
 }

@@ -61,19 +61,32 @@ public sealed record SitePolicy
             return new PolicyRefusal("terms", "the task does not say what its run promises; upgrade the seeds, or remove the policy");
         }
 
-        return JudgeRun(task, terms, dimension, memory) ?? JudgeCohort(task, terms) ?? JudgePrivacy(task, terms) ?? JudgeTotal(task, terms, memory)
-            ?? (EncryptionRequired && task is { Masked: null, IsKept: false } ? Refusal("encryption-required", terms, "its updates are not masked", "masked updates") : null)
-            ?? (task.Masked is { } masked && Masks.Judge(masked.Setting) is var (found, allowed) ? Refusal("masks", terms, found, allowed) : null)
-            ?? (ReceiptsRequired && terms.Receipts == ReceiptDemand.Off ? Refusal("receipts-required", terms, "it keeps no receipts", "run.receipts = accepted or required") : null);
+        MaskPlan? masks = task.Masked is { } masked ? MaskPlan.Of(masked.Setting) : null;
+        return JudgeName(terms.RunId) ?? JudgeRun(task, terms, dimension, memory) ?? JudgeCohort(terms, masks)
+            ?? JudgePrivacy(task, terms, asksForNoise: task.Masked?.NoiseDeviation is not null) ?? JudgeTotal(task, terms, memory)
+            ?? JudgeTransport(terms, task.Masked is not null || task.IsKept, masks);
     }
+
+    /// <summary>The first rule that a run breaks by its promises alone, before there is a task. Models and rounds per day are judged by task.</summary>
+    internal PolicyRefusal? JudgePromises(RunTerms terms, LocalTraining local, bool isMasked, MaskPlan? masks, ISiteMemory memory)
+    {
+        var task = new ClientMessage.TrainTask(default, default, 0, local, TimeSpan.Zero, Terms: terms);
+        return JudgeName(terms.RunId) ?? JudgeCohort(terms, masks) ?? JudgePrivacy(task, terms, asksForNoise: true)
+            ?? JudgeTotal(task, terms, memory) ?? JudgeTransport(terms, isMasked, masks);
+    }
+
+    internal PolicyRefusal? JudgeName(string run) =>
+        Runs.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, run, ignoreCase: false)) ? null : new PolicyRefusal(
+            "runs", $"run {run}: its name is not listed; this site allows {(Runs.Count == 0 ? "no run at all: name some in policy.runs" : string.Join(", ", Runs))}");
+
+    private PolicyRefusal? JudgeTransport(RunTerms terms, bool isMasked, MaskPlan? masks) =>
+        EncryptionRequired && !isMasked ? Refusal("encryption-required", terms, "its updates are not masked", "masked updates")
+        : masks is not null && Masks.Judge(masks) is var (found, allowed) ? Refusal("masks", terms, found, allowed)
+        : ReceiptsRequired && terms.Receipts == ReceiptDemand.Off ? Refusal("receipts-required", terms, "it keeps no receipts", "run.receipts = accepted or required")
+        : null;
 
     private PolicyRefusal? JudgeRun(ClientMessage.TrainTask task, RunTerms terms, int? dimension, ISiteMemory memory)
     {
-        if (!Runs.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, terms.RunId, ignoreCase: false)))
-        {
-            return Refusal("runs", terms, "its name is not listed", Runs.Count == 0 ? "no run at all: name some in policy.runs" : string.Join(", ", Runs));
-        }
-
         if (task.Masked is { } masked && masked.Setting.RunId != terms.RunId)
         {
             return Refusal("runs", terms, $"its masks are those of run {masked.Setting.RunId}", "one name for both");
@@ -92,14 +105,14 @@ public sealed record SitePolicy
     }
 
     /// <summary>The cohort may be large and the sum still one site's own: what counts is how few may be in it.</summary>
-    private PolicyRefusal? JudgeCohort(ClientMessage.TrainTask task, RunTerms terms)
+    private PolicyRefusal? JudgeCohort(RunTerms terms, MaskPlan? masks)
     {
-        int least = Math.Min(Math.Min(terms.Cohort, terms.UploadsMin), task.Masked?.Setting.SurvivorsMin ?? int.MaxValue);
+        int least = Math.Min(Math.Min(terms.Cohort, terms.UploadsMin), masks?.SurvivorsMin ?? int.MaxValue);
         return least >= CohortMin ? null
             : Refusal("cohort-min", terms, $"a sum of {least} updates may be released (cohort {terms.Cohort}, run.uploads-min {terms.UploadsMin})", $"{CohortMin} or more");
     }
 
-    private PolicyRefusal? JudgePrivacy(ClientMessage.TrainTask task, RunTerms terms)
+    private PolicyRefusal? JudgePrivacy(ClientMessage.TrainTask task, RunTerms terms, bool asksForNoise)
     {
         PrivacyTerms? privacy = terms.Privacy;
         ExamplePrivacy? own = task.Local.ExamplePrivacy;
@@ -110,7 +123,7 @@ public sealed record SitePolicy
             return Refusal("privacy-required", terms, $"it hides {Word(unit)}", $"what hides {Word(PrivacyRequired)}");
         }
 
-        if (privacy?.Mechanism == PrivacyMechanism.Distributed && task.Masked?.NoiseDeviation is null)
+        if (privacy?.Mechanism == PrivacyMechanism.Distributed && !asksForNoise)
         {
             // The noise is said to be the sites' own, and this one is not asked for any.
             return Refusal("privacy-required", terms, "its noise is distributed, and this task asks for none", "noise that is drawn here");

@@ -3,15 +3,16 @@ namespace FedActors.Federation.Agreement;
 /// <summary>What seeds and nodes say to each other about tables, as JSON.</summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
-    Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>)])]
+    Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),
+        typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>)])]
 [JsonSerializable(typeof(SiteTable))]
 [JsonSerializable(typeof(TableMisfit))]
 [JsonSerializable(typeof(JudgedModel))]
 [JsonSerializable(typeof(RunBrief))]
 [JsonSerializable(typeof(FederationStatistics))]
 [JsonSerializable(typeof(RunColumns))]
-internal sealed partial class AgreementJson : JsonSerializerContext
-{
-    private sealed class Kebab<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.KebabCaseLower)
-        where T : struct, Enum;
-}
+[JsonSerializable(typeof(SiteRequest))]
+internal sealed partial class AgreementJson : JsonSerializerContext;
+
+internal sealed class Kebab<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.KebabCaseLower)
+    where T : struct, Enum;

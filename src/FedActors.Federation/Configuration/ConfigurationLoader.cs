@@ -6,10 +6,10 @@ internal static class ConfigurationLoader
     /// As <see cref="Load"/>, for a process of a real federation. Invented examples are for whoever asks for them: one that names no data would work on them and look well.
     /// </summary>
     /// <exception cref="HoconException">It says nothing of data, or cannot be read.</exception>
-    public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example)
+    public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example, bool isForNode = false)
     {
         ConfigSection root = Load(path, settings);
-        return root.HasValue("data") ? root : throw root.Error("data", $"found nothing; wanted is what the run works on, for example data {{ {example} }}, or a kit issued with --run FILE, the run's own file.");
+        return root.HasValue("data") || (isForNode && root.HasValue("node.data-sets")) ? root : throw root.Error("data", $"found nothing; wanted is what the run works on, for example data {{ {example} }}, or a kit issued with --run FILE, the run's own file.");
     }
 
     /// <summary>Reads the file, lays the overrides over it and resolves substitutions, from the environment too.</summary>

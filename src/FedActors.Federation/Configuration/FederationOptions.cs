@@ -31,6 +31,9 @@ internal sealed record FederationOptions
 
     public int Threads { get; init; }
 
+    /// <summary>In a run that adds up statistics or scores: the highest <c>node.policy.cell-min</c> of its sites, which applies to the totals.</summary>
+    public int CellMin { get; init; } = DataSetRules.CellMinDefault;
+
     /// <summary>The threads to use on this machine, 1 or more.</summary>
     public int ThreadCount => Threads == 0 ? Environment.ProcessorCount : Threads;
 

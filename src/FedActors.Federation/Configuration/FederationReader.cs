@@ -31,7 +31,7 @@ internal static class FederationReader
     /// Reads the settings that a worker node shares with the run. Its data are its own unless <c>data.centres</c> says that they are to be
     /// divided; settings of the run that a node has no use for are read and checked all the same, so that one file may serve both.
     /// </summary>
-    internal static FederationOptions ReadForNode(ConfigSection root) => Read(root, FederationSettings.Defaults with { Data = FederationSettings.Defaults.Data with { Centres = 1 } }, isNode: true);
+    internal static FederationOptions ReadForNode(ConfigSection root) => Read(root, FederationSettings.Defaults with { Data = FederationSettings.Defaults.Data with { Centres = 1, RunMayNameLabel = true } }, isNode: true);
 
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode)
     {

@@ -42,6 +42,8 @@ internal static class FederationSettings
             + "what not.")
         .Section("clients", Clients, o => o.Clients, "How centres keep in touch.")
         .Section("export", ExportSettings.Section, o => o.Export, "Who else is told how the run goes (docs/OPERATIONS.md).").CountsNever()
+        .Set("agreed-cell-min", Whole(1), o => o.CellMin,
+            "Written by seeds into the store: the highest node.policy.cell-min of the sites that add up statistics or scores.").CountsNever()
         .Set("threads", Whole(0, 1024), o => o.Threads, "Threads for training and evaluation; 0 takes one per core. It never changes a result.").CountsNever();
 }
 

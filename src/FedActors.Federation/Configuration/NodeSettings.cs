@@ -26,16 +26,14 @@ internal sealed record NodeOptions
 
     public bool ExitWhenRunEnds { get; init; }
 
-    /// <summary>What may be learnt about this node's examples over all tasks; null keeps the account and sets no bound.</summary>
-    public ExampleBudget? ExampleBudget { get; init; }
+    /// <summary>The rules for the data in <see cref="Federation"/>, and the defaults for those of <see cref="DataSets"/>.</summary>
+    public DataSetRules Rules { get; init; } = new();
 
-    public bool TellsLosses { get; init; }
+    /// <summary>The data sets that runs may choose by name.</summary>
+    public IReadOnlyList<NamedDataSet> DataSets { get; init; } = [];
 
-    /// <summary>What the node takes part in; null for anything.</summary>
-    public SitePolicy? Policy { get; init; }
-
-    /// <summary>What may leave the node beside its updates.</summary>
-    public MetricsPolicy Tells => MetricsPolicy.Of(Policy);
+    /// <summary>Whether the file has a <c>data</c> section, which is the data set of runs that name none.</summary>
+    public bool HasDefaultDataSet { get; init; } = true;
 
     public int ReceiptsMax { get; init; } = 10_000;
 
@@ -43,6 +41,16 @@ internal sealed record NodeOptions
     public string Akka { get; init; } = "{}";
 
     public LogOptions Log { get; init; } = new();
+
+    /// <summary>This node with one of its data sets as its data, under that set's rules and with its ledgers; null if it has no such set.</summary>
+    /// <param name="name">Null for the default one.</param>
+    public NodeOptions? WithDataSet(string? name) => name is null or SiteRequest.DefaultDataSet ? HasDefaultDataSet ? this : null
+        : DataSets.FirstOrDefault(set => set.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is not { } found ? null
+        : this with
+        {
+            Federation = Federation with { Data = found.Data }, Rules = found.Rules, Centre = null,
+            State = Path.Combine(State, "data-sets", found.Name.ToLowerInvariant()),
+        };
 }
 
 internal enum NodeMembership { Guest, Member }
@@ -57,6 +65,7 @@ internal static class NodeReader
     {
         ConfigSection section = root.Section("node");
         NodeOptions options = NodeSettings.Section.Read(section, NodeSettings.Defaults with { Federation = FederationReader.ReadForNode(root), Akka = AkkaSettings.Read(root) });
+        options = options with { HasDefaultDataSet = options.DataSets.Count == 0 || root.HasValue("data") };
         if (options.Seeds.Count == 0)
         {
             throw section.Error("seeds", "found no seed; wanted is the https address of one or more, for example seeds = [\"https://seed.example:7443\"].");
@@ -74,23 +83,6 @@ internal static class NodeReader
 
 internal static class NodeSettings
 {
-    // An epsilon of 0 stands for no bound.
-    private static readonly SettingSection<ExampleBudget> Budget = new SettingSection<ExampleBudget>()
-        .Set("epsilon-max", Number(above: 0, max: 1e6).OrNull(1), o => o.EpsilonMax == 0 ? null : o.EpsilonMax, (o, v) => o with { EpsilonMax = v ?? 0 },
-            "A task that would bring epsilon above this is refused before it trains, and so is each one without example privacy. null sets no bound.")
-        .Set("delta", Number(above: 0, below: 1), o => o.Delta,
-            "The delta at which epsilon is computed here, whatever a task says; below one over the examples.");
-
-    private static readonly SettingSection<NodeOptions> ExamplePrivacy = new SettingSection<NodeOptions>()
-        .With(Budget, o => o.ExampleBudget ?? new ExampleBudget(0, 1e-5), (o, v) => o with { ExampleBudget = v.EpsilonMax == 0 ? null : v })
-        .Set("tell-losses", Flag, o => o.TellsLosses,
-            "true: training losses and evaluations on these examples leave the node even then, and nothing protects them.");
-
-    private static readonly SettingSection<NodeOptions> Policy = new SettingSection<NodeOptions>()
-        .Set("enabled", Flag, o => o.Policy is not null, (o, v) => o with { Policy = v ? new SitePolicy() : null },
-            "false: no rule holds. Left out, a policy with any other setting is in force.")
-        .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v });
-
     public static NodeOptions Defaults { get; } = new() { Federation = FederationSettings.Defaults, Kit = ".", Seeds = [], Proxy = "environment", State = "state" };
 
     public static SettingSection<NodeOptions> Section { get; } = new SettingSection<NodeOptions>()
@@ -113,22 +105,10 @@ internal static class NodeSettings
             "Which part of divided data this node trains on, from 0; null takes the number in its certificate.")
         .Set("tell-examples-per-class", Flag, o => o.TellsExamplesPerClass,
             "true: tells the seeds how many examples of each class there are here. false: they learn how many there are in all, and nothing more.")
-        .Section("example-privacy", ExamplePrivacy, o => o, (_, v) => v,
-            "The account of what this node's examples have revealed, in node.state/example-ledger.json: written before each task with training.example-privacy, "
-            + "whatever run it is for. Keep the file as long as the data.")
         .Set("exit-when-run-ends", Flag, o => o.ExitWhenRunEnds, "true: the process ends when the run has ended. false: it stays for the next one.")
         .Set("receipts-max", Whole(0, 10_000_000), o => o.ReceiptsMax,
             "So many receipts of counted updates are kept in the state directory, one file each; of more, the oldest is deleted. 0 keeps none.")
-        .Then((section, o) => o with { Policy = section.HasValue("policy") ? new SitePolicy() : null })
-        .Section("policy", Policy, o => o, (_, v) => v,
-            "What this node takes part in, judged here before anything is fetched or trained. A policy that has any setting is in force and allows only what it "
-            + "names; a task that breaks a rule is declined with the rule's name and nothing else. Without one the node takes part in anything.")
-        .Then((section, o) => o.Policy is null || IsBounded(o.Policy, o.ExampleBudget) ? o : throw section.Error("policy.privacy.required",
-            $"found {Kebab(o.Policy.PrivacyRequired)} without a bound, which the least noise would satisfy; wanted beside it is one of epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."))
+        .With(DataSetSettings.Rules, o => o.Rules)
+        .Several(DataSetSettings.Read, (_, _) => [], () => [DataSetSettings.Entry])
         .Section("log", HostSettings.Log, o => o.Log);
-
-    /// <summary>Whether a policy that wants privacy also says how much; the node's own account of its examples may say it too.</summary>
-    private static bool IsBounded(SitePolicy policy, ExampleBudget? budget) =>
-        policy is { PrivacyRequired: PrivacyUnit.None } or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null }
-        || (policy.PrivacyRequired == PrivacyUnit.Example && budget is not null);
 }

@@ -47,7 +47,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
         ClientId number = kit.Identity.Client!.Value;
         var charged = new ChargedTrainer(
-            new QuietTrainer(task.Trainer, log, options.Tells.Allows(SiteMetrics.TrainLoss)), new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), options.ExampleBudget,
+            new QuietTrainer(task.Trainer, log, options.Rules.Metrics.Allows(SiteMetrics.TrainLoss)), new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), options.Rules.ExampleBudget,
             said => log.Say(LogLevel.Info, "example-privacy", said))
         {
             AddsNoise = task.AddsNoise,
@@ -76,12 +76,12 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             Secrets = SystemRandomness.Instance,
             Trust = TrustOf(kit),
-            Policy = options.Policy,
+            Policy = options.Rules.Policy,
             Memory = FileSiteMemory.Open(options.State, Today, trouble => log.Say(LogLevel.Warning, "memory", trouble)),
             Dimension = task.Shape.Dimension,
         };
         var models = new SiteModels(centre with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models")) { Card = task.Card, Part = task.Part };
-        _review = new ModelReview(models, _link, _transport, options.Tells, log, TimeProvider.System);
+        _review = new ModelReview(models, _link, _transport, options.Rules.Metrics, log, TimeProvider.System);
 
         // Sums are added up again sooner than they are written down.
         FileFinishedUpdates? kept = addsUp ? null : _finished;
@@ -279,11 +279,11 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         return new Capabilities(
-            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && options.Tells.Allows(SiteMetrics.Examples) && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null);
+            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && options.Rules.Metrics.Allows(SiteMetrics.Examples) && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null);
     }
 
     private static string Setting(NodeOptions options, long examples, ClientId number) =>
-        $"{options.Federation.Configuration} part {options.Centre ?? number.Value} with {examples} examples{(options.Policy is { } policy ? $", telling {policy.Metrics}" : "")}";
+        $"{options.Federation.Configuration} part {options.Centre ?? number.Value} with {examples} examples{(options.Rules.Policy is { } policy ? $", telling {policy.Metrics}" : "")}";
 
     private static DateOnly Today() => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
 

@@ -60,7 +60,7 @@ internal static class NodeProgram
 
     /// <param name="hasTrainer">Whether the program around it trains, so that the file only declares the run's data.</param>
     public static NodeOptions Read(string file, IReadOnlyList<string> settings, bool hasTrainer = false) =>
-        NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings, "source = csv, csv { file = \"patients.csv\", label = outcome }"), hasTrainer);
+        NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings, "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true), hasTrainer);
 
     /// <summary>Takes part until it is asked to stop, or the run has ended for this node.</summary>
     /// <param name="actors">Actors of the program around it; null for none.</param>

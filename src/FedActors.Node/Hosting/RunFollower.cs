@@ -78,7 +78,7 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
             }
             catch (MalformedInputException error)
             {
-                MisfitReport.Tell(seeds, table?.Profile, options.Federation.Data.Csv.Table.Label!, brief.Schema, options.Tells.Allows(SiteMetrics.Columns));
+                MisfitReport.Tell(seeds, table?.Profile, options.Federation.Data.Csv.Table.Label!, brief.Schema, options.Rules.Metrics.Allows(SiteMetrics.Columns));
                 if (!_hasServed)
                 {
                     throw;
@@ -98,7 +98,7 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
         return Stopped();
     }
 
-    private bool MayGiveSums => options.Tells.Allows(SiteMetrics.Columns) && options.Tells.Allows(SiteMetrics.ColumnSums) && options.Policy?.PrivacyRequired is null or PrivacyUnit.None;
+    private bool MayGiveSums => options.Rules.Metrics.Allows(SiteMetrics.Columns) && options.Rules.Metrics.Allows(SiteMetrics.ColumnSums) && options.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None;
 
     /// <summary>What this site's policy lets out of its table; null says that nothing is told.</summary>
     private byte[] Described()
@@ -109,7 +109,7 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
             SchemaFit.RequireClasses(table.Profile, SchemaFit.Require(table.Profile, said.Label!), said);
         }
 
-        SiteTable? told = !options.Tells.Allows(SiteMetrics.Columns) ? null
+        SiteTable? told = !options.Rules.Metrics.Allows(SiteMetrics.Columns) ? null
             : pictures is not null ? SiteTable.Of(pictures) : SiteTable.Of(table!.Profile, said.Label!, said.IsRegression, said.Key) with { GivesSums = MayGiveSums };
         if (told is null)
         {
@@ -133,7 +133,7 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
     /// <summary>What of the last model's answers here can be added up; nothing of how good they are.</summary>
     private byte[] Judged(RunBrief brief)
     {
-        ScoreCounts? scores = options.Tells.Allows(SiteMetrics.TestScores) && _judged.Run == brief.Run ? _judged.Scores : null;
+        ScoreCounts? scores = options.Rules.Metrics.Allows(SiteMetrics.TestScores) && _judged.Run == brief.Run ? _judged.Scores : null;
         (_judged, _judgedIn) = ((brief.Run, scores), brief.Version);
         return JsonSerializer.SerializeToUtf8Bytes(new JudgedModel(scores?.Classes ?? 0, scores?.Outputs ?? 0), AgreementJson.Default.JudgedModel);
     }
@@ -141,7 +141,7 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
     /// <summary>Takes part in adding up how good a run's last model is; the end of the run is the end of this.</summary>
     private HostExit? AddScores(RunBrief brief, ScoreCounts scores)
     {
-        var task = new NodeTask(new ScoresTrainer(scores, options.Tells.Allows(SiteMetrics.TestAccuracy)), ModelShape.Flat(ScoreDigits.LengthFor(scores.Classes, scores.Outputs)));
+        var task = new NodeTask(new ScoresTrainer(scores, options.Rules.Metrics.Allows(SiteMetrics.TestAccuracy)), ModelShape.Flat(ScoreDigits.LengthFor(scores.Classes, scores.Outputs)));
         NodeOptions own = ForSums(ScoresTrainer.Kind, ScoresRun.NamesFor) with { ExitWhenRunEnds = options.ExitWhenRunEnds };
         return NodeHost.RunOnce(own, task, kit, log, stop, transport, brief.Run, over: new TaskCompletionSource().Task).Exit;
     }
@@ -152,8 +152,8 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
         Federation = options.Federation with { TrainerKind = trainerKind },
         State = Path.Combine(options.State, trainerKind),
         ExitWhenRunEnds = false,
-        Policy = options.Policy is { } policy
-            ? policy with { Runs = [.. policy.Runs, .. policy.Runs.Select(namesFor)], Models = [], Dimensions = [], RoundsPerDay = null, ClipMax = null } : null,
+        Rules = options.Rules with { Policy = options.Rules.Policy is { } policy
+            ? policy with { Runs = [.. policy.Runs, .. policy.Runs.Select(namesFor)], Models = [], Dimensions = [], RoundsPerDay = null, ClipMax = null } : null },
     };
 
     /// <summary>Takes part in adding up columns until the seed wants something else.</summary>

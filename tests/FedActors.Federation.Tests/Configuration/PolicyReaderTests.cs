@@ -62,5 +62,5 @@ public sealed class PolicyReaderTests
     public void Privacy_is_required_with_one_bound(string text) => Assert.NotEqual(PrivacyUnit.None, Read(text)!.PrivacyRequired);
 
     private static SitePolicy? Read(string policy) => NodeReader.Read(Texts.Section(
-        $"node.seeds = [\"https://seed:7443\"]\n{(policy.Length == 0 ? "" : $"node.policy {{ {policy} }}")}")).Policy;
+        $"node.seeds = [\"https://seed:7443\"]\n{(policy.Length == 0 ? "" : $"node.policy {{ {policy} }}")}")).Rules.Policy;
 }

@@ -1,0 +1,118 @@
+namespace FedActors.Federation.Sites;
+
+/// <summary>
+/// The requests that a node has put before a person, and the person's decisions, as files in the node's state directory. The node writes
+/// requests and commands append decisions, so the two need no connection and either works while the other is stopped. Safe for many threads.
+/// </summary>
+internal sealed class Approvals(string state)
+{
+    private const int LockTriesMax = 100, LockRetryMilliseconds = 20;
+
+    private readonly Lock _gate = new();
+    private readonly string _directory = Path.Combine(state, "approvals");
+    private readonly FileInfo _decisions = new(Path.Combine(state, "approvals", "decisions.jsonl"));
+    private (long Length, IReadOnlyList<Approval> All) _read = (0, []);
+
+    /// <summary>The request of the run that the seeds lead at present, decided or not; null if there is none.</summary>
+    public SiteRequest? Current => Read(CurrentPath);
+
+    private string CurrentPath => Path.Combine(_directory, "current.json");
+
+    private string RequestsPath => Path.Combine(_directory, "requests");
+
+    /// <summary>Every request that was ever submitted, oldest first.</summary>
+    public IReadOnlyList<SiteRequest> Requests() => !Directory.Exists(RequestsPath) ? []
+        : [.. Directory.GetFiles(RequestsPath, "*.json").OrderBy(File.GetLastWriteTimeUtc).Select(Read).OfType<SiteRequest>()];
+
+    /// <summary>Makes a request the current one.</summary>
+    public void Submit(SiteRequest request)
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, AgreementJson.Default.SiteRequest);
+        Directory.CreateDirectory(RequestsPath);
+        DurableFile.Replace(Path.Combine(RequestsPath, $"{request.Digest()}.json"), file => file.Write(json));
+        DurableFile.Replace(CurrentPath, file => file.Write(json));
+    }
+
+    /// <summary>The run of the current request has ended, or another one has taken its place.</summary>
+    public void ClearCurrent() => DurableFile.Discard(CurrentPath);
+
+    /// <summary>The latest decision on a request; null if nobody has decided.</summary>
+    public Approval? DecisionOn(Sha256Digest request)
+    {
+        string digest = request.ToString();
+        return Decisions().LastOrDefault(decision => decision.Request == digest);
+    }
+
+    /// <summary>All decisions, oldest first. The file is read again only if it has grown.</summary>
+    public IReadOnlyList<Approval> Decisions()
+    {
+        lock (_gate)
+        {
+            _decisions.Refresh();
+            long length = _decisions.Exists ? _decisions.Length : 0;
+            if (length != _read.Length)
+            {
+                _read = (length, [.. JsonLines.Read(_decisions.FullName, SiteJson.Default.Approval).OfType<Approval>()]);
+            }
+
+            return _read.All;
+        }
+    }
+
+    /// <summary>Records a decision durably. It replaces earlier decisions on the same request, which stay in the file.</summary>
+    /// <param name="by">Who decides.</param>
+    /// <param name="reason">Why; it stays at the site.</param>
+    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset now)
+    {
+        var decision = new Approval(now, request.Digest().ToString(), request.Description.Run, verdict, by) { Reason = reason };
+        Directory.CreateDirectory(_directory);
+        using FileStream turn = TakeLock();
+        using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
+        file.Write([.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n']);
+        file.Flush(flushToDisk: true);
+        return decision;
+    }
+
+    private FileStream TakeLock()
+    {
+        for (int tries = 1; ; tries++)
+        {
+            try
+            {
+                return new FileStream(Path.Combine(_directory, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            }
+            catch (IOException) when (tries < LockTriesMax)
+            {
+                Thread.Sleep(LockRetryMilliseconds);
+            }
+        }
+    }
+
+    /// <summary>A request's digest is computed from its content, so an edited file matches no approval.</summary>
+    private static SiteRequest? Read(string path)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), AgreementJson.Default.SiteRequest);
+        }
+        catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        catch (JsonException error)
+        {
+            throw new MalformedInputException(path, $"the request cannot be read: {error.Message.TrimEnd('.')}. Delete the file and restart the node.");
+        }
+    }
+}
+
+/// <summary>A person's decision on a request.</summary>
+/// <param name="Request">The digest of the <see cref="SiteRequest"/>.</param>
+internal sealed record Approval(DateTimeOffset Time, string Request, string Run, Verdict Verdict, string By)
+{
+    public string? Reason { get; init; }
+}
+
+internal enum Verdict { Approved, Rejected, Withdrawn }
+
+internal enum ApprovalMode { Automatic, Manual }

@@ -1,0 +1,85 @@
+namespace FedActors.Federation.Sites;
+
+/// <summary>A request in plain words, for the person who decides on it and for the site's log.</summary>
+internal static class RequestSummary
+{
+    /// <summary>Headings with their sentences. The text includes what operators wrote, so callers must escape it.</summary>
+    public static IReadOnlyList<(string Heading, string Text)> Of(SiteRequest request)
+    {
+        RunDescription run = request.Description;
+        string asker = run.RequestedBy is { } name ? $"the operator {name}" : "the administrators of the seed nodes";
+        return
+        [
+            ("Run", run.Purpose is { } purpose ? $"{run.Run}: {purpose}" : run.Run),
+            ("Asked by", $"{asker} of the federation {request.Federation}"),
+            ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set" : $"the data set {request.DataSet}"),
+            ("Rows", Rows(request)),
+            ("Columns", request.Columns is { } columns ? $"predicts {request.Label} from {string.Join(", ", columns)}" : "the data are not a table"),
+            ("Method", Method(run.Method)),
+            ("Protection", string.Join("; ", Protection(run.Protection))),
+            ("What leaves", string.Join("; ", Leaving(request))),
+        ];
+    }
+
+    private static string Rows(SiteRequest request)
+    {
+        DataRequest data = request.Description.Data;
+        return (data.Where is { } filter ? $"rows where {filter}" : "all rows") + (request.Rows is { } count ? $" ({count} at present)" : "")
+            + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
+    }
+
+    private static string Method(RunMethod method)
+    {
+        string work = method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
+        return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)} with the strategy {method.Strategy}, "
+            + $"for up to {Figures.Count(method.Rounds, "round")} of {work}";
+    }
+
+    private static IEnumerable<string> Protection(RunProtection protection)
+    {
+        yield return protection.IsMasked
+            ? $"updates are masked, so the seed sees only sums over {Math.Max(protection.UploadsMin, protection.Masks?.SurvivorsMin ?? 0)} or more sites"
+            : "updates are not masked, so the seed sees this site's own update";
+        yield return protection switch
+        {
+            { Privacy: { NoiseMultiplier: > 0 } site } => $"differential privacy for the whole site, epsilon at most {site.EpsilonMax} at delta {site.Delta}",
+            { ExamplePrivacy: { } row } => $"differential privacy for each row, noise multiplier {row.NoiseMultiplier} at clip norm {row.ClipNorm}",
+            _ => "no differential privacy, so updates and the model can reveal something about single rows",
+        };
+    }
+
+    private static IEnumerable<string> Leaving(SiteRequest request)
+    {
+        RunDescription run = request.Description;
+        bool Allows(SiteMetrics any) => (request.Allowed & any) != 0;
+        string masked = run.Protection.IsMasked ? ", masked" : "";
+        bool isPrivate = run.Protection is { Privacy: not null } or { ExamplePrivacy: not null };
+        if (run.AgreesOnColumns && Allows(SiteMetrics.Columns))
+        {
+            yield return "column names and types, and the names of categories and classes";
+            if (request.Columns is not null && Allows(SiteMetrics.ColumnSums))
+            {
+                yield return $"counts, means, deviations and a coarse histogram of each column{masked}";
+            }
+        }
+
+        yield return $"one model update per round{masked}";
+        if (Allows(SiteMetrics.Examples | SiteMetrics.Steps))
+        {
+            yield return "the number of training rows and steps";
+        }
+
+        if (!run.Protection.IsMasked && run.Protection.Privacy is null && Allows(SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy))
+        {
+            yield return "loss and accuracy on the training rows";
+        }
+
+        if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
+        {
+            yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}";
+        }
+
+        yield return request.CellMin > 1 ? $"no name or figure that rests on fewer than {request.CellMin} rows leaves unmasked"
+            : "names and figures may rest on a single row (node.policy.cell-min = 1)";
+    }
+}
