@@ -10,7 +10,7 @@ internal static class DataShowCommand
 {
     public static Command Build()
     {
-        var file = new Argument<string>("FILE") { Description = "A table: text with any delimiter, an Excel workbook, or Parquet; packed with gzip or ZIP, too. Or a folder with pictures by class; or texts, where --set says something of data.text." };
+        var file = new Argument<string>("FILE") { Description = "A table: text with any delimiter, an Excel workbook, a Parquet file or a folder of Parquet parts; packed with gzip, tar or ZIP, too. Or a folder with pictures by class; or texts, where --set says something of data.text." };
         Option<string?> label = Options.Text("--label", "COLUMN", "The column to predict.");
         return new DocumentedCommand("show", "Show how a table or pictures are read, what is odd, and the lines for the run's file.",
             "fedactors data show patients.csv --label sick", "fedactors data show patients.csv --label sick --set data.csv.decimal=','", "fedactors data show photos --set data.pictures.size=[64,64]", "fedactors data show plays --set data.text.by=speaker")
@@ -21,13 +21,13 @@ internal static class DataShowCommand
 
     private static void Show(string path, string? label, IReadOnlyList<string> settings)
     {
-        if (settings.Any(setting => setting.StartsWith("data.text.", StringComparison.Ordinal)))
+        if (IsSaidOf("text", settings))
         {
             ShowTexts(path, settings);
             return;
         }
 
-        if (Directory.Exists(path))
+        if (Directory.Exists(path) && !IsSaidOf("csv", settings) && (IsSaidOf("pictures", settings) || !ParquetFolder.Is(path)))
         {
             ShowPictures(path, settings);
             return;
@@ -60,6 +60,9 @@ internal static class DataShowCommand
             table.Read(SchemaFit.Of(table.Profile, options));
         }
     }
+
+    private static bool IsSaidOf(string section, IReadOnlyList<string> settings) =>
+        settings.Any(setting => setting.StartsWith($"data.{section}.", StringComparison.Ordinal));
 
     private static void ShowTexts(string path, IReadOnlyList<string> settings)
     {

@@ -7,7 +7,7 @@ internal static class PredictCommand
 {
     public static Command Build()
     {
-        Option<string> data = Options.Required("--data", "FILE", "The table: text with any delimiter, an Excel workbook or Parquet. Columns are found by name; the one to predict may be missing. For a model of pictures a folder with these, or one of them.");
+        Option<string> data = Options.Required("--data", "FILE", "The table: text with any delimiter, an Excel workbook, a Parquet file or a folder of Parquet parts. Columns are found by name; the one to predict may be missing. For a model of pictures a folder with these, or one of them.");
         Option<string?> to = Options.Text("--to", "OUT.csv", "Where the predictions go; standard output for - and unless given.");
         Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy beside the predictions, such as a patient's number.");
         Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas, and semicolons between fields, as spreadsheets of many languages expect them.");
@@ -26,7 +26,11 @@ internal static class PredictCommand
             }
 
             TableOptions said = DataShowCommand.Read(parsed.Settings);
-            ModelSource.Require("--data", answers.Data);
+            if (!ParquetFolder.Is(answers.Data))
+            {
+                ModelSource.Require("--data", answers.Data);
+            }
+
             return OfTable(ModelSource.Open(parsed), said, parsed.GetValue(keep)!, answers);
         });
     }

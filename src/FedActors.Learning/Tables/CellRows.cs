@@ -15,6 +15,9 @@ internal abstract class CellRows : IDisposable
 
     public abstract int Count { get; }
 
+    /// <summary>Whether the row begins with a quote.</summary>
+    public virtual bool BeginsQuoted => false;
+
     /// <summary>The text of a cell without spaces around it; valid until the next call.</summary>
     public abstract ReadOnlySpan<char> this[int cell] { get; }
 
@@ -61,5 +64,5 @@ internal abstract class CellRows : IDisposable
         return texts;
     }
 
-    public MalformedInputException Refuse(string message) => new(Source, $"line {Line}: {message}");
+    public virtual MalformedInputException Refuse(string message) => new(Source, $"line {Line}: {message}");
 }

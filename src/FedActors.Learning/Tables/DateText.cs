@@ -62,6 +62,12 @@ internal static class DateText
         ReadOnlySpan<char> day = isYear ? text[..time] : text[..start].TrimEnd();
         start = isYear ? time + 1 : start;
         day = day.Length > 0 && text[start - 1] == 'T' ? day[..^1] : day;
+        if (TryReadDays(day, out int whole) && TryReadTime(text[start..], HoursOfDay, out days))
+        {
+            days += whole;
+            return true;
+        }
+
         if (!TryReadTime(text[start..], day.Length > 0 ? HoursOfDay : HoursMax, out double part) || (day.Length > 0 && !TryReadDay(day, openOrder, out days, ref signs)))
         {
             return false;
@@ -86,6 +92,15 @@ internal static class DateText
         bool isDate = hours < HoursOfDay && minutes < 60 && seconds < 60 && TryCount(day / 10_000, day / 100 % 100, day % 100, out days);
         days += isDate ? (hours + ((minutes + (seconds / 60.0)) / 60)) / HoursOfDay : 0;
         return isDate;
+    }
+
+    /// <summary>The days of a duration, as in "2 days 01:00:00" and "-1 days +23:00:00" of pandas, or Python's "1 day, 1:00:00".</summary>
+    private static bool TryReadDays(ReadOnlySpan<char> text, out int days)
+    {
+        days = 0;
+        text = text.TrimEnd("+, ");
+        return text.IndexOf(' ') is > 0 and var gap && text[gap..] is " day" or " days"
+            && int.TryParse(text[..gap], NumberStyles.AllowLeadingSign, NumberFormatInfo.InvariantInfo, out days);
     }
 
     /// <summary>The text without the day of the week before it and the word behind it, as in Thu, 1.2.2024 13:45 Uhr.</summary>

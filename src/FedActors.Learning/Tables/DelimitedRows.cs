@@ -12,6 +12,7 @@ internal sealed class DelimitedRows : CellRows
     private readonly char[] _last = new char[PlainNumber.Room];
     private int _count;
     private long _line;
+    private bool _beginsQuoted;
 
     public DelimitedRows(TextReader text, char delimiter) => _reader = new Sep(delimiter)
         .Reader(options => options with { HasHeader = false, DisableColCountCheck = true, Unescape = true, DisableFastFloat = true })
@@ -20,6 +21,8 @@ internal sealed class DelimitedRows : CellRows
     public override long Line => _line;
 
     public override int Count => _count;
+
+    public override bool BeginsQuoted => _beginsQuoted;
 
     public override ReadOnlySpan<char> this[int cell]
     {
@@ -40,6 +43,7 @@ internal sealed class DelimitedRows : CellRows
         SepReader.Row row = _reader.Current;
         _line = _line == 0 ? 1 : row.LineNumberFrom;
         _count = row.ColCount;
+        _beginsQuoted = row.Span.StartsWith('"');
         if (row.LineNumberToExcl - row.LineNumberFrom > 1)
         {
             RequireClosedQuotes(row.Span);

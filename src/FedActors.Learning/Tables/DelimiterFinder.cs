@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace FedActors.Learning.Tables;
 
 /// <summary>Finds the character between the fields of a text: the one that splits its first lines into equally many fields that are values.</summary>
-internal static class DelimiterFinder
+internal static partial class DelimiterFinder
 {
     private const int LinesMax = 200, CharactersMax = 1 << 20, LinesMin = 3;
 
@@ -14,6 +16,11 @@ internal static class DelimiterFinder
         if ((stated ?? said) is { } known)
         {
             return (known, Split(text, source, known));
+        }
+
+        if (QuotedNames().IsMatch(text))
+        {
+            return (' ', Split(text, source, ' '));
         }
 
         (char Delimiter, IReadOnlyList<SampledRow> Rows, double Fit, int Width) best = (',', [], 0, 0);
@@ -35,7 +42,7 @@ internal static class DelimiterFinder
         }
 
         IReadOnlyList<SampledRow> spaced = Split(text, source, ' ');
-        return Judge(spaced) is { Fit: > 0.9, Width: > 1 } ? (' ', spaced) : best.Width > 1 ? (best.Delimiter, best.Rows) : (',', Split(text, source, ','));
+        return Judge(spaced, isSpaced: true) is { Fit: > 0.9, Width: > 1 } ? (' ', spaced) : best.Width > 1 ? (best.Delimiter, best.Rows) : (',', Split(text, source, ','));
     }
 
     /// <summary>How many fields most rows have: the width of the table.</summary>
@@ -52,7 +59,7 @@ internal static class DelimiterFinder
             {
                 if (!rows.IsEmpty())
                 {
-                    taken.Add(new SampledRow(rows.Line, rows.Texts()));
+                    taken.Add(new SampledRow(rows.Line, rows.Texts(), rows.BeginsQuoted));
                 }
             }
         }
@@ -66,14 +73,14 @@ internal static class DelimiterFinder
 
     private static IReadOnlyList<SampledRow> Split(string text, string source, char delimiter)
     {
-        var reader = new StringReader(text);
+        var reader = new BoundedText(new StringReader(text), source, delimiter);
         using CellRows rows = delimiter == ' ' ? new SpacedRows(reader) { Source = source } : new DelimitedRows(reader, delimiter) { Source = source };
         return [.. Take(rows).Where(row => !IsSepLine(row))];
     }
 
     private static bool IsSepLine(SampledRow row) => row.Line == 1 && row.Cells[0].StartsWith("sep=", StringComparison.OrdinalIgnoreCase) && row.Filled == 1;
 
-    private static (double Fit, int Width) Judge(IReadOnlyList<SampledRow> rows)
+    private static (double Fit, int Width) Judge(IReadOnlyList<SampledRow> rows, bool isSpaced = false)
     {
         int width = WidthOf(rows);
         if (width < 2)
@@ -88,7 +95,9 @@ internal static class DelimiterFinder
             values += row.Cells.Count(IsValue);
         }
 
-        return ((double)values / cells * rows.Count(row => row.Cells.Length == width) / rows.Count, width);
+        // R writes no name above its row names.
+        int fitting = rows.Count(row => row.Cells.Length == width) + (isSpaced && rows.Count > 2 && rows[0].Cells.Length == width - 1 ? 1 : 0);
+        return ((double)values / cells * fitting / rows.Count, width);
     }
 
     /// <summary>Whether a field is a number or a text without any delimiter.</summary>
@@ -113,4 +122,8 @@ internal static class DelimiterFinder
 
         return (text.ToString(), said);
     }
+
+    /// <summary>The first line of R's write.table: quoted names with spaces between them. Its rows may have decimal commas.</summary>
+    [GeneratedRegex("""\A"[^"\n]*"( "[^"\n]*")+\n""")]
+    private static partial Regex QuotedNames();
 }

@@ -6,6 +6,8 @@ internal static class ForeignFile
     /// <summary>How many bytes are looked at.</summary>
     public const int Length = 1024;
 
+    private const int ZerosMin = 32;
+
     private static readonly (string Mark, string Kind)[] Known =
     [
         ("$FL", "a file of SPSS"), ("<stata_dta>", "a file of Stata"), ("q\u0002\u0001", "a file of Stata"), ("r\u0002\u0001", "a file of Stata"), ("s\u0002\u0001", "a file of Stata"),
@@ -30,6 +32,10 @@ internal static class ForeignFile
 
         // Comments may stand first.
         return text.StartsWith('%') && text.Contains("@relation", StringComparison.OrdinalIgnoreCase) ? "an ARFF file"
-            : Array.Find(Known, known => text.StartsWith(known.Mark, StringComparison.OrdinalIgnoreCase)).Kind;
+            : Array.Find(Known, known => text.StartsWith(known.Mark, StringComparison.OrdinalIgnoreCase)).Kind ?? (IsBinary(start) ? "binary data" : null);
     }
+
+    /// <summary>Zero bytes may pad the end of a text, but they never precede it.</summary>
+    private static bool IsBinary(ReadOnlySpan<byte> start) =>
+        start.IndexOf(new byte[ZerosMin]) is >= 0 and var zeros && (zeros == 0 || start[zeros..].ContainsAnyExcept((byte)0));
 }

@@ -5,6 +5,9 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
 {
     private readonly int _width = DelimiterFinder.WidthOf(rows);
 
+    // Spreadsheets add empty columns for cells that only have a format.
+    private readonly int[] _filled = [.. rows.SelectMany(row => Enumerable.Range(0, row.Length).Where(cell => row.Cells[cell].Length > 0)).Distinct()];
+
     public static TableLayout Find(TableFile file, string source, TableOptions options)
     {
         (char delimiter, IReadOnlyList<SampledRow> rows) = (',', []);
@@ -50,16 +53,33 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     /// <summary>A line above the table fills its first field and few others; spaces split it into any number of fields.</summary>
     private bool IsTitle(SampledRow row) =>
         row.Cells[0].Length > 0 && !(row.Cells.Length == _width - 1 && HaveRowNames())
-        && (delimiter == ' ' ? row.Cells.Length != _width : (row.Length < _width || _width == 1) && row.Filled <= _width / 2);
+        && (delimiter == ' ' ? row.Cells.Length != _width : (row.Length < _width || _width == 1) && row.Filled <= FilledWidth / 2);
 
-    /// <summary>Whether all rows but the first begin with a word or number of their own.</summary>
+    private int FilledWidth => _filled.Count(cell => cell < _width);
+
+    /// <summary>
+    /// Whether the rows have one field more than the header because they begin with a name of their own. The extra field may also
+    /// come from a trailing delimiter, or from a decimal comma between unquoted commas.
+    /// </summary>
     private bool HaveRowNames()
     {
-        string[] names = [.. rows.Skip(1).Where(row => row.Cells.Length == _width).Select(row => row.Cells[0])];
+        SampledRow[] below = [.. rows.Skip(1).Where(row => row.Cells.Length == _width)];
+        string[] names = [.. below.Select(row => row.Cells[0])];
+        if (names.Length == 0 || names.Distinct(StringComparer.Ordinal).Count() < names.Length || below.All(row => row.Length < _width))
+        {
+            return false;
+        }
+
         bool areNumbers = names.All(name => name.All(char.IsAsciiDigit));
-        return names.Length > 1 && names.Distinct(StringComparer.Ordinal).Count() == names.Length
-            && (areNumbers ? names.Zip(names.Skip(1)).All(pair => Number(pair.Second) == Number(pair.First) + 1) : names.All(name => Number(name) is null));
+        bool hasNamesOnly = rows[0].Filled == _width - 1 && rows[0].Cells.All(cell => Number(cell) is null) && below.Length == rows.Count - 1
+            && (_width > 2 || rows[0].BeginsQuoted) && !NamesColumnsBelow(below);
+        return (hasNamesOnly && (delimiter != ',' || below.All(row => row.BeginsQuoted)))
+            || (names.Length > 1 && (areNumbers ? names.Zip(names.Skip(1)).All(pair => Number(pair.Second) == Number(pair.First) + 1) : names.All(name => Number(name) is null)));
     }
+
+    /// <summary>Whether the second line has words above numbers, so that it is the header and the first line a title.</summary>
+    private bool NamesColumnsBelow(SampledRow[] below) => below.Length > 1 && Enumerable.Range(0, _width).Any(cell =>
+        Number(below[0].Cells[cell]) is null && !Cells.Usual.IsMissingNumber(below[0].Cells[cell]) && below.Skip(1).All(row => Number(row.Cells[cell]) is not null));
 
     /// <summary>Whether a row holds names and no values: each column has a say by what stands below.</summary>
     private bool NamesColumns(SampledRow row, IReadOnlyList<SampledRow> below)

@@ -1,96 +1,110 @@
-using Parquet;
-using Parquet.Schema;
+using ParquetSharp;
 
 namespace FedActors.Learning.Tables;
 
-/// <summary>The rows of a Parquet file; the first one holds the names of the columns.</summary>
-internal sealed class ParquetRows(ParquetReader reader) : CellRows
+/// <summary>The rows of all parts of a Parquet table; the first row holds the names of the columns.</summary>
+internal sealed class ParquetRows(ParquetTable table) : CellRows
 {
-    private readonly DataField[] _fields = reader.Schema.GetDataFields();
-    private Func<long, string>[] _columns = [];
-    private long _row, _rowsOfGroup, _line;
-    private int _nextGroup;
+    private const int BatchCellsMax = 1 << 15, BatchRowsMin = 16;
+
+    private readonly int _batchRowsMax = Math.Max(BatchRowsMin, BatchCellsMax / Math.Max(1, table.Names.Count));
+    private readonly ParquetColumn?[] _columns = new ParquetColumn?[table.Names.Count];
+    private string[][] _batch = [];
+    private ParquetField?[] _fields = [];
+    private ParquetFileReader? _file;
+    private RowGroupReader? _group;
+    private int _part, _nextGroup, _row, _batchRows;
+    private long _line, _linesBeforePart, _rowsLeftInGroup;
 
     public override long Line => _line;
 
-    public override int Count => _fields.Length;
+    public override int Count => table.Names.Count;
 
-    public override ReadOnlySpan<char> this[int cell] => _line == 1 ? _fields[cell].Name : _columns[cell](_row);
+    public override ReadOnlySpan<char> this[int cell] => _line == 1 ? table.Names[cell] : _batch[cell][_row];
 
     public override bool Read()
     {
-        _line++;
-        if (_line == 1)
+        if (++_line == 1 || ++_row < _batchRows)
         {
             return true;
         }
 
-        _row++;
-        while (_row >= _rowsOfGroup)
+        for (; _part < table.Parts.Count; _part++)
         {
-            if (_nextGroup == reader.RowGroupCount)
+            if (table.Parts[_part].Guard(Source, ReadBatch))
+            {
+                return true;
+            }
+
+            Dispose();
+        }
+
+        return false;
+    }
+
+    public override MalformedInputException Refuse(string message) => table.Parts.ElementAtOrDefault(_part) is { Name.Length: > 0 } part
+        ? new MalformedInputException(Source, $"{part.Name}, row {_line - _linesBeforePart}: {message}") : base.Refuse(message);
+
+    public override void Dispose()
+    {
+        CloseGroup();
+        _file?.Dispose();
+        _file = null;
+    }
+
+    /// <summary>Reads the next rows of the current part; false at its end.</summary>
+    private bool ReadBatch()
+    {
+        ParquetFileReader file = _file ?? OpenPart(table.Parts[_part]);
+        while (_rowsLeftInGroup <= 0)
+        {
+            if (_nextGroup == file.FileMetaData.NumRowGroups)
             {
                 return false;
             }
 
-            using ParquetRowGroupReader group = reader.OpenRowGroupReader(_nextGroup++);
-            _rowsOfGroup = group.RowCount;
-            _columns = [.. _fields.Select(field => ReadColumn(group, field))];
-            _row = 0;
+            OpenGroup(file);
+        }
+
+        (_row, _batchRows) = (0, (int)Math.Min(_rowsLeftInGroup, _batchRowsMax));
+        _rowsLeftInGroup -= _batchRows;
+        for (int i = 0; i < _columns.Length; i++)
+        {
+            _columns[i]?.Read(_batch[i].AsSpan(0, _batchRows));
         }
 
         return true;
     }
 
-    public override void Dispose() => reader.DisposeAsync().AsTask().GetAwaiter().GetResult();
-
-    private Func<long, string> ReadColumn(ParquetRowGroupReader group, DataField field)
+    private ParquetFileReader OpenPart(ParquetPart part)
     {
-        if (field.IsArray || field.MaxRepetitionLevel > 0)
-        {
-            return _ => "";
-        }
+        _file = part.Open();
+        ILookup<string, ParquetField> fields = ParquetField.AllOf(_file.FileMetaData).ToLookup(field => field.Name, StringComparer.Ordinal);
 
-        return field.ClrType switch
-        {
-            var type when type == typeof(string) || type == typeof(ReadOnlyMemory<char>) => ReadTexts(group, field),
-            var type when type == typeof(double) => ReadValues<double>(group, field),
-            var type when type == typeof(float) => ReadValues<float>(group, field),
-            var type when type == typeof(int) => ReadValues<int>(group, field),
-            var type when type == typeof(long) => ReadValues<long>(group, field),
-            var type when type == typeof(short) => ReadValues<short>(group, field),
-            var type when type == typeof(sbyte) => ReadValues<sbyte>(group, field),
-            var type when type == typeof(byte) => ReadValues<byte>(group, field),
-            var type when type == typeof(ushort) => ReadValues<ushort>(group, field),
-            var type when type == typeof(uint) => ReadValues<uint>(group, field),
-            var type when type == typeof(ulong) => ReadValues<ulong>(group, field),
-            var type when type == typeof(bool) => ReadValues<bool>(group, field),
-            var type when type == typeof(decimal) => ReadValues<decimal>(group, field),
-            var type when type == typeof(DateTime) => ReadValues<DateTime>(group, field),
-            var type when type == typeof(TimeSpan) => ReadValues<TimeSpan>(group, field),
-            _ => throw new MalformedInputException(Source, $"column \"{field.Name}\" holds {field.ClrType.Name}, which no table has. Write it as text, numbers or dates."),
-        };
+        // Columns of the same name keep their order, so that the header check can compare them.
+        var seen = new Dictionary<string, int>(StringComparer.Ordinal);
+        _fields = [.. table.Names.Select(name => fields[name].ElementAtOrDefault(CollectionsMarshal.GetValueRefOrAddDefault(seen, name, out _)++))];
+        _batch = [.. table.Names.Select(name => Enumerable.Repeat(part.Partition.GetValueOrDefault(name, ""), _batchRowsMax).ToArray())];
+        (_nextGroup, _linesBeforePart) = (0, _line - 1);
+        return _file;
     }
 
-    private static Func<long, string> ReadTexts(ParquetRowGroupReader group, DataField field)
+    private void OpenGroup(ParquetFileReader file)
     {
-        var texts = new string?[group.RowCount];
-        group.ReadAsync(field, texts.AsMemory()!).AsTask().GetAwaiter().GetResult();
-        return row => texts[row]?.Trim() ?? "";
+        CloseGroup();
+        _group = file.RowGroup(_nextGroup++);
+        _rowsLeftInGroup = _group.MetaData.NumRows;
+        for (int i = 0; i < _columns.Length && _rowsLeftInGroup > 0; i++)
+        {
+            _columns[i] = _fields[i] is { Open: { } open } field ? open(_group.Column(field.Leaf)) : null;
+        }
     }
 
-    private static Func<long, string> ReadValues<T>(ParquetRowGroupReader group, DataField field)
-        where T : struct
+    private void CloseGroup()
     {
-        if (!field.IsNullable)
-        {
-            var all = new T[group.RowCount];
-            group.ReadAsync(field, all.AsMemory()).AsTask().GetAwaiter().GetResult();
-            return row => TypedText.Of(all[row]);
-        }
-
-        var values = new T?[group.RowCount];
-        group.ReadAsync(field, values.AsMemory()).AsTask().GetAwaiter().GetResult();
-        return row => TypedText.Of(values[row]);
+        Array.ForEach(_columns, column => column?.Dispose());
+        Array.Clear(_columns);
+        _group?.Dispose();
+        _group = null;
     }
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Learning.Tables;
 
 /// <summary>One of the first rows of a file.</summary>
-internal sealed record SampledRow(long Line, string[] Cells)
+internal sealed record SampledRow(long Line, string[] Cells, bool BeginsQuoted)
 {
     /// <summary>Fields without the empty ones at the end.</summary>
     public int Length { get; } = Array.FindLastIndex(Cells, cell => cell.Length > 0) + 1;

@@ -11,7 +11,10 @@ internal sealed class SpacedRows(TextReader text) : CellRows
 
     public override int Count => _cells.Count;
 
-    public override ReadOnlySpan<char> this[int cell] => _row.AsSpan(_cells[cell]);
+    public override bool BeginsQuoted => _row.StartsWith('"');
+
+    public override ReadOnlySpan<char> this[int cell] => _row.AsSpan(_cells[cell]) is var field && field.Contains('"') && IsQuoted(cell)
+        ? field.ToString().Replace("\"\"", "\"", StringComparison.Ordinal).Replace("\\\"", "\"", StringComparison.Ordinal).Trim() : field.Trim();
 
     public override bool Read()
     {
@@ -27,7 +30,7 @@ internal sealed class SpacedRows(TextReader text) : CellRows
         {
             int from = i;
             bool isQuoted = row[i] == '"';
-            i = isQuoted ? row.IndexOf('"', i + 1) : row.AsSpan(i).IndexOfAny(' ', '\t') is var gap and >= 0 ? i + gap : row.Length;
+            i = isQuoted ? ClosingQuote(row, i) : row.AsSpan(i).IndexOfAny(' ', '\t') is var gap and >= 0 ? i + gap : row.Length;
             i = i < 0 ? row.Length : i;
             if (i > from)
             {
@@ -41,4 +44,22 @@ internal sealed class SpacedRows(TextReader text) : CellRows
     }
 
     public override void Dispose() => text.Dispose();
+
+    /// <summary>R's write.table puts a backslash before a quote within a field; other programs double the quote.</summary>
+    private static int ClosingQuote(string row, int opening)
+    {
+        int quote = row.IndexOf('"', opening + 1);
+        while (quote >= 0 && quote + 1 < row.Length && (row[quote - 1] == '\\' ? IsEscaped(row, quote) : row[quote + 1] == '"'))
+        {
+            quote = row.IndexOf('"', quote + (row[quote - 1] == '\\' ? 1 : 2));
+        }
+
+        return quote;
+    }
+
+    /// <summary>R does not escape backslashes, so a field may end with one. Then the next quote opens another field.</summary>
+    private static bool IsEscaped(string row, int quote) => row[quote + 1] != ' '
+        || (row.IndexOf('"', quote + 1) is >= 0 and var next && (row[next - 1] != ' ' || next + 1 == row.Length || row[next + 1] == ' '));
+
+    private bool IsQuoted(int cell) => _cells[cell].Start.Value is > 0 and var start && _row[start - 1] == '"';
 }

@@ -1,53 +1,78 @@
+using System.Formats.Tar;
 using System.IO.Compression;
 
 namespace FedActors.Learning.Tables;
 
-/// <summary>The bytes of a table: those of the file, what gzip has packed into it, or the one table that a ZIP archive holds.</summary>
+/// <summary>The bytes of a table: those of the file, its gzip contents, or the one table in a ZIP or tar archive.</summary>
 internal sealed class TableBytes
 {
-    // An empty archive has the second mark only.
-    private const uint ZipMark = 0x04034B50, EmptyZipMark = 0x06054B50;
-
     // Every workbook is a ZIP archive with this part in it.
     private const string WorkbookPart = "[Content_Types].xml", OpenDocumentPart = "mimetype";
+    private const int TarMarkOffset = 257;
 
     private static readonly string[] Tables = [".csv", ".tsv", ".tab", ".txt", ".dat", ".data", ".xlsx", ".xls", ".xlsm", ".xlsb", ".parquet"];
     private static readonly string[] Remarks = ["readme", "license", "licence", "liesmich", "lisezmoi", "leeme", "leggimi"];
 
     private readonly string _path;
+    private readonly bool _isTar;
 
-    /// <exception cref="MalformedInputException">It is an archive without a table, or with several.</exception>
+    /// <exception cref="MalformedInputException">It is an archive without a table or with several, or it expands too much.</exception>
     public TableBytes(string path)
     {
         _path = path;
-        using FileStream file = OpenFile();
-        Span<byte> mark = stackalloc byte[4];
-        if (file.ReadAtLeast(mark, mark.Length, throwOnEndOfStream: false) == mark.Length && BitConverter.ToUInt32(mark) is ZipMark or EmptyZipMark)
+        using Stream bytes = Unpacked();
+        Span<byte> start = stackalloc byte[TarMarkOffset + 6];
+        start = start[..bytes.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
+        if (bytes is CheckedGzip)
         {
-            file.Position = 0;
-            using var archive = new ZipArchive(file, ZipArchiveMode.Read);
-            Entry = IsWorkbook(archive) ? null : FindTable(archive);
+            // Inflating is far faster than parsing: a truncated file or a decompression bomb is refused before any row is kept.
+            bytes.CopyTo(Stream.Null);
+        }
+
+        _isTar = start.EndsWith("ustar\0"u8) || (start.EndsWith("ustar "u8) && start.Contains((byte)0));
+        if (_isTar)
+        {
+            Entry = FindInTar();
+        }
+        else if (bytes.CanSeek && start is [(byte)'P', (byte)'K', 3, 4, ..] or [(byte)'P', (byte)'K', 5, 6, ..])
+        {
+            using ZipArchive archive = OpenZip(bytes);
+            Entry = IsWorkbook(archive) ? null : FindInZip(archive);
         }
     }
 
     /// <summary>The name of the table in its archive; null where the file is none.</summary>
     public string? Entry { get; }
 
+    public static FileStream OpenFile(string path) =>
+        new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, FileOptions.SequentialScan);
+
     /// <summary>Whether the bytes are those of an Excel workbook, given that they begin as a ZIP archive does.</summary>
     public bool IsWorkbook()
     {
         using Stream bytes = OpenForJumps();
-        using var archive = new ZipArchive(bytes, ZipArchiveMode.Read);
+        using ZipArchive archive = OpenZip(bytes);
         return IsWorkbook(archive);
     }
 
     public Stream Open()
     {
-        FileStream file = OpenFile();
-        return Entry is null ? GzipContents.Open(file, out _) : new ArchivedStream(new ZipArchive(file, ZipArchiveMode.Read), Entry);
+        if (Entry is null)
+        {
+            return Unpacked();
+        }
+
+        if (!_isTar)
+        {
+            ZipArchive archive = OpenZip(OpenFile(_path));
+            return new Archived(archive.GetEntry(Entry)!.Open(), archive, _path);
+        }
+
+        var tar = new TarReader(Unpacked());
+        return new Archived(FilesOf(tar).First(entry => entry.Name == Entry).DataStream ?? Stream.Null, tar, _path);
     }
 
-    /// <summary>The same for readers that go to and fro. What is packed lies in memory then.</summary>
+    /// <summary>The same for readers that seek. Packed contents are then held in memory.</summary>
     public Stream OpenForJumps()
     {
         Stream bytes = Open();
@@ -67,25 +92,84 @@ internal sealed class TableBytes
 
     private static bool IsWorkbook(ZipArchive archive) => archive.GetEntry(WorkbookPart) is not null;
 
-    private FileStream OpenFile() => new(_path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, FileOptions.SequentialScan);
+    private static IEnumerable<TarEntry> FilesOf(TarReader tar)
+    {
+        while (tar.GetNextEntry() is { } entry)
+        {
+            if (entry.EntryType is TarEntryType.RegularFile or TarEntryType.V7RegularFile)
+            {
+                yield return entry;
+            }
+        }
+    }
 
-    private string FindTable(ZipArchive archive)
+    private Stream Unpacked() => CheckedGzip.Open(OpenFile(_path), _path);
+
+    private ZipArchive OpenZip(Stream bytes)
+    {
+        var archive = new ZipArchive(bytes, ZipArchiveMode.Read);
+        foreach (ZipArchiveEntry entry in archive.Entries)
+        {
+            TableLimits.RequireExpansion(_path, entry.CompressedLength, entry.Length);
+        }
+
+        return archive;
+    }
+
+    private string FindInTar()
+    {
+        using var tar = new TarReader(Unpacked());
+        try
+        {
+            return FindTable("tar", FilesOf(tar).Select(entry => entry.Name));
+        }
+        catch (Exception error) when (error is EndOfStreamException or FormatException or OverflowException or NotSupportedException)
+        {
+            throw new MalformedInputException(_path, "the tar archive is cut off or damaged. Copy or export it again.");
+        }
+    }
+
+    private string FindInZip(ZipArchive archive)
     {
         if (archive.GetEntry(OpenDocumentPart) is not null)
         {
             throw new MalformedInputException(_path, "the file is a document of LibreOffice or the like. Save the table as CSV or as an Excel workbook (.xlsx).");
         }
 
-        // Macs add folders of their own.
-        ZipArchiveEntry[] files = [.. archive.Entries.Where(entry => entry.Name.Length > 0 && entry.Name[0] != '.' && !entry.FullName.StartsWith("__MACOSX/", StringComparison.Ordinal))];
-        ZipArchiveEntry[] tables = files.Length == 1 ? files : [.. files.Where(entry =>
-            Tables.Contains(Path.GetExtension(entry.Name), StringComparer.OrdinalIgnoreCase) && !Array.Exists(Remarks, remark => entry.Name.StartsWith(remark, StringComparison.OrdinalIgnoreCase)))];
+        string table = FindTable("ZIP", archive.Entries.Select(entry => entry.FullName));
+        return !archive.GetEntry(table)!.IsEncrypted ? table
+            : throw new MalformedInputException(_path, "the file is a ZIP archive with a password. Unpack it, and name the table in it.");
+    }
+
+    private string FindTable(string format, IEnumerable<string> entries)
+    {
+        // Macs add folders and files of their own.
+        static string NameOf(string entry) => entry[(entry.LastIndexOfAny(['/', '\\']) + 1)..];
+        string[] files = [.. entries.Where(entry => NameOf(entry) is [not '.', ..] && !entry.StartsWith("__MACOSX/", StringComparison.Ordinal))];
+        string[] tables = files.Length == 1 ? files : [.. files.Where(entry => Tables.Contains(Path.GetExtension(entry), StringComparer.OrdinalIgnoreCase)
+            && !Array.Exists(Remarks, remark => NameOf(entry).StartsWith(remark, StringComparison.OrdinalIgnoreCase)))];
         return tables switch
         {
-            [{ IsEncrypted: true }] => throw new MalformedInputException(_path, "the file is a ZIP archive with a password. Unpack it, and name the table in it."),
-            [var only] => only.FullName,
-            [] => throw new MalformedInputException(_path, $"the file is a ZIP archive without a table{(files.Length == 0 ? "" : $"; it holds {Cells.List(files.Select(entry => entry.FullName))}")}."),
-            _ => throw new MalformedInputException(_path, $"the file is a ZIP archive with several tables: {Cells.List(tables.Select(entry => entry.FullName))}. Unpack it, and name one of them."),
+            [var only] => only,
+            [] => throw new MalformedInputException(_path,
+                $"the file is a {format} archive without a table{(files.Length == 0 ? "" : $"; it holds {Cells.List(files)}")}."),
+            _ => throw new MalformedInputException(_path,
+                $"the file is a {format} archive with several tables: {Cells.List(tables)}. Unpack it, and name one of them."),
         };
+    }
+
+    private sealed class Archived(Stream contents, IDisposable archive, string source) : ForwardStream(contents, archive)
+    {
+        public override int Read(Span<byte> buffer)
+        {
+            try
+            {
+                return contents.Read(buffer);
+            }
+            catch (InvalidDataException)
+            {
+                throw new MalformedInputException(source, "the archive is damaged. Copy or export it again.");
+            }
+        }
     }
 }

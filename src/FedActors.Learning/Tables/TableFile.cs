@@ -1,40 +1,57 @@
-using ExcelDataReader;
-using Parquet;
-
 namespace FedActors.Learning.Tables;
 
-/// <summary>Opens a file as rows of cells: text in any encoding, Excel workbooks, Parquet; alone, in a ZIP archive or compressed with gzip. Its first bytes say what it is, not its name.</summary>
+/// <summary>
+/// Opens a file as rows of cells: text in any encoding, Excel workbooks, Parquet; alone, in an archive or compressed with gzip; or a
+/// folder of Parquet parts. Its first bytes say what it is, not its name.
+/// </summary>
 internal sealed class TableFile
 {
-    private const int RowsAboveMax = 50;
-
     private readonly string _path;
     private readonly TableOptions _options;
-    private readonly TableBytes _bytes;
+    private readonly TableBytes? _bytes;
+    private readonly ExcelSheets? _sheets;
     private Encoding? _encoding;
-
-    // ExcelDataReader asks for code pages of old workbooks by name.
-    static TableFile() => Encoding.RegisterProvider(CodePagesEncodingProvider.Instance);
 
     private TableFile(string path, TableOptions options)
     {
         _path = path;
         _options = options;
+        if (Directory.Exists(path))
+        {
+            (IReadOnlyList<ParquetPart> parts, SkippedFiles) = Guard(() => ParquetFolder.List(path));
+            (Kind, Parquet) = (TableFileKind.Parquet, new ParquetTable(path, parts));
+            return;
+        }
+
         _bytes = Guard(() => new TableBytes(path));
         Kind = Guard(FindKind);
-        if (Kind == TableFileKind.Text)
+        switch (Kind)
         {
-            _encoding = Guard(() => TextEncoding.Find(_bytes.Open, path, options.Encoding));
+            case TableFileKind.Parquet:
+                Parquet = new ParquetTable(path, [new ParquetPart("", _bytes.OpenForJumps, new Dictionary<string, string>())]);
+                break;
+            case TableFileKind.Excel:
+                _sheets = new ExcelSheets(path, _bytes, options);
+                break;
+            default:
+                _encoding = Guard(() => TextEncoding.Find(_bytes.Open, path, options.Encoding));
+                break;
         }
     }
 
     public TableFileKind Kind { get; }
 
-    /// <summary>The name of the table in the ZIP archive that the file is; null for others.</summary>
-    public string? Entry => _bytes.Entry;
+    /// <summary>The parts and columns of a Parquet table; null for other formats.</summary>
+    public ParquetTable? Parquet { get; }
+
+    /// <summary>The files in a folder of Parquet parts that are neither parts nor markers.</summary>
+    public IReadOnlyList<string> SkippedFiles { get; } = [];
+
+    /// <summary>The name of the table in the archive that the file is; null for others.</summary>
+    public string? Entry => _bytes?.Entry;
 
     /// <summary>The sheet of a workbook that has the table, where it is another than the first and nobody has named it.</summary>
-    public string? Sheet { get; private set; }
+    public string? Sheet => _sheets?.Found;
 
     /// <summary>The encoding of a text that is no UTF-8 and does not say itself what it is; null for others.</summary>
     public string? AssumedEncoding => _options.Encoding is null && _encoding is { CodePage: 1252 } ? "Windows-1252" : null;
@@ -57,7 +74,7 @@ internal sealed class TableFile
         }
         catch (DecoderFallbackException)
         {
-            using (Stream text = _bytes.Open())
+            using (Stream text = _bytes!.Open())
             {
                 _encoding = TextEncoding.Fallback(text, _path);
             }
@@ -67,19 +84,21 @@ internal sealed class TableFile
         }
     }
 
-    public TextReader OpenText() => new StreamReader(_bytes.Open(), _encoding!, detectEncodingFromByteOrderMarks: true, bufferSize: 1 << 16);
+    /// <param name="delimiter">The character between fields; null if it is not known yet.</param>
+    public TextReader OpenText(char? delimiter = null) =>
+        new BoundedText(new StreamReader(_bytes!.Open(), _encoding!, detectEncodingFromByteOrderMarks: true, bufferSize: 1 << 16), _path, delimiter);
 
     /// <param name="delimiter">What is between the fields of a text; a space for one or more.</param>
     public CellRows OpenRows(char delimiter) => Guard<CellRows>(() => Kind switch
     {
-        TableFileKind.Excel => new ExcelRows(OpenSheet()) { Source = _path },
-        TableFileKind.Parquet => new ParquetRows(ParquetReader.CreateAsync(_bytes.OpenForJumps(), leaveStreamOpen: false).GetAwaiter().GetResult()) { Source = _path },
-        _ => delimiter == ' ' ? new SpacedRows(OpenText()) { Source = _path } : new DelimitedRows(OpenText(), delimiter) { Source = _path },
+        TableFileKind.Excel => _sheets!.OpenRows(),
+        TableFileKind.Parquet => new ParquetRows(Parquet!) { Source = _path },
+        _ => delimiter == ' ' ? new SpacedRows(OpenText(delimiter)) { Source = _path } : new DelimitedRows(OpenText(delimiter), delimiter) { Source = _path },
     });
 
     private TableFileKind FindKind()
     {
-        using Stream bytes = _bytes.Open();
+        using Stream bytes = _bytes!.Open();
         Span<byte> start = stackalloc byte[ForeignFile.Length];
         int length = bytes.ReadAtLeast(start, start.Length, throwOnEndOfStream: false);
         return start[..length] switch
@@ -89,50 +108,9 @@ internal sealed class TableFile
             [0xD0, 0xCF, 0x11, 0xE0, ..] => TableFileKind.Excel,
             [(byte)'P', (byte)'K', 3, 4, ..] => _bytes.IsWorkbook() ? TableFileKind.Excel
                 : throw new MalformedInputException(_path, "the file is a ZIP archive in another one. Unpack it, and name the table in it."),
+            [0x1F, 0x8B, ..] => throw new MalformedInputException(_path, "the file holds another gzip file. Unpack it, and name the table in it."),
             var text => ForeignFile.KindOf(text) is { } foreign ? throw new MalformedInputException(_path, $"this is {foreign}. Save the table as CSV, as an Excel workbook (.xlsx) or as Parquet.") : TableFileKind.Text,
         };
-    }
-
-    private IExcelDataReader OpenSheet()
-    {
-        IExcelDataReader reader = ExcelReaderFactory.CreateReader(
-            _bytes.OpenForJumps(),
-            new ExcelReaderConfiguration { FallbackEncoding = TextEncoding.Named("windows-1252", _path) });
-        string wanted = _options.Sheet ?? (Sheet ??= FindSheet(reader)) ?? reader.Name;
-        reader.Reset();
-        var names = new List<string>();
-        do
-        {
-            if (Wording.Key(reader.Name) == Wording.Key(wanted))
-            {
-                return reader;
-            }
-
-            names.Add($"\"{reader.Name}\"");
-        }
-        while (reader.NextResult());
-        reader.Dispose();
-        throw new MalformedInputException(_path, $"there is no sheet \"{_options.Sheet}\"; the workbook has {string.Join(", ", names)}. Correct data.csv.sheet.");
-    }
-
-    /// <summary>The first sheet that names the column to predict, or else the first that has a table: reports begin with a cover. Null for the first of all.</summary>
-    private string? FindSheet(IExcelDataReader reader)
-    {
-        string first = reader.Name;
-        string? table = null, label = _options.Label is { } named ? Wording.Key(named) : null;
-        for (bool isOpen = reader.ResultsCount > 1; isOpen; isOpen = reader.NextResult())
-        {
-            table ??= reader.FieldCount > 1 && reader.RowCount > 1 ? reader.Name : null;
-            for (int row = 0; row < RowsAboveMax && label is not null && reader.Read(); row++)
-            {
-                if (Enumerable.Range(0, reader.FieldCount).Any(cell => reader.GetValue(cell) is string text && Wording.Key(_options.SpelledColumn(text)) == label))
-                {
-                    return reader.Name == first ? null : reader.Name;
-                }
-            }
-        }
-
-        return table == first ? null : table;
     }
 
     private T Guard<T>(Func<T> open)
@@ -145,7 +123,7 @@ internal sealed class TableFile
         {
             throw new MalformedInputException(_path, $"the file cannot be read: {error.Message}");
         }
-        catch (Exception error) when (error is InvalidDataException or ExcelDataReader.Exceptions.ExcelReaderException or ParquetException)
+        catch (Exception error) when (error is InvalidDataException or ExcelDataReader.Exceptions.ExcelReaderException or System.Xml.XmlException)
         {
             throw new MalformedInputException(_path, $"the file is damaged: {error.Message}");
         }

@@ -15,6 +15,9 @@ internal static class TableNotes
         }
 
         Say(file.Entry is not null, $"the table in the archive is {file.Entry}");
+        Say(file.Parquet is { Parts: [{ Name.Length: > 0 }, ..] }, $"the table has {file.Parquet?.Parts.Count} Parquet part{(file.Parquet?.Parts.Count == 1 ? "" : "s")}");
+        Say(file.SkippedFiles.Count > 0, $"files that are not Parquet are skipped: {Cells.List(file.SkippedFiles)}");
+        Say(file.Parquet is { Unread.Count: > 0 }, $"columns of lists, maps or other compound values are read as empty: {Cells.List(file.Parquet?.Unread ?? [])}");
         Say(file.Sheet is not null, $"the table is in the sheet \"{file.Sheet}\"; data.csv.sheet names another");
         Say(file.AssumedEncoding is not null, $"the text is no UTF-8 and is read as {file.AssumedEncoding}; data.csv.encoding names another");
         Say(file.IsDamaged, "some letters are damaged, and \uFFFD stands for them: the text is UTF-8 but for a few bytes");

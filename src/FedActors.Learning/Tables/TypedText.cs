@@ -16,10 +16,18 @@ internal static class TypedText
         _ => value.ToString()?.Trim() ?? "",
     };
 
-    // Durations have more than 24 hours.
-    private static string OfTime(TimeSpan time) => $"{(int)time.TotalHours:00}:{time.ToString(@"mm\:ss\.fff", DateTimeFormatInfo.InvariantInfo)}";
+    /// <summary>1.234 could be read as a thousand; 1.2340 cannot.</summary>
+    public static string Unambiguous(string number) =>
+        number.IndexOf('.', StringComparison.Ordinal) is var point and > 0 && number.Length - point == 4 ? $"{number}0" : number;
 
-    // 1.234 could be read as a thousand; 1.2340 cannot.
-    private static string OfNumber(double number, string text) =>
-        !double.IsFinite(number) ? "" : text.IndexOf('.', StringComparison.Ordinal) is var point and > 0 && text.Length - point == 4 ? $"{text}0" : text;
+    /// <summary>A time of day or a duration, as pandas writes them: 13:45:00, 2 days 01:00:00, -1 days +23:00:00.</summary>
+    private static string OfTime(TimeSpan time)
+    {
+        int days = (int)Math.Floor(time.TotalDays);
+        TimeSpan rest = time - TimeSpan.FromDays(days);
+        string clock = rest.ToString(rest.Milliseconds == 0 ? @"hh\:mm\:ss" : @"hh\:mm\:ss\.fff", DateTimeFormatInfo.InvariantInfo);
+        return days == 0 ? clock : $"{days} days {(days < 0 ? "+" : "")}{clock}";
+    }
+
+    private static string OfNumber(double number, string text) => double.IsFinite(number) ? Unambiguous(text) : "";
 }

@@ -90,7 +90,7 @@ internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<s
 
     private static string Open(string file, string? encoding)
     {
-        Stream Bytes() => GzipContents.Open(File.OpenRead(file), out _);
+        Stream Bytes() => CheckedGzip.Open(File.OpenRead(file), file);
         string Text(Encoding known)
         {
             using var reader = new StreamReader(Bytes(), known, detectEncodingFromByteOrderMarks: true);

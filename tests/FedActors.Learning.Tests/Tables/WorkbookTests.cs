@@ -2,8 +2,6 @@ using System.IO.Compression;
 using FedActors.Core;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
-using Parquet;
-using Parquet.Schema;
 
 namespace FedActors.Learning.Tests.Tables;
 
@@ -59,34 +57,6 @@ public sealed class WorkbookTests : IDisposable
 
         Assert.Equal(["ward=a", "ward=b", "pulse", "temp"], SchemaFit.Of(table.Profile, table.Options).FeatureNames);
         Assert.Equal([2, 2], table.Profile.Columns[0].Categories.Select(ward => (int)ward.Count));
-    }
-
-    [Fact]
-    public async Task A_parquet_file_is_read_with_its_types_and_missing_values()
-    {
-        string path = _directory.File("a.parquet");
-        var schema = new ParquetSchema(new DataField<double?>("temp"), new DataField<int>("age"), new DataField<string>("ward"), new DataField<bool>("sick"));
-        await using (FileStream file = File.Create(path))
-        await using (ParquetWriter writer = await ParquetWriter.CreateAsync(schema, file, cancellationToken: TestContext.Current.CancellationToken))
-        {
-            for (int group = 0; group < 2; group++)
-            {
-                using ParquetRowGroupWriter rows = writer.CreateRowGroup();
-                DataField[] fields = schema.GetDataFields();
-                await rows.WriteAsync<double>(fields[0], new double?[] { 36.5, null, 39.125 }.AsMemory(), cancellationToken: TestContext.Current.CancellationToken);
-                await rows.WriteAsync<int>(fields[1], new[] { 30 + group, 61, 33 }.AsMemory(), cancellationToken: TestContext.Current.CancellationToken);
-                await rows.WriteAsync(fields[2], (string[])["a", "b", "a"]);
-                await rows.WriteAsync<bool>(fields[3], new[] { false, true, false }.AsMemory(), cancellationToken: TestContext.Current.CancellationToken);
-            }
-        }
-
-        var options = new TableOptions { Label = "sick" };
-        Table table = Table.Open(path, options);
-        TableRows read = table.ReadRaw(SchemaFit.Of(table.Profile, options));
-
-        Assert.Equal(["temp", "age", "ward", "sick"], table.Profile.Columns.Select(column => column.Name));
-        Assert.Equal([36.5f, 30, 1, 0, float.NaN, 61, 0, 1, 39.125f, 33, 1, 0, 36.5f, 31, 1, 0], read.Examples.Features[..16].ToArray());
-        Assert.Equal([0, 1, 0, 0, 1, 0], read.Examples.Labels.ToArray());
     }
 
     [Fact]

@@ -1,12 +1,8 @@
-using System.IO.Compression;
+namespace FedActors.Learning.Datasets;
 
-namespace FedActors.Learning.Tables;
-
-/// <summary>A file in a ZIP archive, which is closed with it.</summary>
-internal sealed class ArchivedStream(ZipArchive archive, string entry) : Stream
+/// <summary>A stream that is read once from its start, and closes what it reads from.</summary>
+internal abstract class ForwardStream(params IDisposable[] owned) : Stream
 {
-    private readonly Stream _contents = archive.GetEntry(entry)!.Open();
-
     public override bool CanRead => true;
 
     public override bool CanSeek => false;
@@ -21,9 +17,9 @@ internal sealed class ArchivedStream(ZipArchive archive, string entry) : Stream
         set => throw new NotSupportedException();
     }
 
-    public override int Read(byte[] buffer, int offset, int count) => _contents.Read(buffer, offset, count);
+    public abstract override int Read(Span<byte> buffer);
 
-    public override int Read(Span<byte> buffer) => _contents.Read(buffer);
+    public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
 
     public override void Flush()
     {
@@ -39,8 +35,7 @@ internal sealed class ArchivedStream(ZipArchive archive, string entry) : Stream
     {
         if (disposing)
         {
-            _contents.Dispose();
-            archive.Dispose();
+            Array.ForEach(owned, each => each.Dispose());
         }
 
         base.Dispose(disposing);
