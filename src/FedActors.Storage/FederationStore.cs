@@ -25,6 +25,8 @@ internal abstract class FederationStore : IDisposable
 
     public IRunRegistry Runs => field ??= new SqlRuns(Database);
 
+    internal SqlQuorums Quorums => field ??= new SqlQuorums(Database);
+
     public abstract IBlobStore Blobs { get; }
 
     public IReceiptStore Receipts => field ??= new SqlReceipts(Database);

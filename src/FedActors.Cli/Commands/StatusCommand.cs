@@ -15,7 +15,7 @@ internal static class StatusCommand
         }
         else
         {
-            Lines(status, DateTimeOffset.UtcNow, centres).ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
+            Lines(status, DateTimeOffset.UtcNow, centres, QueuedOf(connection, status)).ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
         }
     });
 
@@ -33,7 +33,22 @@ internal static class StatusCommand
         }
     }
 
-    internal static List<string> Lines(SeedStatus status, DateTimeOffset now, CentresSummary? centres = null)
+    /// <summary>The started runs that wait for their turn; none if the store is away.</summary>
+    private static string[] QueuedOf(ClusterConnection connection, SeedStatus status)
+    {
+        try
+        {
+            return status is not { Run: { } present, Store.IsReachable: true } ? []
+                : [.. connection.Ask(client => client.RunsAsync()).SkipWhile(run => run.RunId != present.RunId).Skip(1)
+                    .Where(run => run.Wish != "stop" && run.InitialModel == $"{default(Sha256Digest)}").Select(run => run.RunId)];
+        }
+        catch (ProblemException)
+        {
+            return [];
+        }
+    }
+
+    internal static List<string> Lines(SeedStatus status, DateTimeOffset now, CentresSummary? centres = null, string[]? queued = null)
     {
         string up = Figures.Seconds((now - status.StartedAt).TotalSeconds);
         List<string> lines =
@@ -76,6 +91,12 @@ internal static class StatusCommand
             if (run.Round is { } open)
             {
                 lines.Add($"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes asked; waits {Figures.Seconds(open.SecondsLeft)} at most");
+            }
+
+            if (queued is [_, ..])
+            {
+                lines.Add($"queued: {string.Join(", ", queued)}"
+                    + (run.Phase == "ended" ? "" : $"; the next run begins when {run.RunId} has ended. `fedactors stop` ends it now"));
             }
         }
 

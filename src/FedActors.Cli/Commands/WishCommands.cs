@@ -5,9 +5,21 @@ internal static class WishCommands
 {
     private static readonly Option<bool> Yes = Options.Flag("--yes", "Do not ask: stop the run for good.");
 
+    private static readonly Option<int?> MembersMin = Options.Count(
+        "--members-min", "Change run.members-min, so that the run continues after sites have left for good.");
+
+    private static readonly Option<int?> UploadsMin = Options.Count(
+        "--uploads-min", "Change run.uploads-min, the fewest updates that make a model. Refused with encryption or privacy.mechanism.");
+
     public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run: the open round is finished, no other starts until it is resumed.", "is paused once its open round is done");
 
-    public static Command BuildResume() => Build("resume", RunWish.Run, "Resume a paused run.", "goes on");
+    public static Command BuildResume()
+    {
+        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run, or let a run continue with fewer sites.", "goes on");
+        command.Add(MembersMin);
+        command.Add(UploadsMin);
+        return command;
+    }
 
     public static Command BuildStop()
     {
@@ -44,14 +56,21 @@ internal static class WishCommands
             }
         }
 
-        WishOrder order = connection.Ask(client => client.WishAsync(run, wish));
+        QuorumChange change = wish == RunWish.Run ? new(parsed.GetValue(MembersMin), parsed.GetValue(UploadsMin)) : QuorumChange.None;
+        var wanted = new WishOrder(wish.ToString().ToLowerInvariant(), change.MembersMin, change.UploadsMin);
+        WishOrder order = connection.Ask(client => client.WishAsync(run, wanted));
+        if (order != wanted)
+        {
+            throw new UsageException($"run {run} is resumed, but its seeds are of an earlier release and cannot change the quorum. Upgrade them.");
+        }
+
         if (parsed.WantsJson)
         {
             JsonAnswer.Print(order, AdminJson.Default.WishOrder);
         }
         else
         {
-            Console.Out.WriteLine(Screen.Printable($"run {run} {outcome}"));
+            Console.Out.WriteLine(Screen.Printable($"run {run} {outcome}{(change == QuorumChange.None ? "" : $" with {change}")}"));
         }
     });
 }

@@ -49,6 +49,9 @@ public abstract record RunInput
     /// <summary>An operator wants something else of the run.</summary>
     public sealed record SetWish(RunWish Wish) : RunInput;
 
+    /// <summary>An operator has changed how many sites the run waits for; an open round keeps its quorum.</summary>
+    internal sealed record SetQuorum(QuorumChange Change) : RunInput;
+
     /// <summary>Another aggregator leads from now on: end without a word to the clients, whose work for the open round stays of use.</summary>
     public sealed record StepDown(string Reason) : RunInput;
 

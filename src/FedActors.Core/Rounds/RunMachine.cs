@@ -6,7 +6,6 @@ namespace FedActors.Core.Rounds;
 /// </summary>
 public sealed class RunMachine
 {
-    private readonly RunOptions _options;
     private readonly ICohortSampler _sampler;
     private readonly RunMembers _members;
     private readonly Assignments _assignments;
@@ -17,6 +16,7 @@ public sealed class RunMachine
     private readonly RegionMachine? _region;
     private List<RoundEffect> _effects = [];
 
+    private RunOptions _options;
     private RoundSetting _setting;
     private Sha256Digest _model;
     private Instant _startedAt;
@@ -100,6 +100,7 @@ public sealed class RunMachine
             case RunInput.ForRound round: StepRound(now, round.Input); break;
             case RunInput.TaskAbove asked: OnTaskAbove(now, asked); break;
             case RunInput.SetWish wish: OnWish(wish.Wish); break;
+            case RunInput.SetQuorum quorum: OnQuorum(quorum.Change); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(stop.Reason); break;
             default: throw new InvariantBrokenException($"A run has no step for {input.GetType().Name}.");
@@ -848,9 +849,16 @@ public sealed class RunMachine
         }
         else if (_isPaused != (wish == RunWish.Pause))
         {
-            _isPaused = !_isPaused;
+            (_isPaused, _saidWaiting) = (!_isPaused, false);
             _effects.Add(new RoundEffect.Report(_isPaused ? new RunEvent.Paused() : new RunEvent.Resumed()));
         }
+    }
+
+    private void OnQuorum(QuorumChange change)
+    {
+        _options = change.ApplyTo(_options).Validated();
+        _setting = _setting with { Options = _options };
+        (_saidWaiting, _hiding, _announced) = (false, default, (-1, _isPaused));
     }
 
     /// <summary>The open round is left as it is: the next aggregator asks the same, and what the clients have done for it is its answer.</summary>

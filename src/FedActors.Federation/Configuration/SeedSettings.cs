@@ -8,6 +8,9 @@ internal sealed record SeedOptions
     /// <summary>The run, which every seed of the federation has to describe alike.</summary>
     public required FederationOptions Federation { get; init; }
 
+    /// <summary>The same file with the defaults of earlier releases, for a run that began under those; null if they are the same.</summary>
+    public FederationOptions? WithEarlierDefaults { get; init; }
+
     public required string Kit { get; init; }
 
     public string Listen { get; init; } = "0.0.0.0:7443";

@@ -18,7 +18,7 @@ internal abstract record RunNotice
     /// <summary>The cause as every site may know it, without names, counts or words of other sites; null where there is nothing to tell.</summary>
     public string? CauseForSites => this switch
     {
-        NodesMissing or QuorumMissing or ModelRefused or NodesUnfit or TablesMissing => "it waits until enough sites can take part",
+        NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing => "it waits until enough sites can take part",
         TablesDiffer or ColumnsNotAdded or AgreementFailed => "the sites have not agreed on their columns; the operators see why",
         NothingAbove => "it waits for the run above",
         AttemptFailed failed => $"round {failed.Round} is tried again",
@@ -29,6 +29,16 @@ internal abstract record RunNotice
 
     /// <summary>Whether a round or the run has failed.</summary>
     public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AgreementFailed or Ended { End.Reason: RunEndReason.Failed };
+
+    /// <summary>How many sites could take part if the run waits for more; else null.</summary>
+    public int? SitesPresent => this switch
+    {
+        NodesMissing missing => missing.Able,
+        QuorumMissing missing => missing.Able,
+        MasksNeedMore missing => missing.Able,
+        TablesMissing missing => missing.Here,
+        _ => null,
+    };
 
     public sealed record NodesMissing(int Able, int Needed) : RunNotice
     {
@@ -42,6 +52,21 @@ internal abstract record RunNotice
         public override string Cause => $"it waits for nodes: a round needs the updates of {Needed} (run.uploads-min), and {Able} can deliver";
 
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+    }
+
+    public sealed record MasksNeedMore(int Able, int Needed) : RunNotice
+    {
+        public override string Cause => $"it waits for nodes: masked updates need {Needed} sites (aggregation.encryption), and {Able} can take part";
+
+        public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+    }
+
+    /// <summary>The present run has ended, and the seed cannot begin the one that waits behind it.</summary>
+    public sealed record NextRunBlocked(string Reason) : RunNotice
+    {
+        public override string Cause => $"it has ended, and the next run cannot begin: {Reason.TrimEnd('.')}";
+
+        public override string Next => "fix what is named, or cancel that run with `fedactors stop --run NAME`; `fedactors runs` lists the runs";
     }
 
     /// <summary>Nodes are missing, and some that came are set up for another model.</summary>

@@ -12,7 +12,12 @@ internal sealed record RunOrder(string Settings);
 
 /// <summary>What an operator wants of a run from now on.</summary>
 /// <param name="Wish">run, pause or stop.</param>
-internal sealed record WishOrder(string Wish);
+/// <param name="MembersMin">With run: the new <c>run.members-min</c>; null keeps it.</param>
+/// <param name="UploadsMin">With run: the new <c>run.uploads-min</c>; null keeps it.</param>
+internal sealed record WishOrder(
+    string Wish,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? MembersMin = null,
+    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] int? UploadsMin = null);
 
 /// <summary>A committed round.</summary>
 /// <param name="Stragglers">How many were still at work.</param>

@@ -75,9 +75,12 @@ internal sealed class SeedClient
     public Task<KeptModel> KeepAsync(Sha256Digest digest, byte[] file, CancellationToken cancellation = default) =>
         AskAsync(Seeds, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", file, AdminJson.Default.KeptModel, cancellation);
 
-    public Task<WishOrder> WishAsync(string run, RunWish wish, CancellationToken cancellation = default)
+    public Task<WishOrder> WishAsync(string run, RunWish wish, CancellationToken cancellation = default) =>
+        WishAsync(run, new WishOrder(wish.ToString().ToLowerInvariant()), cancellation);
+
+    public Task<WishOrder> WishAsync(string run, WishOrder order, CancellationToken cancellation = default)
     {
-        byte[] body = JsonSerializer.SerializeToUtf8Bytes(new WishOrder(wish.ToString().ToLowerInvariant()), AdminJson.Default.WishOrder);
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(order, AdminJson.Default.WishOrder);
         return AskAsync(Seeds, HttpMethod.Post, AdminPaths.Wish(run), body, AdminJson.Default.WishOrder, cancellation);
     }
 

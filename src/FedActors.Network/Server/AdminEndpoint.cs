@@ -100,6 +100,12 @@ internal sealed class AdminEndpoint(ISeedView view)
     {
         WishOrder? order = await Read(context, AdminJson.Default.WishOrder);
         RunWish? wish = order?.Wish switch { "run" => RunWish.Run, "pause" => RunWish.Pause, "stop" => RunWish.Stop, _ => null };
+        if (new QuorumChange(order?.MembersMin, order?.UploadsMin) is var change && change != QuorumChange.None)
+        {
+            return wish != RunWish.Run ? Malformed("membersMin and uploadsMin need {\"wish\": \"run\"}.") : await Ask(
+                context, () => (view.Resume(RunOf(context), change, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder);
+        }
+
         return wish is { } known
             ? await Ask(context, () => (view.SetWish(RunOf(context), known, NameOf(context), out Problem? problem) ? order : null, problem), AdminJson.Default.WishOrder)
             : Malformed("A wish is {\"wish\": \"run\"}, \"pause\" or \"stop\".");

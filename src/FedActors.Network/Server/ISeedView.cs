@@ -47,6 +47,10 @@ internal interface ISeedView
     /// <param name="by">Who wants it, for the log.</param>
     /// <param name="problem">Why the run cannot heed it, where there is such a run; else null.</param>
     bool SetWish(string run, RunWish wish, string by, out Problem? problem);
+
+    /// <summary>Resumes a run with another quorum; false if there is no such run.</summary>
+    /// <inheritdoc cref="SetWish"/>
+    bool Resume(string run, QuorumChange change, string by, out Problem? problem);
 }
 
 /// <summary>Hears what nodes say of their tables, and tells them what the run wants of them. What both say is JSON of the seed's own.</summary>

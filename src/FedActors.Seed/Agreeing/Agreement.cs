@@ -89,19 +89,20 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     /// <summary>Waits for the sites, and until what they have goes together.</summary>
     private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync()
     {
-        int needed = Math.Max(run.Run.MembersMin, run.Run.UploadsMin);
         desk.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Run.Encryption is not null });
         string? said = null;
         int count = 0;
         long changed = time.GetTimestamp();
         while (true)
         {
+            (int membersMin, int uploadsMin) = ports.Quorum?.Invoke() ?? (run.Run.MembersMin, run.Run.UploadsMin);
+            int needed = Math.Max(membersMin, uploadsMin);
             IReadOnlyList<ReportedTable> sites = desk.Present;
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
             TimeSpan quiet = (needed > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
             if (sites.Count < needed)
             {
-                ports.Wait(new RunNotice.TablesMissing(sites.Count, needed, run.Run.UploadsMin > run.Run.MembersMin, [.. desk.Misfits.Take(5)]));
+                ports.Wait(new RunNotice.TablesMissing(sites.Count, needed, uploadsMin > membersMin, [.. desk.Misfits.Take(5)]));
             }
             else if (quiet <= TimeSpan.Zero)
             {
@@ -220,4 +221,7 @@ internal sealed record AgreementPorts
     public required Action<FederationOptions> Train { get; init; }
 
     public required Action<RunNotice> Wait { get; init; }
+
+    /// <summary>How many sites the run waits for now, which an operator can change; null takes the run's own numbers.</summary>
+    public Func<(int MembersMin, int UploadsMin)>? Quorum { get; init; }
 }

@@ -98,6 +98,9 @@ internal sealed class SeedHost : ILeadershipHost
             standing.SetStoreTrouble(null);
         }
 
+        options = BegunRun.Resume(options, store.Store, log);
+        view.OwnRun = options.Federation;
+        standing.Begin(options.Federation.Run);
         var host = new SeedHost(options, task, store.Store, network, standing, exports, clock, kit, log, stop, actors, above);
         (view.WishMade, view.Cluster, host._runs.SitesHaveJudged) = (host._runs.LookForWish, host._cluster.Members, view.SayJudged);
         host._leadership.Start();

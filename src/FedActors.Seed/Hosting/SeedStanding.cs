@@ -7,7 +7,7 @@ internal sealed class SeedStanding
     private readonly Func<Instant> _clock;
     private string _runId;
     private int _roundsMax;
-    private int _membersMin;
+    private RunOptions _run;
     private int? _needed;
     private bool _isStarted;
     private ClientPrivacy? _privacy;
@@ -32,7 +32,7 @@ internal sealed class SeedStanding
 
     public SeedStanding(Func<Instant> clock, RunOptions run)
     {
-        (_clock, _runId) = (clock, run.RunId);
+        (_clock, _runId, _run) = (clock, run.RunId, run);
         Begin(run);
     }
 
@@ -48,6 +48,9 @@ internal sealed class SeedStanding
     /// <summary>The present run.</summary>
     public string RunId => _runId;
 
+    /// <summary>How many sites the present run waits for, with operators' changes.</summary>
+    public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_run.MembersMin, _run.UploadsMin));
+
     /// <summary>Whether versions take the place of rounds, so that no site waits for another.</summary>
     public bool IsAsynchronous { get; private set; }
 
@@ -58,7 +61,7 @@ internal sealed class SeedStanding
     {
         lock (_gate)
         {
-            (_runId, _roundsMax, _membersMin, _privacy, _needed) = (run.RunId, run.RoundsMax, run.MembersMin, run.Privacy, null);
+            (_runId, _roundsMax, _run, _privacy, _needed) = (run.RunId, run.RoundsMax, run, run.Privacy, null);
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
             _members = _members is null ? null : 0;
             (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
@@ -107,6 +110,18 @@ internal sealed class SeedStanding
         }
     }
 
+    /// <summary>Takes an operator's change of the present run's quorum.</summary>
+    /// <returns>Whether it differs from what was known.</returns>
+    public bool Change(string runId, QuorumChange quorum)
+    {
+        lock (_gate)
+        {
+            RunOptions before = _run;
+            _run = runId == _runId ? quorum.ApplyTo(_run) : _run;
+            return _run != before;
+        }
+    }
+
     public void NotLead((string Name, string Address)? leader, Epoch? epoch)
     {
         lock (_gate)
@@ -148,6 +163,18 @@ internal sealed class SeedStanding
             _wish = end.Reason == RunEndReason.Stopped ? "stop" : _wish;
             _notTaken = null;
             _working.Clear();
+        }
+    }
+
+    /// <summary>Says why the run behind the ended one cannot begin; null takes that back.</summary>
+    /// <returns>Whether it differs from what was said before.</returns>
+    public bool BlockNext(string? reason)
+    {
+        lock (_gate)
+        {
+            RunNotice? before = _notice;
+            _notice = _end is null ? before : reason is null ? new RunNotice.Ended(_end, _isStarted) : new RunNotice.NextRunBlocked(reason);
+            return _notice != before;
         }
     }
 
@@ -226,11 +253,15 @@ internal sealed class SeedStanding
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
             OpenRound? open = _open is not { } plan ? null : new OpenRound(
                 plan.Round.Value, plan.Attempt, plan.Slots.Count, _counted, plan.UploadsWanted, plan.UploadsMin, Math.Max(0, (plan.Deadline - _clock()).TotalSeconds)) { Working = [.. _working.Keys] };
-            RunNotice? notice = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing ? WhyMissing(_notice, objections ?? [], nameOf) : _notice;
+            bool lacksNodes = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing or RunNotice.MasksNeedMore;
+            RunNotice? notice = lacksNodes ? WhyMissing(_notice!, objections ?? [], nameOf) : _notice;
+            string? cause = lacksNodes ? $"{notice!.Cause}{WhoHasLeft(nameOf)}" : notice?.Cause;
+            string? next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice
+                ? $"{notice!.Next}. If they stay away: {advice}" : notice?.Next;
 
             // Between taking the lead and reading the journal it is not known how far the run is, and nothing is told rather than something wrong.
-            RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, notice?.Cause, _metrics?.MeasuredOn)
-                { Measured = _metrics, Next = notice?.Next, DetailForSites = notice?.CauseForSites, IsFailing = notice is { IsFailure: true } } : null;
+            RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, cause, _metrics?.MeasuredOn)
+                { Measured = _metrics, Next = next, DetailForSites = notice?.CauseForSites, IsFailing = notice is { IsFailure: true } } : null;
             return new SeedStatus(
                 seed, software, startedAt, _standing, _epoch.Value, _leader?.Name, _leader?.Address, sessions, _members, store, run, [.. Alarms.Concat(alarms).Select(alarm => $"{alarm}")]);
         }
@@ -255,7 +286,17 @@ internal sealed class SeedStanding
         : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)
         : missing;
 
-    private RunNotice Missing(int able, int needed) => needed > _membersMin ? new RunNotice.QuorumMissing(able, needed) : new RunNotice.NodesMissing(able, needed);
+    private string WhoHasLeft(Func<ClientId, string?>? nameOf)
+    {
+        const int NamedMax = 5;
+        string[] left = [.. _known.Where(site => !site.Value.IsMember).Select(site => nameOf?.Invoke(site.Key)).OfType<string>().Order(StringComparer.Ordinal)];
+        return left.Length == 0 ? ""
+            : $". {string.Join(", ", left.Take(NamedMax))}{(left.Length > NamedMax ? $" and {left.Length - NamedMax} more" : "")} {(left.Length == 1 ? "has" : "have")} left";
+    }
+
+    private RunNotice Missing(int able, int needed) => needed <= _run.MembersMin ? new RunNotice.NodesMissing(able, needed)
+        : needed > _run.UploadsMin && _run.Encryption is not null ? new RunNotice.MasksNeedMore(able, needed)
+        : new RunNotice.QuorumMissing(able, needed);
 
     private void NotTaken(RunEvent.JournalTrouble trouble)
     {

@@ -240,6 +240,8 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         problem = null;
         try
         {
+            // Runs are led in the order in which the store has them.
+            FindOrRegister(OwnRun?.Name);
             RegisteredRun run = StartedRuns.Add(Known, door.Store.Blobs, settings, by);
             log.Say(LogLevel.Info, "run-started", $"{by} has started run {run.RunId}; it is led when those before it have ended", ("run", run.RunId), ("by", by));
             WishMade?.Invoke();
@@ -266,10 +268,32 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         }
     }
 
+    public bool Resume(string run, QuorumChange change, string by, out Problem? problem)
+    {
+        problem = null;
+        if (FindOrRegister(run) is not { } known)
+        {
+            return false;
+        }
+
+        string? flaw = Above is not null && change.UploadsMin is not null
+            ? "The quorum of a region protects its sites from the run above, and cannot change during a run."
+            : FewerSites.Refusal(FederationReader.ReadText(known.Settings, $"settings of run {run}").Run, door.Store.Quorums.Of(run), change);
+        problem = Refusal(known, standing.EndOf(run)) ?? (flaw is null ? null : new Problem(409, Reasons.BadSettings, flaw, Retryable: false));
+        if (problem is not null)
+        {
+            return true;
+        }
+
+        door.Store.Quorums.Change(run, change);
+        log.Say(LogLevel.Info, "wish", $"{by} wants run {run} to continue with {change}", ("run", run), ("wish", $"{change}"), ("by", by));
+        return SetWish(run, RunWish.Run, by, out problem);
+    }
+
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
     {
         problem = null;
-        if (Find(run) is not { } known)
+        if (FindOrRegister(run) is not { } known)
         {
             return false;
         }
@@ -318,6 +342,11 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     private IRunRegistry Known => Registry ?? door.Store.Runs;
 
     private RegisteredRun? Find(string run) => Known.All().FirstOrDefault(known => known.RunId == run);
+
+    /// <summary>The run of this seed's own file is not in the store while it waits for its sites; an operator's request puts it there.</summary>
+    private RegisteredRun? FindOrRegister(string? run) => run is null ? null : Find(run) ?? (Above is null && OwnRun is { } own && own.Name == run
+        ? Known.Open(new RegisteredRun(run, own.Configuration, EffectiveConfiguration.Json(own), default, RunWish.Run, default))
+        : null);
 
     /// <summary>Committed rounds. Reading needs no lease: whose journal it is matters for appends only.</summary>
     public IRoundJournal Journal() => door.Store.OpenJournal(new Core.Leadership.SeedIncarnation(kit.Identity.Name, Guid.Empty));

@@ -145,7 +145,7 @@ internal sealed class AggregatorHost
 
         lock (_gate)
         {
-            _wishes = _isClosed ? null : new WishWatch(run, wish, input => Actor.Tell(input));
+            _wishes = _isClosed ? null : new WishWatch(run, wish, () => _options.QuorumOf(_options.Federation.Run), input => Actor.Tell(input));
         }
 
         return wish;
@@ -184,6 +184,9 @@ internal sealed record AggregatorHostOptions
 
     /// <summary>How a region asks its centres where that is not as the run's settings have it.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
+
+    /// <summary>Reads from the store how operators have changed the quorum of a run.</summary>
+    public Func<RunOptions, QuorumChange> QuorumOf { get; init; } = _ => QuorumChange.None;
 
     /// <summary>Opens a book of the sites in a cohort that masks its updates.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }

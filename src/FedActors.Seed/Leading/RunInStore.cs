@@ -98,16 +98,18 @@ internal sealed class WishWatch : IDisposable
     private static readonly TimeSpan LookInterval = TimeSpan.FromSeconds(1);
 
     private readonly RunInStore _run;
+    private readonly Func<QuorumChange> _quorum;
     private readonly Action<RunInput> _tell;
-    private readonly AutoResetEvent _stirred = new(false);
+    private readonly AutoResetEvent _stirred = new(true);
     private readonly Thread _thread;
     private RunWish _told;
+    private QuorumChange _toldQuorum = QuorumChange.None;
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isClosed;
 
-    public WishWatch(RunInStore run, RunWish told, Action<RunInput> tell)
+    public WishWatch(RunInStore run, RunWish told, Func<QuorumChange> quorum, Action<RunInput> tell)
     {
-        (_run, _told, _tell) = (run, told, tell);
+        (_run, _told, _quorum, _tell) = (run, told, quorum, tell);
         _thread = new Thread(Watch) { IsBackground = true, Name = "wish" };
         _thread.Start();
     }
@@ -128,7 +130,18 @@ internal sealed class WishWatch : IDisposable
         while (!_isClosed)
         {
             _stirred.WaitOne(LookInterval);
-            if (!_isClosed && Now() is { } wish && wish != _told)
+            if (_isClosed || Now() is not ({ } wish, var quorum))
+            {
+                continue;
+            }
+
+            if (quorum != _toldQuorum)
+            {
+                _toldQuorum = quorum;
+                _tell(new RunInput.SetQuorum(quorum));
+            }
+
+            if (wish != _told)
             {
                 _told = wish;
                 _tell(new RunInput.SetWish(wish));
@@ -138,11 +151,11 @@ internal sealed class WishWatch : IDisposable
         _ended.SetResult();
     }
 
-    private RunWish? Now()
+    private (RunWish? Wish, QuorumChange Quorum)? Now()
     {
         try
         {
-            return _run.Wish();
+            return (_run.Wish(), _quorum());
         }
         catch (Exception)
         {

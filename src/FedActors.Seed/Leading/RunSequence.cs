@@ -27,6 +27,7 @@ internal sealed class RunSequence
     private RunLines _lines;
     private FederationOptions _run;
     private AggregatorHost? _led;
+    private string? _ledRun;
     private Agreement? _agreement;
     private RegionLink? _link;
     private CancellationTokenSource? _leading;
@@ -44,6 +45,7 @@ internal sealed class RunSequence
         _lines = LinesOf(_run);
         _aggregators = aggregators with
         {
+            QuorumOf = QuorumOf,
             Observe = (now, happened) =>
             {
                 happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = network.WithNames(failed.Reason) } : happened;
@@ -137,17 +139,64 @@ internal sealed class RunSequence
             ReadsEveryRound = true,
         });
         _agreement?.Dispose();
-        _agreement = null;
+        (_agreement, _ledRun) = (null, null);
         if (brief is null && run.SitesAgreeOnColumns)
         {
             _agreement = new Agreement(run, _epoch, _network.Tables, Ports(_epoch), _log, TimeProvider.System);
             _network.Sessions.StepDown(new Refusal(Reasons.NoLeader, "the seed looks up how far the run is; connect again.", Retryable: true, RetryAfterMilliseconds: 100));
             _agreement.Begin();
+            (Agreement begun, CancellationToken leading) = (_agreement, _leading!.Token);
+            _ = Task.Run(() => WatchAgreementAsync(begun, run, leading), CancellationToken.None);
             return;
         }
 
         Start(_aggregators with { Federation = run, Task = task ?? FederatedTaskFactory.CreateForSeed(run) });
         _network.Tables.Tell(brief ?? new RunBrief(run.Name, RunStage.Train) { Schema = run.Data.Schema, Model = ModelTerms.Of(run.Model), Rounds = run.Run.RoundsMax, Settings = ChangedSettings.ForRegions(run) });
+    }
+
+    /// <summary>Before a run has an aggregator, nothing else notices that an operator has stopped it or changed its quorum.</summary>
+    private async Task WatchAgreementAsync(Agreement agreement, FederationOptions run, CancellationToken leading)
+    {
+        bool IsAgreeing() => !leading.IsCancellationRequested && _agreement == agreement && _ledRun != run.Name;
+        for (; _gate.Read(IsAgreeing); await Task.Delay(LookEvery, CancellationToken.None))
+        {
+            try
+            {
+                QuorumOf(run.Run);
+                if (_aggregators.Store.Runs.All().Any(known => known.RunId == run.Name && known.Wish == RunWish.Stop))
+                {
+                    lock (_gate)
+                    {
+                        if (IsAgreeing())
+                        {
+                            // An aggregator ends a stopped run as soon as it has opened it.
+                            agreement.Dispose();
+                            Start(_aggregators with { Federation = run, Task = FederatedTaskFactory.CreateForSeed(run) });
+                        }
+                    }
+                }
+            }
+            catch (IOException)
+            {
+                // The lease reports a store that does not answer.
+            }
+        }
+    }
+
+    private QuorumChange QuorumOf(RunOptions run)
+    {
+        QuorumChange stored = _aggregators.Store.Quorums.Of(run.RunId);
+
+        // A run without rounds may have been corrected since the change was accepted.
+        QuorumChange change = stored.Validate(run) is null ? stored : stored with { UploadsMin = null };
+        if (_standing.Change(run.RunId, change))
+        {
+            _log.Say(LogLevel.Warning, "quorum",
+                $"run {run.RunId} continues with {change}, as an operator has set; it began with {new QuorumChange(run.MembersMin, run.UploadsMin)}",
+                ("run", run.RunId), ("membersMin", change.MembersMin), ("uploadsMin", change.UploadsMin));
+        }
+
+        return change;
     }
 
     /// <summary>Starts an aggregator, under the lock. A run that is over already ends within milliseconds: its end waits until nodes are let in, and then sends them away.</summary>
@@ -159,6 +208,7 @@ internal sealed class RunSequence
             _work = Task.WhenAll(_work, before.Ended, _link?.DisposeAsync().AsTask() ?? Task.CompletedTask);
         }
 
+        _ledRun = options.Federation.Name;
         RegionBridge? bridge = _above is null ? null : new RegionBridge();
         _led = new AggregatorHost(_above is null ? options : options with { Above = bridge, Asking = run => RegionCentres.Asking(_options, run) }, _epoch);
         _network.Lead(_led, options.Federation, _options.Seeds, options.Task);
@@ -310,6 +360,7 @@ internal sealed class RunSequence
     private AgreementPorts Ports(Epoch epoch) => new()
     {
         Wait = _standing.Wait,
+        Quorum = () => _standing.Quorum,
         Known = run => _aggregators.Store.Runs.All().FirstOrDefault(known => known.RunId == run) is { } known
             ? (known, _aggregators.Store.LastEntry(run)?.Round.Value ?? 0) : null,
         Gather = () =>
@@ -492,9 +543,20 @@ internal sealed class RunSequence
     {
         try
         {
-            return behind(_aggregators.Store, _run.Name);
+            FederationOptions? next = behind(_aggregators.Store, _run.Name);
+            _standing.BlockNext(null);
+            return next;
         }
-        catch (Exception error) when (error is IOException or Core.MalformedInputException)
+        catch (MalformedInputException error)
+        {
+            if (_standing.BlockNext(error.Message))
+            {
+                _log.Say(LogLevel.Error, "next-run", $"the next run cannot begin: {error.Message}", ("reason", error.Message));
+            }
+
+            return null;
+        }
+        catch (IOException)
         {
             // The lease tells about a store that does not answer; the next look finds out.
             return null;

@@ -83,6 +83,8 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return run == "run-1";
     }
 
+    public bool Resume(string run, QuorumChange change, string by, out Problem? problem) => SetWish(run, RunWish.Run, by, out problem);
+
     public Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation) =>
         Task.FromResult<(byte[]?, Problem?)>(("{}"u8.ToArray(), null));
 }

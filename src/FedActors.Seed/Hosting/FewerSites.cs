@@ -1,0 +1,40 @@
+namespace FedActors.Seed.Hosting;
+
+/// <summary>How a run can continue with fewer sites than it began with.</summary>
+internal static class FewerSites
+{
+    private const string StartAnew = "export the model, stop the run, and start a new one with that file as model.from";
+
+    /// <summary>What lets the run continue with so many sites, as a clause; null if nothing needs to change, or no site is there.</summary>
+    /// <param name="run">The run with earlier changes applied.</param>
+    public static string? Advice(RunOptions run, int sites)
+    {
+        string options = (sites < run.MembersMin ? $" --members-min {sites}" : "") + (sites < run.UploadsMin ? $" --uploads-min {sites}" : "");
+        return sites < 1 ? null
+            : Obstacle(run, sites) is { } obstacle ? $"{obstacle}, so {StartAnew}"
+            : options.Length > 0 ? $"`fedactors resume{options}` continues with {Figures.Count(sites, "site")}"
+            : null;
+    }
+
+    /// <summary>Why an operator's change is refused, as a sentence; null if it takes effect.</summary>
+    /// <param name="begun">The run as it began.</param>
+    /// <param name="earlier">The changes that are in force.</param>
+    public static string? Refusal(RunOptions begun, QuorumChange earlier, QuorumChange change)
+    {
+        if (change.Validate(begun) is { } flaw)
+        {
+            return $"The quorum is not changed: {flaw}.";
+        }
+
+        RunOptions run = change.ApplyTo(earlier.ApplyTo(begun));
+        return change.MembersMin is not { } sites ? null
+            : Obstacle(run, sites) is { } obstacle ? $"The run cannot continue with {Figures.Count(sites, "site")}: {obstacle}. Instead, {StartAnew}."
+            : sites < run.UploadsMin ? $"A round would still need {run.UploadsMin} updates (run.uploads-min). "
+                + $"To allow models that are made from the updates of only {Figures.Count(sites, "site")}, add --uploads-min {sites}."
+            : null;
+    }
+
+    private static string? Obstacle(RunOptions run, int sites) =>
+        QuorumChange.MaskedMin(run) is var masked && sites < masked ? $"masks (aggregation.encryption) hide an update only among {masked} or more sites"
+        : new QuorumChange(null, Math.Min(sites, run.UploadsMin)).Validate(run);
+}

@@ -1,0 +1,49 @@
+namespace FedActors.Seed.Leading;
+
+/// <summary>Lets a seed resume the run of its own file although the file now gives other options than the run began with.</summary>
+internal static class BegunRun
+{
+    /// <summary>
+    /// The options with which the run began, if the file differs from them only in its quorum or in defaults that a release has changed.
+    /// The file's quorum is then stored like an operator's change, so that it also holds for the other seeds.
+    /// </summary>
+    /// <returns>The file's own options in every other case; <see cref="RunInStore.Open"/> corrects or refuses those.</returns>
+    public static SeedOptions Resume(SeedOptions options, FederationStore store, HostLog log)
+    {
+        FederationOptions own = options.Federation;
+        try
+        {
+            if (options.Upstream.Count > 0 || store.Runs.All().FirstOrDefault(run => run.RunId == own.Name) is not { } known
+                || known.Configuration == own.Configuration || store.LastEntry(own.Name) is null)
+            {
+                return options;
+            }
+
+            RunOptions begun = FederationReader.ReadText(known.Settings, $"settings of run {own.Name}").Run;
+            var change = new QuorumChange(
+                own.Run.MembersMin == begun.MembersMin ? null : own.Run.MembersMin,
+                own.Run.UploadsMin == begun.UploadsMin ? null : own.Run.UploadsMin);
+            FederationOptions? resumed = new[] { own, options.WithEarlierDefaults }.OfType<FederationOptions>()
+                .Select(read => read with { Run = new QuorumChange(begun.MembersMin, begun.UploadsMin).ApplyTo(read.Run) })
+                .FirstOrDefault(read => read.Configuration == known.Configuration);
+            if (resumed is null)
+            {
+                return options;
+            }
+
+            if (change.Validate(begun) is { } flaw)
+            {
+                log.Say(LogLevel.Error, "quorum", $"the quorum is not changed: {flaw}", ("reason", flaw));
+                return options;
+            }
+
+            store.Quorums.Change(own.Name, change);
+            return options with { Federation = resumed };
+        }
+        catch (Exception error) when (error is IOException or HoconException or MalformedInputException)
+        {
+            // Opening the run reports a store that does not answer, and settings that this release cannot read.
+            return options;
+        }
+    }
+}

@@ -1,0 +1,131 @@
+using Contracts;
+using FedActors.Core.Identity;
+using FedActors.Core.Leadership;
+using FedActors.Core.Rounds;
+using FedActors.Federation.Configuration;
+using FedActors.Federation.Hosts;
+using FedActors.Hocon;
+using FedActors.Network.Admin;
+using FedActors.Network.Wire;
+using FedActors.Seed.Hosting;
+using FedActors.Seed.Leading;
+using FedActors.Storage;
+using Shared;
+
+namespace FedActors.Seed.Tests.Hosting;
+
+/// <summary>What an operator is told, and can do, when sites have left for good.</summary>
+public sealed class FewerSitesTests : IDisposable
+{
+    private const string Masked = "aggregation.encryption = secagg, training.clip-norm = 1";
+
+    private readonly TestFederation _federation = new();
+    private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
+    private readonly StoreConnection _store;
+
+    public FewerSitesTests()
+    {
+        _federation.Seed();
+        var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
+        _store = new StoreConnection($"{address}", () => FederationStore.Open(address, new StoreOptions()), _log, TimeProvider.System);
+        Assert.True(_store.TryOpen());
+    }
+
+    public void Dispose()
+    {
+        _store.Dispose();
+        _log.Dispose();
+        _federation.Dispose();
+    }
+
+    [Theory]
+    [InlineData("", 5, "`fedactors resume --members-min 5`")]
+    [InlineData("run.uploads-min = 6", 5, "`fedactors resume --members-min 5 --uploads-min 5`")]
+    [InlineData(Masked, 5, "`fedactors resume --members-min 5`")]
+    [InlineData(Masked, 1, "hide an update only among")]
+    [InlineData($"{Masked}, run.uploads-min = 6", 5, "start a new one")]
+    [InlineData("aggregation.rule = krum", 4, "aggregation.rule = krum needs 5 updates")]
+    public void Status_names_who_has_left_and_how_the_others_can_continue(string settings, int staying, string advice)
+    {
+        var standing = new SeedStanding(() => new Instant(0), Seed(settings).Federation.Run);
+        standing.Lead("seed-1", "https://seed-1:7443", new Epoch(1));
+        standing.Resume(new Epoch(1), null, RunWish.Run);
+        standing.Hear(new RunEvent.MemberLeft(new ClientId(5), new Incarnation(1), staying, "its session ended"));
+        standing.Hear(new RunEvent.WaitingForMembers(staying, 6));
+        RunStatus run = standing.Status("seed-1", "", default, 0, "sqlite", [], null, _ => "bremen").Run!;
+        Assert.EndsWith("bremen has left", run.Detail);
+        Assert.Contains(advice, run.Next);
+        Assert.DoesNotContain("bremen", run.DetailForSites);
+    }
+
+    [Theory]
+    [InlineData("run.uploads-min = 6", 5, null, "add --uploads-min 5")]
+    [InlineData($"{Masked}, run.uploads-min = 6", 5, 5, "aggregation.encryption promises the sites")]
+    [InlineData("privacy.mechanism = central, run.uploads-min = 6", 5, 5, "privacy.mechanism promises the sites")]
+    [InlineData(Masked, 1, null, "hide an update only among")]
+    [InlineData("aggregation.rule = krum", 4, 4, "needs 5 updates")]
+    [InlineData("", null, 7, "at most 6 updates")]
+    [InlineData("", 0, null, "at least 1 site")]
+    public void A_change_that_would_weaken_a_promise_or_have_no_effect_is_refused(string settings, int? members, int? uploads, string reason)
+    {
+        Assert.True(View(Seed(settings)).Resume(Records.Run, new QuorumChange(members, uploads), "olga", out Problem? problem));
+        Assert.Contains(reason, problem?.Detail);
+        Assert.Equal(QuorumChange.None, _store.Store.Quorums.Of(Records.Run));
+    }
+
+    [Fact]
+    public void A_change_is_kept_in_the_store_even_while_the_run_waits_for_its_first_sites()
+    {
+        SeedView view = View(Seed("run.uploads-min = 6"));
+        view.Resume(Records.Run, new QuorumChange(5, 4), "olga", out _);
+        view.Resume(Records.Run, new QuorumChange(4, null), "olga", out Problem? problem);
+        Assert.Null(problem);
+        Assert.Equal(new QuorumChange(4, 4), _store.Store.Quorums.Of(Records.Run));
+        Assert.False(view.Resume("other", new QuorumChange(4, null), "olga", out _));
+    }
+
+    [Fact]
+    public void A_run_that_is_started_while_the_first_waits_for_its_sites_comes_after_it()
+    {
+        View(Seed("")).Start("name = second, data.source = declared", "olga", out _);
+        Assert.Equal("second", StartedRuns.Next(_store.Store, Records.Run)?.Name);
+    }
+
+    [Fact]
+    public void A_restart_with_a_lower_members_min_keeps_the_identity_of_the_run()
+    {
+        FederationOptions begun = Begin(Seed("").Federation);
+        Assert.Equal(begun.Configuration, BegunRun.Resume(Seed("run.members-min = 2"), _store.Store, _log).Federation.Configuration);
+        Assert.Equal(new QuorumChange(2, null), _store.Store.Quorums.Of(Records.Run));
+    }
+
+    [Theory]
+    [InlineData("", "run.members-min = 2, training.batch-size = 3")]
+    [InlineData($"{Masked}, run.uploads-min = 6", "run.members-min = 5, run.uploads-min = 5")]
+    public void A_restart_with_any_other_change_is_still_another_run(string settings, string change)
+    {
+        FederationOptions begun = Begin(Seed(settings).Federation);
+        Assert.NotEqual(begun.Configuration, BegunRun.Resume(Seed($"{settings}\n{change}"), _store.Store, _log).Federation.Configuration);
+        Assert.Equal(QuorumChange.None, _store.Store.Quorums.Of(Records.Run));
+    }
+
+    private static SeedOptions Seed(string settings) => SeedReader.Read(new ConfigSection(HoconDocument.ParseText(
+        $"name = \"{Records.Run}\", data.source = declared, run {{ cohort = 6, members-min = 6 }}\n{settings}", "seed.conf")));
+
+    private SeedView View(SeedOptions options) => new(
+        new SeedStanding(() => new Instant(0), options.Federation.Run), _store, _federation.Load("seed-1"), _log, TimeProvider.System)
+    {
+        OwnRun = options.Federation,
+    };
+
+    /// <summary>Puts the run into the store with one committed round.</summary>
+    private FederationOptions Begin(FederationOptions run)
+    {
+        var seed = new SeedIncarnation("seed-1", Guid.NewGuid());
+        FederationStore store = _store.Store;
+        Epoch epoch = store.Lease.Claim(new LeaseClaim(seed, "https://seed-1:7443", TimeSpan.FromHours(1))).Epoch;
+        store.Runs.Open(new RegisteredRun(run.Name, run.Configuration, EffectiveConfiguration.Json(run), Sha256Digest.Of("model"u8), RunWish.Run, default));
+        Assert.Equal(CommitOutcome.Committed, store.OpenJournal(seed).Append(Records.Make(1, epoch, null)));
+        return run;
+    }
+}
