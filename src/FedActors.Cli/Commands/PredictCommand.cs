@@ -40,7 +40,7 @@ internal static class PredictCommand
         answers.RequirePlace();
         Schema schema = model.Card.Schema ?? throw new UsageException(
             "the model's file does not say what its columns mean: it is of an earlier version, of another program, or was not trained on a table. Say it with --schema FILE.json; docs/PREDICTIONS.md shows one.");
-        return answers.Write(new TablePredictor(model, Table.Open(answers.Data, With(schema, said)), kept), model.Card, kept, "row");
+        return answers.Write(new TablePredictor(model, TablePredictor.OpenTable(answers.Data, schema, said), kept), model.Card, kept, "row");
     }
 
     private static int OfPictures(string path, ModelCard card, Schema schema, Answers answers, string? run, Func<TrainedModel> open)
@@ -60,12 +60,4 @@ internal static class PredictCommand
             network?.Score(pixels, scores);
         }), card, ["file"], "picture");
     }
-
-    /// <summary>What the schema tells of the table, too: which columns are words, whatever they look like, and what stands for missing values.</summary>
-    private static TableOptions With(Schema schema, TableOptions said) => said.By(schema) with
-    {
-        Label = schema.Label.Name,
-        IsRegression = !schema.Label.IsClass,
-        Categorical = [.. said.Categorical, .. schema.Columns.Where(column => column.HasCategories).Select(column => column.Name)],
-    };
 }

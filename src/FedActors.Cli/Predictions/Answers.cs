@@ -47,11 +47,20 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
             }
 
             answer.End(predictor);
-            return ExitCode.Done;
+        }
+        else
+        {
+            Say(To is null ? Console.Error : Console.Out, predictor, To ?? Data, each);
         }
 
-        Say(To is null ? Console.Error : Console.Out, predictor, To ?? Data, each);
-        return ExitCode.Done;
+        return predictor.Rows > predictor.Unscored ? ExitCode.Done : Fail(each);
+    }
+
+    /// <summary>The answers are already written, with the reason for each row. Standard output keeps its one JSON object.</summary>
+    private int Fail(string each)
+    {
+        ErrorLine.Print($"{Data}: no {each} could be scored. \"problem\" in the output gives the reason for each.");
+        return ExitCode.BadInput;
     }
 
     private void WriteCsv(Stream file, IPredictor predictor, string[] kept, IReadOnlyList<string> classes)

@@ -120,7 +120,17 @@ internal static class TableScreen
     private static string Short(string text) => text.Length <= NameMax ? text : $"{text[..NameMax]}...";
 
     private static string Quoted(string text) =>
-        text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') ? text : $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+        text.Length > 0 && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '_') ? text : $"\"{string.Concat(text.Select(Escaped))}\"";
+
+    /// <summary>Line breaks, and characters that the screen would replace, must be escaped to survive pasting.</summary>
+    private static string Escaped(char letter) => letter switch
+    {
+        '"' or '\\' => $"\\{letter}",
+        '\n' => "\\n",
+        _ when char.GetUnicodeCategory(letter) is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator
+            or UnicodeCategory.ParagraphSeparator => $"\\u{(int)letter:X4}",
+        _ => $"{letter}",
+    };
 
     // Lists and sections are HOCON already; words that mean something in it are quoted.
     private static string ValueOf(string value) => value is ['[' or '{' or '"', ..] ? value : Quoted(value);

@@ -3,12 +3,12 @@ namespace FedActors.Learning.Onnx;
 /// <summary>The part of a graph that makes features of raw columns, as <see cref="Schema"/> says: missing values filled, numbers scaled, a feature for each category.</summary>
 internal static class OnnxFeatures
 {
-    /// <summary>Adds an input for each column, and what makes float32[rows x features] of them; NaN where nothing stands for a missing value.</summary>
+    /// <summary>Adds an input for each column, and what makes float32[rows x features] of them; NaN if nothing stands for a missing value or the row has no value.</summary>
     public static string Add(OnnxGraph graph, Schema schema)
     {
         IReadOnlyList<SchemaColumn> columns = schema.Columns;
         double[] missing = new Cells(schema.MissingWords).Numbers;
-        List<string> parts = [];
+        List<string> parts = [], present = [];
         for (int start = 0, end; start < columns.Count; start = end)
         {
             // Neighbouring numbers are scaled together.
@@ -16,16 +16,24 @@ internal static class OnnxFeatures
             {
             }
 
-            parts.Add(columns[start].HasCategories ? Category(graph, columns[start]) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing));
+            parts.Add(columns[start].HasCategories ? Category(graph, columns[start], present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
         }
 
-        return Joined(graph, parts);
+        // In a table of ticks alone, an empty row says no to each.
+        string features = Joined(graph, parts);
+        return columns.All(IsTick) ? features : graph.Node("Where", [Any(graph, Joined(graph, present)), features, graph.Constant([float.NaN], 1, 1)]);
     }
+
+    private static bool IsTick(SchemaColumn column) => column is { Kind: ColumnKind.YesNo, FillCategory: { } fill } && Wording.YesOrNo(fill) == false;
+
+    /// <summary>Whether any flag of a row is set: bool[rows, 1] of bool[rows, flags].</summary>
+    private static string Any(OnnxGraph graph, string flags) => graph.Node(
+        "Cast", [graph.Node("ReduceMax", [graph.Node("Cast", [flags], ("to", (long)OnnxType.Float)), graph.Constant([1L], 1)])], ("to", (long)OnnxType.Bool));
 
     private static string Joined(OnnxGraph graph, IReadOnlyList<string> parts) => parts.Count == 1 ? parts[0] : graph.Node("Concat", parts, ("axis", 1L));
 
     /// <summary>In float64, as tables are read: a float32 date has no minutes.</summary>
-    private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, double[] missing)
+    private static string Numbers(OnnxGraph graph, SchemaColumn[] columns, double[] missing, List<string> present)
     {
         string ForEach(Func<SchemaColumn, double> value) => graph.Constant([.. columns.Select(value)], 1, columns.Length);
         string raw = Joined(graph, [.. columns.Select(column => graph.Input(column.Name, OnnxType.Float, 1))]);
@@ -37,7 +45,9 @@ internal static class OnnxFeatures
             values = graph.Node("Where", [isMissing, ForEach(_ => double.NaN), values]);
         }
 
-        string filled = graph.Node("Where", [graph.Node("IsNaN", [values]), ForEach(column => column.FillNumber is { } fill ? (double)(float)fill : double.NaN), values]);
+        string isGap = graph.Node("IsNaN", [values]);
+        present.Add(graph.Node("Not", [isGap]));
+        string filled = graph.Node("Where", [isGap, ForEach(column => column.FillNumber is { } fill ? (double)(float)fill : double.NaN), values]);
         string centred = graph.Node("Sub", [filled, ForEach(column => column.Mean)]);
         string scaled = graph.Node("Div", [centred, ForEach(column => column.Deviation)]);
         if (columns.Any(column => column.Limit is not null))
@@ -51,13 +61,13 @@ internal static class OnnxFeatures
         return graph.Node("Cast", [scaled], ("to", (long)OnnxType.Float));
     }
 
-    private static string Category(OnnxGraph graph, SchemaColumn column)
+    private static string Category(OnnxGraph graph, SchemaColumn column, List<string> present)
     {
         string text = graph.Input(column.Name, OnnxType.Text, 1);
         string[] matches = [.. column.Categories.Select(value =>
             graph.Node("RegexFullMatch", [text], ("pattern", WordPattern.Of(value, column.Kind == ColumnKind.YesNo))))];
-        string known = graph.Node("Cast", [Joined(graph, matches)], ("to", (long)OnnxType.Float));
-        string isKnown = graph.Node("Cast", [graph.Node("ReduceMax", [known, graph.Constant([1L], 1)])], ("to", (long)OnnxType.Bool));
+        string flags = Joined(graph, matches), known = graph.Node("Cast", [flags], ("to", (long)OnnxType.Float)), isKnown = Any(graph, flags);
+        present.Add(isKnown);
         float[] missing = [.. column.Categories.Select(value => column.FillCategory is null ? float.NaN : value == column.FillCategory ? 1f : 0f)];
         return graph.Node("Where", [isKnown, known, graph.Constant(missing, 1, missing.Length)]);
     }

@@ -14,32 +14,27 @@ internal sealed class RowEncoder
 
     private readonly Table _table;
     private readonly Schema _schema;
+    private readonly FeatureEncoder _encoder;
     private readonly ColumnEncoder[] _columns;
     private readonly ColumnEncoder? _label;
     private readonly int[] _kept;
     private readonly SortedDictionary<string, long> _filled = new(StringComparer.Ordinal);
     private readonly Dictionary<(string Column, string Value), long> _unknown = [];
+    private readonly List<(string Column, string? Unknown)> _gapsOfRow = [];
+    private readonly bool _areAllTicked;
+    private string? _problem;
     private long _emptyRows;
 
     public RowEncoder(Table table, Schema schema, IReadOnlyList<string> kept)
     {
         (_table, _schema) = (table, schema);
-        var cells = new Cells(table.Options.MissingWords);
-        ColumnEncoder EncoderOf(SchemaColumn column, int place) => new(place, column, table.Readings[place], cells, table.Options);
-        var places = new ColumnPlaces(table);
-        _columns = [.. schema.Columns.Select(column => EncoderOf(column, places.Require(column.Name)))];
-        _kept = [.. kept.Select(places.RequireKept)];
-        SchemaLabel label = schema.Label;
-        _label = places.Find(label.Name) is { } place ? EncoderOf(label.AsColumn(), place) : null;
-        foreach (ColumnEncoder encoder in _columns.Where(encoder => !encoder.Column.HasCategories))
-        {
-            string name = table.Layout.Names[encoder.Place];
-            ColumnProfile? profile = table.Profile.Find(name);
-            if ((encoder.Column.Kind == ColumnKind.Date ? profile?.DateDoubt : profile?.NumberDoubt) is { } doubt)
-            {
-                throw new MalformedInputException(table.Profile.Source, $"column \"{name}\": {doubt}");
-            }
-        }
+        var advice = new ColumnAdvice(table);
+        _encoder = new FeatureEncoder(table, schema, advice.MissingFeature, MayFill);
+        (_columns, _label) = (_encoder.Columns, _encoder.Label);
+        _kept = [.. kept.Select(name => table.PlaceOf(name) ?? throw advice.MissingKept(name))];
+        _areAllTicked = _columns.All(encoder => encoder.IsTicked);
+        _encoder.RequireClear(_columns, encoder => encoder.Serials is not null ? encoder.Profile!.DateDoubt ?? encoder.Profile.NumberDoubt
+            : encoder.Column.Kind == ColumnKind.Date ? encoder.Profile?.DateDoubt : encoder.Profile?.NumberDoubt);
     }
 
     public bool HasLabel => _label is not null;
@@ -52,7 +47,12 @@ internal sealed class RowEncoder
     {
         get
         {
-            List<string> notes = [.. _columns.Select(FarFromTraining).OfType<string>()];
+            List<string> notes = [.. _encoder.Notes, .. _columns.Select(FarFromTraining).OfType<string>()];
+            if (_emptyRows > 0)
+            {
+                notes.Add($"{Count(_emptyRows, "empty row")} skipped");
+            }
+
             if (_filled.Count > 0)
             {
                 notes.Add($"{Count(_filled.Values.Sum(), "missing value")} filled as the model's schema says: {Named(_filled.Select(column => $"{column.Key} {column.Value}"))}");
@@ -76,13 +76,17 @@ internal sealed class RowEncoder
             return null;
         }
 
-        features.Clear();
-        string? problem = null;
-        int next = 0;
-        foreach (ColumnEncoder encoder in _columns)
+        _problem = null;
+        _gapsOfRow.Clear();
+        if (_encoder.Encode(rows, features) && !HasValue(rows))
         {
-            problem ??= Encode(encoder, rows[encoder.Place], features.Slice(next, encoder.Column.Width));
-            next += encoder.Column.Width;
+            _problem = _gapsOfRow.TrueForAll(gap => gap.Unknown is null) ? "the row has no value in any column of the model"
+                : "the row has no value that the model knows";
+        }
+
+        foreach ((string column, string? unknown) in _gapsOfRow.Where(gap => _problem is null || gap.Unknown is not null))
+        {
+            CountMissing(column, unknown);
         }
 
         var kept = new string[_kept.Length];
@@ -91,7 +95,7 @@ internal sealed class RowEncoder
             kept[i] = rows[_kept[i]].ToString();
         }
 
-        return new EncodedRow(rows.Line, kept, _label is null ? null : TruthOf(_label, rows[_label.Place]), problem);
+        return new EncodedRow(rows.Line, kept, _label is null ? null : TruthOf(_label, rows[_label.Place]), _problem);
     }
 
     private static string Count(long count, string what) => $"{count} {what}{(count == 1 ? "" : "s")}";
@@ -109,14 +113,14 @@ internal sealed class RowEncoder
         SchemaColumn column = _schema.Columns.Append(_schema.Label.AsColumn()).First(column => column.Name == name);
         string[] words = [.. _unknown.Where(word => word.Key.Column == name).OrderByDescending(word => word.Value).Take(NamedMax).Select(word => word.Key.Value)];
         bool isWarned = _columns.Any(encoder => encoder.Column.Name == name && Unheard(encoder) is not null);
-        return isWarned || column.Categories.Count == 0 ? "" : $". If the model knows them by other words, {ColumnPlaces.HowToMap(name, words, column.Categories)}";
+        return isWarned || column.Categories.Count == 0 ? "" : $". If the model knows them by other words, {ColumnAdvice.HowToMap(name, words, column.Categories)}";
     }
 
     /// <summary>Says that the model knows no value of a column, so that it has no part in the answers; null where it knows one.</summary>
     private string? Unheard(ColumnEncoder encoder)
     {
         SchemaColumn column = encoder.Column;
-        if (column.FillCategory is not { } usual || _table.Profile.Find(_table.Layout.Names[encoder.Place]) is not { Categories: { Count: > 0 } found }
+        if (column.FillCategory is not { } usual || encoder.Profile is not { Categories: { Count: > 0 } found }
             || found.Any(word => encoder.Rank(word.Value) != ColumnEncoder.Unknown))
         {
             return null;
@@ -124,52 +128,47 @@ internal sealed class RowEncoder
 
         string[] words = [.. found.OrderByDescending(word => word.Count).Select(word => Cells.Shorten(word.Value))];
         return $"the model knows no value of {column.Name} in this file ({Named(words.Select(word => $"\"{word}\""))}) and takes \"{usual}\" for it in every row: the answers may be wrong. "
-            + $"If it knows them by other words, {ColumnPlaces.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
+            + $"If it knows them by other words, {ColumnAdvice.HowToMap(column.Name, [.. words.Take(NamedMax)], column.Categories)}";
     }
 
     /// <summary>Says that a column has numbers of another size than in training; null where it has not.</summary>
     private string? FarFromTraining(ColumnEncoder encoder)
     {
         SchemaColumn column = encoder.Column;
-        return !column.HasCategories && column is not { Mean: 0, Deviation: 1 } && _table.Profile.Find(_table.Layout.Names[encoder.Place]) is { Present: >= FarRowsMin } found
+        return !column.HasCategories && column is not { Mean: 0, Deviation: 1 } && encoder.Serials is null && encoder.Profile is { Present: >= FarRowsMin } found
             && Math.Abs(found.Mean - column.Mean) > FarDeviations * column.Deviation && column.Kind == ColumnKind.Number
             ? $"the mean of {column.Name} is {found.Mean:0.###} here and was {column.Mean:0.###} in training: is it in another unit? The answers are then wrong"
             : null;
     }
 
-    /// <returns>Why the row cannot be scored, or null.</returns>
-    private string? Encode(ColumnEncoder encoder, ReadOnlySpan<char> cell, Span<float> features)
+    /// <summary>An empty cell beside ticks means no, but says nothing in a row whose other columns are empty too.</summary>
+    private bool HasValue(CellRows rows) => _gapsOfRow.Count == 0
+        || _gapsOfRow.Count + (_areAllTicked ? 0 : _columns.Count(encoder => encoder.IsTicked && rows[encoder.Place].IsEmpty)) < _columns.Length;
+
+    private bool MayFill(CellRows rows, int place, CellGap gap)
     {
-        SchemaColumn column = encoder.Column;
-        double number = 0;
-        int found = column.HasCategories ? encoder.Rank(cell) : encoder.Read(cell, out number);
-        if (found >= 0)
+        ColumnEncoder encoder = _columns[place];
+        (string name, string text) = (encoder.Column.Name, Cells.Shorten(rows[encoder.Place].ToString()));
+        bool mayFill = encoder.CanFill && _table.Options.MissingValues == MissingValues.Fill;
+        _problem = gap switch
         {
-            features[found] = column.HasCategories ? 1 : encoder.Scale(number);
-            return null;
+            CellGap.OutOfRange => $"{name}: \"{text}\" is too large",
+            CellGap.Unknown when !encoder.Column.HasCategories => $"{name}: \"{text}\" is no {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}",
+            _ when mayFill => null,
+            CellGap.Unknown => $"{name}: the model does not know \"{text}\"",
+            _ => $"{name} is missing",
+        };
+        if (_problem is null)
+        {
+            _gapsOfRow.Add((name, gap == CellGap.Unknown ? text : null));
         }
 
-        string text = Cells.Shorten(cell.ToString());
-        if (found == ColumnEncoder.Unknown && !column.HasCategories)
-        {
-            return $"{column.Name}: \"{text}\" is no {(column.Kind == ColumnKind.Date ? "date" : "number")}";
-        }
-
-        if (column.FillCategory is null && column.FillNumber is null)
-        {
-            return found == ColumnEncoder.Unknown ? $"{column.Name}: the model does not know \"{text}\"" : $"{column.Name} is missing";
-        }
-
-        CountMissing(column.Name, found == ColumnEncoder.Unknown ? text : null);
-        features[column.FillCategory is { } word ? column.Categories.Index().First(value => value.Item == word).Index : 0] =
-            column.HasCategories ? 1 : encoder.Scale(column.FillNumber!.Value);
-        return null;
+        return _problem is null;
     }
 
     private double? TruthOf(ColumnEncoder label, ReadOnlySpan<char> cell)
     {
-        double number = 0;
-        int found = _schema.Label.IsClass ? label.Rank(cell) : label.Read(cell, out number);
+        int found = label.Decode(cell, out double number);
         if (found == ColumnEncoder.Unknown)
         {
             CountMissing(_schema.Label.Name, Cells.Shorten(cell.ToString()));

@@ -37,6 +37,15 @@ internal sealed class TablePredictor : IPredictor
     /// <summary>How good the answers are; null where no scored row has a label.</summary>
     public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.IsClass ? _schema.Label.Classes : null) : null;
 
+    /// <summary>Opens a table with what the schema knows of it: which columns are words or numbers, and what stands for a missing value.</summary>
+    public static Table OpenTable(string path, Schema schema, TableOptions options) => Table.Open(path, options.By(schema) with
+    {
+        Label = schema.Label.Name,
+        IsRegression = !schema.Label.IsClass,
+        Categorical = [.. options.Categorical, .. schema.Columns.Where(column => column.HasCategories).Select(column => column.Name)],
+        Numeric = [.. options.Numeric, .. schema.Columns.Where(column => column.Kind == ColumnKind.Number).Select(column => column.Name)],
+    });
+
     /// <summary>Reads and scores the table, a block of rows at a time; once.</summary>
     /// <returns>An answer for each row, in the order of the file.</returns>
     /// <exception cref="MalformedInputException">The file is damaged from some line on.</exception>

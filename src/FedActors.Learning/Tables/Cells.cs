@@ -35,7 +35,7 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
 
     /// <summary>Whether it holds none in a column of numbers or dates.</summary>
     public bool IsMissingNumber(ReadOnlySpan<char> cell) => IsMissing(cell) || _numberWords.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
-        || (_areUsual && (!cell.ContainsAnyExcept(Strokes) || (cell.Length >= DateLengthMin && !cell.ContainsAnyExcept(Zeros)) || IsSpecial(cell)));
+        || (_areUsual && (IsStrokes(cell) || (cell.Length >= DateLengthMin && !cell.ContainsAnyExcept(Zeros)) || IsSpecial(cell)));
 
     /// <summary>Whether a person has named numbers that stand for a missing value.</summary>
     public bool HaveNumbers => _withPoint.Length > 0;
@@ -55,6 +55,9 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
             number = _withPoint.Contains(number) || _withComma.Contains(number) ? double.NaN : number;
         }
     }
+
+    /// <summary>Whether a cell has only dashes, dots and similar strokes.</summary>
+    public static bool IsStrokes(ReadOnlySpan<char> cell) => !cell.ContainsAnyExcept(Strokes);
 
     /// <summary>SAS has further missing values, .A to .Z.</summary>
     private static bool IsSpecial(ReadOnlySpan<char> cell) => cell is ['.', var letter] && char.IsAsciiLetter(letter);

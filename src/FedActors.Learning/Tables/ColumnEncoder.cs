@@ -27,11 +27,31 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
 
     public SchemaColumn Column => column;
 
+    /// <summary>What the file holds in this column; null if the scan has dropped it.</summary>
+    public ColumnProfile? Profile
+    {
+        get;
+        init => (field, Serials) = (value, DateSerials.Of(column, value));
+    }
+
+    /// <summary>How dates and Excel's serial numbers are converted; null if they are not.</summary>
+    public DateSerials? Serials { get; private init; }
+
+    /// <summary>Whether the schema has a value that stands for a missing one.</summary>
+    public bool CanFill => column.FillNumber is not null || column.FillCategory is not null;
+
     /// <summary>How many features the column becomes.</summary>
     public int Width { get; } = column.Width;
 
     /// <summary>The category that stands for a missing one; -1 for none.</summary>
     public int FillRank { get; } = column.FillCategory is { } fill ? column.Categories.Index().First(category => category.Item == fill).Index : -1;
+
+    /// <summary>Reads a cell of any kind: <see cref="Rank"/> for categories, <see cref="Read"/> for numbers and dates.</summary>
+    public int Decode(ReadOnlySpan<char> cell, out double number)
+    {
+        number = 0;
+        return column.HasCategories ? Rank(cell) : Read(cell, out number);
+    }
 
     /// <summary>Reads a number or date as the file has it.</summary>
     /// <param name="number">The number, in days for a date.</param>
@@ -46,6 +66,15 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         if (!isRead && column.Kind == ColumnKind.Number && options.SpelledNumber(cell, column.Name) is { } meant)
         {
             return Read(meant, out number);
+        }
+
+        if (!isRead && Serials is { } serials && (column.Kind == ColumnKind.Date
+            ? NumberText.TryRead(cell, _openDecimal, out number, ref signs) : DateText.TryRead(cell, reading.OpenDates, out number, ref dates)))
+        {
+            // Excel computes the serial 0 from an empty cell.
+            bool isNone = column.Kind == ColumnKind.Date && (cells.IsMissing(number, _openDecimal) || (number == 0 && serials.Offset != 0));
+            number += serials.Offset;
+            return isNone ? Missing : 0;
         }
 
         bool isMissing = isRead && (column.Kind == ColumnKind.Date ? cells.IsMissing(cell) : cells.IsMissing(number, _openDecimal));

@@ -17,8 +17,11 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
         return (kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt)) with
         {
             NumberDoubt = judge.Doubt(column, ColumnKind.Number), DateDoubt = judge.Doubt(column, ColumnKind.Date),
+            NumbersMean = MeanOf(column.Numbers), DatesMean = MeanOf(column.Dates),
         };
     }
+
+    private static double? MeanOf(Spread spread) => spread.Count > 0 ? spread.Moments().Mean : null;
 
     private ColumnKind KindOfWords(out string? doubt)
     {
@@ -114,8 +117,9 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
     private ColumnProfile OfWords(string? doubt)
     {
         bool isCode = (column.IsCategory || column.Reading.AreCodes) && column.Words!.Values.All(word => word.Kind is WordKind.Number or WordKind.Missing or WordKind.Dash) && column.Numbers.Count > 0;
+        HashSet<WordCount> dashes = [.. isCode ? column.Words!.Values.Where(word => word.Kind == WordKind.Dash) : Dashes.BesideYesNo(column, options)];
         CategoryCount[] categories = [.. column.Words!.Values
-            .Where(word => word.Kind != WordKind.Missing && !(isCode && word.Kind == WordKind.Dash))
+            .Where(word => word.Kind != WordKind.Missing && !dashes.Contains(word))
             .GroupBy(word => CategoryKey.Of(options.SpelledValue(word.First.Text, column.Name)), StringComparer.Ordinal)
             .Select(same => new CategoryCount(
                 CategoryKey.Plain(options.SpelledValue(Usual(same).First.Text, column.Name)),
@@ -129,7 +133,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
         return new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
         {
             Present = present,
-            Missing = column.Missing + (isCode ? column.Words.Values.Where(word => word.Kind == WordKind.Dash).Sum(word => word.Count) : 0),
+            Missing = column.Missing + dashes.Sum(word => word.Count),
             Categories = areMany ? [] : categories,
             RepeatsPersons = Identifiers.NamesWhose(column.Name) && categories.All(category => category.Value.Any(char.IsAsciiDigit)) && Repeat(categories.Length, present - uncounted),
             IsTicked = areYesNo && column.Reading.AreTicks,

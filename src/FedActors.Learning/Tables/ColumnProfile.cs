@@ -53,6 +53,12 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
 
     internal string? DateDoubt { get; init; }
 
+    /// <summary>The mean of the cells that are numbers, whatever else the column holds; null if there are none.</summary>
+    internal double? NumbersMean { get; init; }
+
+    /// <summary>The same for dates, in days since 1970.</summary>
+    internal double? DatesMean { get; init; }
+
     /// <summary>Whether all of its words are numbers in some spelling, so that they may measure something.</summary>
     public bool HasNumbersOnly
     {

@@ -16,7 +16,7 @@ internal static partial class RowIndex
 
     /// <summary>Marks the index columns as passed over, unless a setting asks for them by name.</summary>
     /// <param name="stored">The columns that the file itself declares as its index.</param>
-    public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string> stored, TableOptions options)
+    public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored, TableOptions options)
     {
         HashSet<string> wanted = [.. options.Categorical.Concat(options.Numeric).Concat(options.Categories.Keys).Append(options.Label ?? "").Select(Wording.Key)];
         int leading = 0;
@@ -26,7 +26,7 @@ internal static partial class RowIndex
         }
 
         return [.. columns.Select((column, place) =>
-            (place < leading || stored.Contains(column.Name) || IsGenerated(column.Name)) && column.Present > 0 && !wanted.Contains(Wording.Key(column.Name))
+            (place < leading || stored?.Contains(column.Name) == true || IsGenerated(column.Name)) && column.Present > 0 && !wanted.Contains(Wording.Key(column.Name))
                 ? column with { PassedOver = column.PassedOver ?? Reason, Doubt = null } : column)];
     }
 

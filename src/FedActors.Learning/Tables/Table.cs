@@ -11,6 +11,7 @@ internal sealed class Table
     private readonly IReadOnlyList<ColumnReading> _readings;
     private readonly RowSelection? _selection;
     private readonly IReadOnlyList<(NumberSigns Numbers, DateSigns Dates)> _signs;
+    private Dictionary<string, int>? _places;
 
     /// <param name="selection">The rows to read of a table that was scanned before; null for all rows.</param>
     private Table(string path, TableFile file, TableOptions options, bool isReadNext, RowSelection? selection)
@@ -34,7 +35,7 @@ internal sealed class Table
         {
             Source = path,
             Rows = scan.Rows,
-            Columns = [.. columns.Where((column, i) => !IsNoColumn(column, i))],
+            Columns = [.. RowIndex.Mark(columns, scan, _file.Parquet?.Index, options).Where((_, i) => !IsNoColumn(columns[i], i))],
             Notes = [.. TableNotes.Of(_file, _layout, scan, columns, options), .. columns.Take(1).Where(first => first.Present > 0 && IsNoColumn(first, 0)).Select(TableNotes.OfIndex), .. surprises],
             Surprises = surprises,
             MissingWords = options.MissingWords ?? [],
@@ -107,6 +108,13 @@ internal sealed class Table
 
     /// <summary>The same with numbers as written and NaN for missing ones, for <see cref="TableScale"/>.</summary>
     public TableRows ReadRaw(Schema schema) => new TableReader(this, schema, needsLabel: true, isRaw: true).Run();
+
+    /// <summary>The position of a column in the file, by its name in any spelling; null if there is none.</summary>
+    internal int? PlaceOf(string name)
+    {
+        _places ??= _layout.Names.Index().DistinctBy(column => Wording.Key(column.Item)).ToDictionary(column => Wording.Key(column.Item), column => column.Index);
+        return _places.TryGetValue(Wording.Key(name), out int place) ? place : null;
+    }
 
     internal KeptRows? TakeKept()
     {

@@ -45,6 +45,10 @@ internal static class TableNotes
         SayOf(column => column.Reading.Unit, "units of numbers are left out");
         SayOf(column => column.Reading.AreTicks ? "" : null, "a cross, a tick or yes means yes, and an empty cell no", ". With \"\" in data.csv.missing it is missing");
         SayOf(column => column.Dashes > 0 && column.Numbers.Least > 0 ? $"{column.Dashes}" : null, "a dash counts as missing", ". If it means 0, set data.csv.spellings = { \"-\" = 0 }");
+        SayOf(column => Dashes.BesideYesNo(column, options) is { Count: > 0 } dashes ? $"{dashes.Sum(word => word.Count)}" : null,
+            "a dash beside yes and no counts as missing", ". If it means no, set data.csv.spellings = { COLUMN { \"-\" = no } }");
+        notes.AddRange(columns.Where(column => options is { Label: { } label, IsRegression: false } && Wording.Key(label) == Wording.Key(column.Name))
+            .Select(label => Dashes.AmongClasses(label, options)).OfType<string>());
         Say((signs & NumberSigns.Brackets) != 0, "numbers in brackets are negative: (12) is -12");
         Say((signs & NumberSigns.Percent) != 0, "percentages are read as shares: 12 % is 0.12");
         return notes;

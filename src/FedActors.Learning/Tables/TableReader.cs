@@ -7,6 +7,7 @@ internal sealed class TableReader
     private readonly Schema _schema;
     private readonly TableOptions _options;
     private readonly bool _needsLabel, _isRaw;
+    private readonly FeatureEncoder _encoder;
     private readonly ColumnEncoder[] _columns;
     private readonly ColumnEncoder? _label;
     private readonly int _key;
@@ -19,29 +20,23 @@ internal sealed class TableReader
     public TableReader(Table table, Schema schema, bool needsLabel, bool isRaw)
     {
         (_table, _schema, _options, _needsLabel, _isRaw) = (table, schema, table.Options, needsLabel, isRaw);
-        var places = new Dictionary<string, int>(StringComparer.Ordinal);
-        foreach ((int place, string name) in table.Layout.Names.Index())
-        {
-            places.TryAdd(Wording.Key(name), place);
-        }
-
-        var cells = new Cells(_options.MissingWords);
-        ColumnEncoder EncoderOf(SchemaColumn column, int place) => new(place, column, table.Readings[place], cells, _options);
-        _columns = [.. schema.Columns.Select(column => EncoderOf(column, PlaceOf(column.Name, places)))];
-        SchemaLabel label = schema.Label;
-        bool hasLabel = places.TryGetValue(Wording.Key(label.Name), out int labelPlace);
-        _label = !hasLabel && !needsLabel ? null : EncoderOf(label.AsColumn(), hasLabel ? labelPlace : PlaceOf(label.Name, places));
-        _key = _options.Key is { } key ? PlaceOf(key, places) : -1;
+        _encoder = new FeatureEncoder(table, schema, MissingColumn, MayFill, isRaw);
+        _columns = _encoder.Columns;
+        _label = _encoder.Label ?? (needsLabel ? throw MissingColumn(schema.Label.Name) : null);
+        _key = _options.Key is { } key ? PlaceOf(key) : -1;
         _keys = _key < 0 ? null : [];
-        _groups = _options.Group is { } group && needsLabel ? new GroupColumn(PlaceOf(group, places), cells) : null;
+        _groups = _options.Group is { } group && needsLabel ? new GroupColumn(PlaceOf(group), new Cells(_options.MissingWords)) : null;
         _filled = new long[_columns.Length];
-        RequireClear();
+        _encoder.RequireClear(_label is null ? _columns : [.. _columns, _label], encoder => encoder.Profile?.Doubt);
     }
 
     public TableRows Run()
     {
         int width = _schema.FeatureCount;
-        long rowsMax = _table.Profile.Rows - (_needsLabel && _label is not null ? _table.Profile.Find(_label.Column.Name)?.Missing ?? 0 : 0);
+
+        // A schema may have a class, such as a dash, that the profile counts as missing.
+        bool dropsMissing = _needsLabel && !_schema.Label.Classes.Any(name => Cells.Usual.IsMissingNumber(name));
+        long rowsMax = _table.Profile.Rows - (dropsMissing ? _label!.Profile?.Missing ?? 0 : 0);
         if (rowsMax * width > Array.MaxLength)
         {
             throw new MalformedInputException(_table.Profile.Source, $"{rowsMax} rows of {width} features do not fit into one set of {Array.MaxLength} numbers. Split the file, or ignore columns.");
@@ -124,7 +119,7 @@ internal sealed class TableReader
                 {
                     throw new MalformedInputException(rows.Source, "the file has grown while it was read. Start again when it is complete.");
                 }
-                else if (!ReadFeatures(rows, features.AsSpan(count * width, width)))
+                else if (!_encoder.Encode(rows, features.AsSpan(count * width, width)))
                 {
                     _dropped++;
                 }
@@ -146,28 +141,12 @@ internal sealed class TableReader
         return count;
     }
 
-    private int PlaceOf(string name, Dictionary<string, int> places)
-    {
-        if (places.TryGetValue(Wording.Key(name), out int place))
-        {
-            return place;
-        }
+    private int PlaceOf(string name) => _table.PlaceOf(name) ?? throw MissingColumn(name);
 
+    private MalformedInputException MissingColumn(string name)
+    {
         string near = Wording.Nearest(name, _table.Layout.Names) is { } nearest ? $" Is it \"{nearest}\"? Then say so in data.csv.spellings." : "";
-        throw new MalformedInputException(_table.Profile.Source, $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}");
-    }
-
-    private void RequireClear()
-    {
-        Dictionary<string, ColumnProfile> profiles = _table.Profile.Columns.ToDictionary(column => column.Name, StringComparer.Ordinal);
-        foreach (ColumnEncoder encoder in _label is null ? _columns : [.. _columns, _label])
-        {
-            string name = _table.Layout.Names[encoder.Place];
-            if (!encoder.Column.HasCategories && profiles.GetValueOrDefault(name)?.Doubt is { } doubt)
-            {
-                throw new MalformedInputException(_table.Profile.Source, $"column \"{name}\": {doubt}");
-            }
-        }
+        return new MalformedInputException(_table.Profile.Source, $"there is no column \"{name}\"; the file has {Cells.List(_table.Layout.Names)}.{near}");
     }
 
     private string KeyOf(CellRows rows) => rows[_key] is { IsEmpty: false } key ? key.ToString()
@@ -176,8 +155,7 @@ internal sealed class TableReader
     private bool ReadLabel(CellRows rows, int row, int[] labels, float[] targets)
     {
         ReadOnlySpan<char> cell = rows[_label!.Place];
-        double number = 0;
-        int found = _schema.Label.IsClass ? _label.Rank(cell) : _label.Read(cell, out number);
+        int found = _label.Decode(cell, out double number);
         if (found == ColumnEncoder.Unknown)
         {
             throw Unknown(rows, _label, cell);
@@ -200,49 +178,17 @@ internal sealed class TableReader
         return true;
     }
 
-    /// <summary>Encodes the features of a row; false where one is missing and the row is to be left out.</summary>
-    private bool ReadFeatures(CellRows rows, Span<float> features)
+    private bool MayFill(CellRows rows, int column, CellGap gap)
     {
-        int next = 0;
-        for (int i = 0; i < _columns.Length; i++)
+        ColumnEncoder encoder = _columns[column];
+        SchemaColumn schema = encoder.Column;
+        if (gap == CellGap.OutOfRange)
         {
-            ColumnEncoder encoder = _columns[i];
-            ReadOnlySpan<char> cell = rows[encoder.Place];
-            int width = encoder.Width;
-            int found;
-            if (encoder.Column.HasCategories)
-            {
-                Span<float> own = features.Slice(next, width);
-                own.Clear();
-                found = encoder.Rank(cell);
-                if (found >= 0)
-                {
-                    own[found] = 1;
-                }
-            }
-            else
-            {
-                found = encoder.Read(cell, out double number);
-                float value = _isRaw ? (float)number : encoder.Scale(number);
-                features[next] = float.IsFinite(value) ? value : throw rows.Refuse(
-                    $"column \"{encoder.Column.Name}\": \"{cell}\", minus {encoder.Column.Mean} and divided by {encoder.Column.Deviation}, is outside float32. Correct the value, or the schema's deviation.");
-            }
-
-            if (found < 0 && !Fill(rows, encoder, i, found, features.Slice(next, width)))
-            {
-                return false;
-            }
-
-            next += width;
+            throw rows.Refuse($"column \"{schema.Name}\": \"{rows[encoder.Place]}\", minus {schema.Mean} and divided by {schema.Deviation}, "
+                + "is outside float32. Correct the value, or the schema's deviation.");
         }
 
-        return true;
-    }
-
-    private bool Fill(CellRows rows, ColumnEncoder encoder, int column, int found, Span<float> features)
-    {
-        SchemaColumn schema = encoder.Column;
-        if (found == ColumnEncoder.Unknown)
+        if (gap == CellGap.Unknown)
         {
             string text = rows[encoder.Place].ToString();
             if (_isRaw || schema.FillCategory is null || IsMistyped(text, schema.Categories))
@@ -259,21 +205,12 @@ internal sealed class TableReader
             return false;
         }
 
-        if (_options.MissingValues == MissingValues.Refuse || (schema.FillNumber is null && schema.FillCategory is null))
+        if (_options.MissingValues == MissingValues.Refuse || !encoder.CanFill)
         {
             throw rows.Refuse($"column \"{schema.Name}\": the value is missing (found \"{rows[encoder.Place]}\"). Fill it in, or set data.csv.missing-values = fill or drop.");
         }
 
         _filled[column]++;
-        if (schema.HasCategories)
-        {
-            features[encoder.FillRank] = 1;
-        }
-        else
-        {
-            features[0] = _isRaw ? float.NaN : encoder.Scale(schema.FillNumber!.Value);
-        }
-
         return true;
     }
 
@@ -298,7 +235,7 @@ internal sealed class TableReader
 
     private List<string> Notes()
     {
-        var notes = new List<string>();
+        List<string> notes = [.. _encoder.Notes];
         if (_unlabelled > 0)
         {
             notes.Add($"{Count(_unlabelled, "row")} without \"{_schema.Label.Name}\" left out");

@@ -1,25 +1,19 @@
 namespace FedActors.Learning.Predictions;
 
-/// <summary>Finds the columns of a table by name, and says which option to set where the file has other words than the model.</summary>
-internal sealed class ColumnPlaces(Table table)
+/// <summary>Says which option to set if the file has other words than the model.</summary>
+internal sealed class ColumnAdvice(Table table)
 {
     private const int WordsMax = 10;
 
-    public int? Find(string name)
-    {
-        string key = Wording.Key(name);
-        return table.Layout.Names.Index().Where(column => column.Item == name || Wording.Key(column.Item) == key).OrderBy(column => column.Item != name).Select(column => (int?)column.Index).FirstOrDefault();
-    }
-
-    /// <exception cref="MalformedInputException">The file lacks a column of the model.</exception>
-    public int Require(string name) => Find(name) ?? throw Missing(name,
+    /// <summary>The error for a file that lacks a column of the model.</summary>
+    public MalformedInputException MissingFeature(string name) => Missing(name,
         Wording.Nearest(name, table.Layout.Names) is { } nearest ? $"Is it \"{nearest}\"? Then {HowToName(nearest, name)}." : $"If it has another name there, {HowToName("NAME", name)}.");
 
-    /// <exception cref="MalformedInputException">The file lacks a column that somebody wants beside the answers.</exception>
-    public int RequireKept(string name)
+    /// <summary>The error for a file that lacks a column that is wanted beside the answers.</summary>
+    public MalformedInputException MissingKept(string name)
     {
         string key = Wording.Key(name);
-        return Find(name) ?? throw Missing(name, (table.Layout.Names.FirstOrDefault(known => Wording.Key(known).Split(' ').Contains(key)) ?? Wording.Nearest(name, table.Layout.Names)) is { } near
+        return Missing(name, (table.Layout.Names.FirstOrDefault(known => Wording.Key(known).Split(' ').Contains(key)) ?? Wording.Nearest(name, table.Layout.Names)) is { } near
             ? $"Is it \"{near}\"? Then say so: --keep {(!ArePlain(near) ? "with this name" : near.Contains(' ', StringComparison.Ordinal) ? $"'{near}'" : near)}." : "Name one of these in --keep.");
     }
 
