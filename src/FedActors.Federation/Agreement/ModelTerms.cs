@@ -9,8 +9,18 @@ internal sealed record ModelTerms(ModelKind Kind, IReadOnlyList<int> Hidden, Act
     /// <summary>Which tensors are trained; null for all.</summary>
     public IReadOnlyList<string>? Trained { get; init; }
 
-    public static ModelTerms Of(ModelOptions model) => new(model.Kind, model.Hidden, model.Activation, model.Normalisation, model.Groups) { Trained = model.Trained.Count == 0 ? null : model.Trained };
+    /// <summary>The layers of a cnn; null for other kinds, and from seeds of earlier releases.</summary>
+    public IReadOnlyList<string>? Layers { get; init; }
+
+    public static ModelTerms Of(ModelOptions model) => new(model.Kind, model.Hidden, model.Activation, model.Normalisation, model.Groups)
+    {
+        Trained = model.Trained.Count == 0 ? null : model.Trained, Layers = model.Kind == ModelKind.Cnn ? model.Layers : null,
+    };
 
     /// <summary>A node's options with the run's model in the place of its own. Which process trains it is the node's affair.</summary>
-    public ModelOptions Over(ModelOptions own) => own with { Kind = own.IsOfProcess ? own.Kind : Kind, Hidden = Hidden, Activation = Activation, Normalisation = Normalisation, Groups = Groups, Trained = Trained ?? [] };
+    public ModelOptions Over(ModelOptions own) => own with
+    {
+        Kind = own.IsOfProcess ? own.Kind : Kind, Hidden = Hidden, Activation = Activation, Normalisation = Normalisation, Groups = Groups,
+        Trained = Trained ?? [], Layers = Layers ?? own.Layers,
+    };
 }

@@ -15,6 +15,9 @@ internal sealed record FederationOptions
 
     public bool SyntheticTraining { get; init; }
 
+    /// <summary>The settings that have the defaults for tables until the sites have said what their data are.</summary>
+    public IReadOnlyList<string> TableDefaults { get; init; } = [];
+
     public TrainingDevice Device { get; init; }
 
     public ModelOptions Model { get; init; } = new();

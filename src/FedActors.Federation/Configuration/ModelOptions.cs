@@ -43,6 +43,15 @@ internal sealed record ModelOptions
     public bool IsOfScript => Kind == ModelKind.Python;
 
     public int Parameters { get; init; } = 8;
+
+    /// <summary>The settings that make models with the same tensors compute different things; null if this release does not define the model.</summary>
+    public string? Design => Kind switch
+    {
+        ModelKind.Mlp => $"mlp, activation {SettingType.Kebab(Activation)}, normalisation {SettingType.Kebab(Normalisation)}"
+            + (Normalisation == Normalisation.Group ? $" of {Groups}" : ""),
+        ModelKind.Cnn => $"cnn, layers {string.Join(", ", Layers.Select(NetworkLayer.Parse))}",
+        _ => Kind == ModelKind.None || IsKnownToSites ? null : SettingType.Kebab(Kind),
+    };
 }
 
 internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript }

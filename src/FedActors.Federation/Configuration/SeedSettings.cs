@@ -55,7 +55,11 @@ internal static class SeedReader
     /// <exception cref="HoconException">A setting is wrong; the message names the place, the setting, what is allowed and the fix.</exception>
     public static SeedOptions Read(ConfigSection root)
     {
-        SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Federation = FederationReader.ReadForSeed(root), Akka = AkkaSettings.Read(root) });
+        SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
+
+        // A region trains as the run above says; other defaults would only change the identity of its stored runs.
+        options = options with { Federation = options.Upstream.Count > 0 ? FederationReader.ReadAsEarlierSeed(root) : FederationReader.Read(root) };
+        options = options with { WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? FederationReader.ReadAsEarlierSeed(root) : null };
         ConfigSection run = root.Section("run");
         options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
         HostSettings.RejectUnknown(root);

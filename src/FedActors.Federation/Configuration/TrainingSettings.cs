@@ -48,7 +48,7 @@ internal static class TrainingSettings
             "The probability with which the guarantee may fail; well below one over the examples of a centre.").CountsAlways();
 
     private static readonly SettingSection<LocalTraining> Local = new SettingSection<LocalTraining>()
-        .Set("epochs", Whole(1, 1_000_000), o => o.Epochs, "Passes over a centre's examples in each round: more saves rounds and lets centres drift apart. 5 for tables (a csv file in one process, or nodes that agree on their columns), unless privacy is promised.").CountsAlways()
+        .Set("epochs", Whole(1, 1_000_000), o => o.Epochs, "Passes over a centre's examples in each round: more saves rounds and lets centres drift apart. 5 for tables, here or at the sites, unless privacy is promised.").CountsAlways()
         .Set("batch-size", BatchSize, o => o.BatchSize, "Examples per step; full takes all of a centre at once. Smaller takes more steps and more time.").CountsAlways()
         .Set("learning-rate", Number(above: 0, max: float.MaxValue), o => o.LearningRate,
             "The local step size; too large and training diverges, which the failed round reports. 0.3 for tables and model.kind softmax or logistic, where epochs is not set. A linear model of a number takes at most the step that its columns stand.").CountsAlways()
@@ -77,6 +77,8 @@ internal static class TrainingSettings
             "The tensors to train, by name: [\"head.*\"], or [\"*.lora_a\", \"*.lora_b\"]. Only they travel; the others stay as the first model has them, which each node draws, or takes from model.from. [] trains all.")
         .Set("device", OneOf<TrainingDevice>(), o => o.Device,
             "What a script of model.kind = python trains on (fedactors.device()): auto takes a GPU where its PyTorch has one. Everything else trains on the processor.").CountsNever()
+        .Set("table-defaults", Texts, o => o.TableDefaults,
+            "Written into the store: the settings that have the defaults for tables, and get those of other data if no site has a table.").CountsNever()
         .Set("synthetic", Flag, o => o.SyntheticTraining, "Draw updates instead of training, to measure everything else; nothing is learnt.").CountsAlways();
 
     private enum WeightKind { None, Balanced }

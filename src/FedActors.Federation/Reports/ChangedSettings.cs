@@ -61,7 +61,7 @@ internal static class ChangedSettings
     /// <summary>A configuration for people to edit that reads back to these options: a line for each setting that differs from its default.</summary>
     public static string AsText(FederationOptions options)
     {
-        string json = EffectiveConfiguration.Json(options);
+        string json = Json(options);
         Dictionary<string, string> wanted = Flat(json), read = Read("");
         HashSet<string> said = [];
         try
@@ -103,7 +103,10 @@ internal static class ChangedSettings
             }
         }
 
-        static Dictionary<string, string> Read(string text) => Flat(EffectiveConfiguration.Json(FederationReader.ReadText(text, "the changed settings")));
+        static Dictionary<string, string> Read(string text) => Flat(Json(FederationReader.ReadText(text, "the changed settings")));
+
+        // The reader derives that list from the lines that are left out.
+        static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [] });
 
         // Without the outer braces, so that lines can be added.
         string Whole() => JsonNode.Parse(json)!.ToJsonString(new JsonSerializerOptions(Legible) { WriteIndented = true })[1..^1].TrimStart('\r', '\n');

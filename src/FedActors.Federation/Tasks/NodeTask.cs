@@ -10,6 +10,9 @@ internal sealed record NodeTask(
 
     public ModelCard Card { get; init; } = new();
 
+    /// <summary><see cref="ModelOptions.Design"/> of what is trained here; null if a program or script of the site decides it.</summary>
+    public string? Design { get; init; }
+
     /// <summary>What is trained of the model; null for all.</summary>
     public ModelPart? Part { get; init; }
 
@@ -52,6 +55,7 @@ internal sealed record NodeTask(
             DataLines = task.DataLines,
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,
+            Design = federation.DrawsUpdates ? null : federation.Model.Design,
             Part = task.Part,
             Processes = task.Processes,
             Evaluator = task.EvaluatorOf(centre) ?? (isWhole ? task.Evaluator : null),

@@ -187,9 +187,11 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             return new Refusal(Reasons.RunEnded, $"run {session.Terms.RunId} is led, and {wanted} no more.", Retryable: false);
         }
 
-        if (WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape) is { } flaw)
+        string? ofTensors = WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape);
+        if ((ofTensors ?? WelcomeShape.ValidateDesign(session.Terms, _options.Design)) is { } flaw)
         {
-            await session.RejectAsync(WelcomeShape.Objection(_options.Shape, shape), FarewellMax);
+            string objection = ofTensors is null ? $"the node's model is {ShownText.Shorten(_options.Design!, 90, " ...")}" : WelcomeShape.Objection(_options.Shape, shape);
+            await session.RejectAsync(objection, FarewellMax);
             return _hasServed ? OnRefused(seed, new Refusal(Reasons.BadTensors, flaw, Retryable: true, RetryAfterMilliseconds: (int)NextRunWait.TotalMilliseconds))
                 : new Refusal(Reasons.BadTensors, flaw, Retryable: false);
         }

@@ -26,6 +26,9 @@ internal sealed record NodeLinkOptions
     /// <summary>The digest of the tensors that the node does not train, where it trains only some; null where it trains all.</summary>
     public Sha256Digest? Rest { get; init; }
 
+    /// <summary>What this node's model computes, as <see cref="WelcomeTerms.Design"/> has it; null to take any.</summary>
+    public string? Design { get; init; }
+
     /// <summary>How often the seed is asked for a sign of life.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -36,6 +36,10 @@ internal static class WelcomeShape
                 + "(the last number of the first tensor) and their classes (the length of the last).";
     }
 
+    /// <summary>Why a node whose model has the run's tensors would still train another one; null if it would not, or one side does not say.</summary>
+    public static string? ValidateDesign(WelcomeTerms terms, string? own) => own is null || terms.Design is not { } run || run == own ? null
+        : $"run '{terms.RunId}' trains the model {ShownText.Shorten(run, 300, " ...")}; this node is set up for {own}. Give the node the same model section as the seed.";
+
     /// <summary>Tells the seed why <see cref="Validate"/> failed. A close frame holds 123 bytes, so it names only the first tensor that differs.</summary>
     public static string Objection(ModelShape? own, ModelShape? run)
     {

@@ -52,6 +52,9 @@ internal sealed record WelcomeTerms
 
     /// <summary>The digest of the tensors that are not trained and hence are not among <see cref="Tensors"/>; null where all are.</summary>
     public Sha256Digest? Rest { get; init; }
+
+    /// <summary>What the tensors do not show of a built-in model, such as its activation; null for other models.</summary>
+    public string? Design { get; init; }
 }
 
 /// <summary>One tensor of the model.</summary>

@@ -68,7 +68,7 @@ internal sealed class NodeHost : IAsyncDisposable
         };
         _ground = new TrainingPool(_ => centre, threads: 2, waitingMax: 4);
         _link = new NodeLink(
-            new NodeLinkOptions { Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Part?.RestDigest(), RunId = run, HasServed = hasServed, Downloads = Path.Combine(options.State, "downloads") }, _transport, OnLink);
+            new NodeLinkOptions { Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Part?.RestDigest(), Design = task.Design, RunId = run, HasServed = hasServed, Downloads = Path.Combine(options.State, "downloads") }, _transport, OnLink);
         _finished = new FileFinishedUpdates(
             Path.Combine(options.State, "finished"), Setting(options, trainer.Examples, number), trouble => log.Say(LogLevel.Warning, "finished-update", trouble));
         _receipts = options.ReceiptsMax > 0 ? new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax) : null;

@@ -37,6 +37,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     {
         if (ports.Known(run.Name) is { Committed: > 0 } known)
         {
+            run = TableTraining.AsBegun(run, known.Run);
             Schema? stored = StoredColumns.SchemaOf(known.Run).Schema;
             Train(stored, isUnscaled: stored?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true);
             return;
@@ -45,6 +46,11 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         desk.Heard = () => _heard.Release();
         ports.Gather();
         (IReadOnlyList<ReportedTable> sites, SchemaDraft? draft) = await GatherAsync();
+        if (draft is null ? !sites.Any(site => site.ReadsSchema) : draft.Schema.Picture is not null)
+        {
+            run = TableTraining.WithoutTables(run);
+        }
+
         if (draft is null)
         {
             string[] silent = [.. sites.Where(site => site.ReadsSchema).Select(site => site.Site)];

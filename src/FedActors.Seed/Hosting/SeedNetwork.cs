@@ -106,6 +106,7 @@ internal sealed partial class SeedNetwork : IDisposable
                 Tensors = [.. shape.Tensors.Select(tensor => new WireTensor(tensor.Name, tensor.Dimensions))],
                 Seeds = [Address, .. seeds.Where(seed => seed != Address)],
                 Rest = task.Rest,
+                Design = federation.DrawsUpdates ? null : federation.Model.Design,
                 HeartbeatMilliseconds = (int)federation.Clients.HeartbeatInterval.TotalMilliseconds,
                 UploadBytesMax = UploadBytesMax,
                 ChunkBytesMax = ChunkBytesMax,

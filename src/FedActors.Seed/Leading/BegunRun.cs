@@ -25,6 +25,7 @@ internal static class BegunRun
                 own.Run.UploadsMin == begun.UploadsMin ? null : own.Run.UploadsMin);
             FederationOptions? resumed = new[] { own, options.WithEarlierDefaults }.OfType<FederationOptions>()
                 .Select(read => read with { Run = new QuorumChange(begun.MembersMin, begun.UploadsMin).ApplyTo(read.Run) })
+                .Select(read => TableTraining.AsBegun(read, known))
                 .FirstOrDefault(read => read.Configuration == known.Configuration);
             if (resumed is null)
             {

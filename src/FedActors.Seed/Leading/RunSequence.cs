@@ -125,19 +125,7 @@ internal sealed class RunSequence
     /// <param name="brief">What nodes are told of a region's run; null where the run itself says it.</param>
     private void Begin(FederationOptions run, SeedTask? task, RunBrief? brief = null)
     {
-        if (run != _run)
-        {
-            (_run, _lines) = (run, LinesOf(run));
-            _standing.Begin(run.Run);
-        }
-
-        _exports.Begin(new ExportedRun
-        {
-            Options = run,
-            NameOf = _network.NameOf,
-            Read = (from, countMax) => _aggregators.Store.OpenJournal(_aggregators.Self).Read(run.Run.RunId, from, countMax),
-            ReadsEveryRound = true,
-        });
+        Present(run);
         _agreement?.Dispose();
         (_agreement, _ledRun) = (null, null);
         if (brief is null && run.SitesAgreeOnColumns)
@@ -152,6 +140,24 @@ internal sealed class RunSequence
 
         Start(_aggregators with { Federation = run, Task = task ?? FederatedTaskFactory.CreateForSeed(run) });
         _network.Tables.Tell(brief ?? new RunBrief(run.Name, RunStage.Train) { Schema = run.Data.Schema, Model = ModelTerms.Of(run.Model), Rounds = run.Run.RoundsMax, Settings = ChangedSettings.ForRegions(run) });
+    }
+
+    /// <summary>Makes a run the one that status, log and exporters describe, under the lock.</summary>
+    private void Present(FederationOptions run)
+    {
+        if (run != _run)
+        {
+            (_run, _lines) = (run, LinesOf(run));
+            _standing.Begin(run.Run);
+        }
+
+        _exports.Begin(new ExportedRun
+        {
+            Options = run,
+            NameOf = _network.NameOf,
+            Read = (from, countMax) => _aggregators.Store.OpenJournal(_aggregators.Self).Read(run.Run.RunId, from, countMax),
+            ReadsEveryRound = true,
+        });
     }
 
     /// <summary>Before a run has an aggregator, nothing else notices that an operator has stopped it or changed its quorum.</summary>
@@ -420,6 +426,12 @@ internal sealed class RunSequence
         {
             if (_leading is not null && _epoch == epoch)
             {
+                if (options.Federation is var run && run.Name == _run.Name && run.Run != _run.Run)
+                {
+                    // The sites have no tables, so that the run has other defaults.
+                    Present(run);
+                }
+
                 Start(options);
             }
         }

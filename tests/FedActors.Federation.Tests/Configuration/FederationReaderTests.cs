@@ -267,7 +267,7 @@ public sealed class FederationReaderTests
     [InlineData("data.declared { features = 4, classes = 2 }", 20, 1)]
     public void Tables_that_nodes_have_are_trained_like_one_here(string more, int rounds, int epochs)
     {
-        RunOptions run = FederationReader.ReadForSeed(Texts.Section($"data.source = declared\nmodel.kind = softmax\n{more}")).Run;
+        RunOptions run = FederationReader.Read(Texts.Section($"data.source = declared\nmodel.kind = softmax\n{more}")).Run;
         Assert.Equal((rounds, epochs), (run.RoundsMax, run.Local.Epochs));
     }
 

@@ -21,6 +21,8 @@ internal sealed class LinkBench : IAsyncDisposable
 
     public ClientInbox Inbox { get; } = new();
 
+    public string? Design { get; set; }
+
     public ModelShape? Shape { get; set; }
 
     public async Task<StubSeed> SeedAsync(params string[] hosts)
@@ -51,7 +53,7 @@ internal sealed class LinkBench : IAsyncDisposable
         {
             Seeds = seeds,
             Software = "tests",
-            Shape = Shape,
+            Shape = Shape, Design = Design,
             Downloads = Downloads,
             Transfers = new TransferOptions { RetryDelay = TimeSpan.FromMilliseconds(10) },
         }, transport, seen => _events.Writer.TryWrite(seen));

@@ -289,6 +289,26 @@ public sealed class NodeLinkTests : IAsyncDisposable
         Assert.False(link.Ended.IsCompleted);
     }
 
+    [Theory]
+    [InlineData("mlp, activation tanh", true)]
+    [InlineData("mlp, activation relu", false)]
+    [InlineData(null, false)]
+    public async Task A_node_refuses_a_model_that_has_its_tensors_and_computes_something_else(string? design, bool isRefused)
+    {
+        StubSeed seed = await _bench.SeedAsync();
+        seed.Greet = _ => new WireMessage.Welcome(StubSeed.Terms() with { Design = design });
+        _bench.Design = "mlp, activation relu";
+        _bench.Link(seed.Address);
+        if (isRefused)
+        {
+            Assert.Contains("trains the model mlp, activation tanh", (await _bench.NextAsync<LinkEvent.GaveUp>()).Refusal.Detail, StringComparison.Ordinal);
+        }
+        else
+        {
+            await _bench.NextAsync<LinkEvent.Connected>();
+        }
+    }
+
     [Fact]
     public async Task A_message_of_no_known_kind_closes_the_session_with_its_code()
     {

@@ -99,6 +99,15 @@ public sealed class FewerSitesTests : IDisposable
         Assert.Equal(new QuorumChange(2, null), _store.Store.Quorums.Of(Records.Run));
     }
 
+    [Fact]
+    public void A_run_that_began_under_the_defaults_of_an_earlier_release_keeps_them()
+    {
+        const string Table = "data { source = csv, csv { file = a.csv, label = y } }";
+        FederationOptions begun = Begin(Seed($"{Table}, training.epochs = 1, run.rounds = 20").Federation);
+        FederationOptions resumed = BegunRun.Resume(Seed(Table), _store.Store, _log).Federation;
+        Assert.Equal((begun.Configuration, 20), (resumed.Configuration, resumed.Run.RoundsMax));
+    }
+
     [Theory]
     [InlineData("", "run.members-min = 2, training.batch-size = 3")]
     [InlineData($"{Masked}, run.uploads-min = 6", "run.members-min = 5, run.uploads-min = 5")]
