@@ -59,6 +59,7 @@ internal static class Catalogue
         new("cluster-page", "the page of 100 sites and 1,000 rounds, and what 100 open pages cost the seed", PageBench.Run),
         new("cluster-smoke", "two nodes and three rounds, three members: whether the cluster's benchmarks work at all", SmokeBench.Run, MembersBench.Few),
         new("tables", "reading a million rows of 30 columns, and 60,000 columns", TableBench.Long, TableBench.Wide),
+        new("tables-sql", "a million rows of 30 columns from PostgreSQL, beside COPY to a file and the same table as CSV", SqlBench.Postgres),
         new("hocon", "reading a configuration of a megabyte", HoconBench.Run),
     ];
 

@@ -61,6 +61,11 @@ internal sealed class ClusterConnection : IDisposable
     /// <summary>Has the cluster lead a run when those before it have ended.</summary>
     public RunRow Start(FederationOptions run)
     {
+        if (run.Data.Sql.Query is not null)
+        {
+            throw new MalformedInputException("data.sql.query", SqlSettings.OnlyAtSites);
+        }
+
         if (run.Model.From is { Digest: { } first } from)
         {
             // Seeds have no file of this machine.

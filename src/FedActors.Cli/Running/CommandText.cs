@@ -13,10 +13,15 @@ internal static class CommandText
         (string Name, string? Value)[] given =
         [
             ("--seed", changes.Seed?.ToString(CultureInfo.InvariantCulture)), ("--rounds", changes.Rounds?.ToString(CultureInfo.InvariantCulture)),
-            ("--threads", changes.Threads?.ToString(CultureInfo.InvariantCulture)), ("--data", changes.DataDirectory), .. changes.Settings.Select(setting => ("--set", (string?)setting)),
+            ("--threads", changes.Threads?.ToString(CultureInfo.InvariantCulture)), ("--data", changes.DataDirectory), .. changes.Settings.Select(setting => ("--set", (string?)WithoutCredentials(setting))),
         ];
         return given.Where(option => option.Value is not null).SelectMany(option => new[] { option.Name, option.Value! });
     }
+
+    /// <summary>Commands are printed and written into reports.</summary>
+    private static string WithoutCredentials(string setting) =>
+        setting.Split('=', 2) is [var path, var value] && path.TrimStart().StartsWith("data", StringComparison.Ordinal)
+        && (path.TrimEnd().EndsWith("connection", StringComparison.Ordinal) || value.Contains("connection", StringComparison.Ordinal)) ? $"{path}=..." : setting;
 
     /// <summary>A file that comes with the program, as commands find it from everywhere.</summary>
     private static string Short(string argument) =>

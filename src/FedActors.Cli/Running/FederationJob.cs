@@ -19,9 +19,10 @@ internal static class FederationJob
         options = request.Changes.Threads is { } threads ? options with { Threads = threads } : options;
         SayWhatIsIgnored(request, root);
         FetchedPictures.Require(options.Data, request.Changes.DataDirectory);
-        bool hasTable = options.Data.Source == DataSource.Csv;
+        bool hasTable = options.Data.IsTable;
         FederationOptions begun = !hasTable || directory.CommittedRounds == 0 ? options
             : options with { Data = options.Data with { AgreedSchema = directory.ColumnsBefore ?? options.Data.AgreedSchema, Csv = options.Data.Csv with { KeepsOrder = true } } };
+        begun = begun with { Data = begun.Data with { Split = directory.SplitBefore ?? begun.Data.Split } };
         FederatedTask task = FederatedTaskFactory.Create(begun, request.Changes.DataDirectory);
         task.Processes?.Output.Heard = Console.Error.WriteLine;
         StoredRun stored = directory.Open(options, task.Shape, hasTable ? task.Card.Schema : null);
@@ -81,7 +82,7 @@ internal static class FederationJob
         }
     }
 
-    private static string TableOf(FederationOptions options, FederationRequest request) => options.Data.Source == DataSource.Pictures ? PictureLoader.DirectoryOf(options.Data, request.Changes.DataDirectory) : options.Data.Csv.PathIn(request.Changes.DataDirectory);
+    private static string TableOf(FederationOptions options, FederationRequest request) => options.Data.Source == DataSource.Sql ? "FILE" : options.Data.Source == DataSource.Pictures ? PictureLoader.DirectoryOf(options.Data, request.Changes.DataDirectory) : options.Data.Csv.PathIn(request.Changes.DataDirectory);
 
     private static string Command(FederationRequest request, RunDirectory directory, string[] more)
     {

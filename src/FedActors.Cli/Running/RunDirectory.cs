@@ -16,12 +16,17 @@ internal sealed class RunDirectory
     public int CommittedRounds { get; private init; }
 
     /// <summary>The passes over a centre's examples with which the run has begun; null where it is new.</summary>
-    public int? EpochsBefore { get; private init; }
+    public int? EpochsBefore => SettingsBefore?.Section("training").Int("epochs", 1);
+
+    /// <summary>How the run has set test examples apart since it began; null where it is new. Earlier releases stored no such setting.</summary>
+    public SplitKind? SplitBefore => SettingsBefore?.Section("data").Choice("split", SplitKind.Shuffled);
 
     /// <summary>How a run that goes on has read its table since it began; null where nobody has kept it.</summary>
     public Schema? ColumnsBefore { get; private init; }
 
     public string ModelPath => System.IO.Path.Combine(Path, ModelName);
+
+    private ConfigSection? SettingsBefore { get; init; }
 
     /// <summary>Finds the directory and makes sure that no rounds in it are continued, or lost, without having been asked for.</summary>
     public static RunDirectory Prepare(FederationRequest request, string name)
@@ -57,7 +62,7 @@ internal sealed class RunDirectory
             RequireUnused(path);
         }
 
-        return new RunDirectory(path, store) { CommittedRounds = committed ?? 0, EpochsBefore = committed > 0 ? EpochsIn(store, name) : null, ColumnsBefore = committed > 0 ? ColumnsIn(path) : null };
+        return new RunDirectory(path, store) { CommittedRounds = committed ?? 0, SettingsBefore = committed > 0 ? SettingsIn(store, name) : null, ColumnsBefore = committed > 0 ? ColumnsIn(path) : null };
     }
 
     /// <param name="columns">How the run reads its table; null where it has none.</param>
@@ -99,11 +104,11 @@ internal sealed class RunDirectory
         return store.LastEntry(name)?.Round.Value ?? 0;
     }
 
-    private static int? EpochsIn(StoreAddress.Sqlite address, string name)
+    private static ConfigSection? SettingsIn(StoreAddress.Sqlite address, string name)
     {
         using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
         return store.Runs.All().FirstOrDefault(run => run.RunId == name) is { } run
-            ? new ConfigSection(HoconDocument.ParseText(run.Settings, $"settings of run {name}")).Section("training").Int("epochs", 1) : null;
+            ? new ConfigSection(HoconDocument.ParseText(run.Settings, $"settings of run {name}")) : null;
     }
 
     private static Schema? ColumnsIn(string path)

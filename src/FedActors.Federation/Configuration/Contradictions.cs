@@ -215,7 +215,7 @@ internal static partial class Contradictions
         int groups = options.Model.Groups;
         Refuse(root, options.Model.Normalisation == Normalisation.Group && options.Model.Hidden.Any(units => units % groups != 0), "model.groups",
             $"found {groups}, but hidden layers have {string.Join(", ", options.Model.Hidden)} units, which do not all fall into as many equally large groups; wanted is a number that divides each.");
-        if (options.SitesAgreeOnColumns || (isNode && data.Source == DataSource.Csv && !root.Section("model").HasValue("kind")))
+        if (options.SitesAgreeOnColumns || (isNode && data.IsTable && !root.Section("model").HasValue("kind")))
         {
             // Whether they predict classes or a number, their tables say, and nodes hear of the model from their seed.
             return;
@@ -224,10 +224,10 @@ internal static partial class Contradictions
         bool predictsNumbers = PredictsNumbers(data);
         Refuse(root, (kind is ModelKind.Softmax or ModelKind.Logistic || options.Model.IsBuiltInNetwork) && predictsNumbers, "model.kind",
             $"found {Show(kind)}, which predicts classes, but data.source = {Show(data.Source)} gives numbers; use linear or mlp"
-            + (data.Source == DataSource.Csv ? ", or data.csv.regression = false." : "."));
+            + (data.IsTable ? $", or data.{(data.Request is { Label: null, Regression: null } ? "csv." : "")}regression = false." : "."));
         Refuse(root, kind == ModelKind.Linear && !predictsNumbers, "model.kind",
             $"found linear, which predicts numbers, but data.source = {Show(data.Source)} gives classes; use softmax, logistic or mlp"
-            + (data.Source == DataSource.Csv ? ", or data.csv.regression = true." : "."));
+            + (data.IsTable ? $", or data.{(data.Request is { Label: null, Regression: null } ? "csv." : "")}regression = true." : "."));
         int classes = data.Source switch
         {
             DataSource.Synthetic => data.Synthetic.Classes,
@@ -335,7 +335,7 @@ internal static partial class Contradictions
         DataSource source = options.Data.Source;
         Refuse(root, kind != PartitionKind.Iid && !options.Data.IsDivided, "partition.kind",
             $"found {Show(kind)}, but data.source = {Show(source)} is split by centre already; remove it, or use idx, csv, pictures, text or blobs.");
-        Refuse(root, kind is PartitionKind.Natural or PartitionKind.Continuous && (source != DataSource.Csv || options.Data.Csv.Table.Key is null) && source != DataSource.Text, "partition.kind",
+        Refuse(root, kind is PartitionKind.Natural or PartitionKind.Continuous && (!options.Data.IsTable || options.Data.Csv.Table.Key is null) && source != DataSource.Text, "partition.kind",
             $"found {Show(kind)}, which divides by a key column; use data.source = csv and name the column in data.csv.key, or data.source = text, "
             + "or choose another partition.");
         Refuse(root, options.Partition.TestShare > 0 && !options.Data.IsDivided, "partition.test-share",

@@ -31,7 +31,7 @@ internal static class CsvSettings
         value => value?.ToString(), value => value is { } mark ? $"\"{mark}\"" : "null");
 
     private static readonly SettingSection<TableOptions> Table = new SettingSection<TableOptions>()
-        .Set("label", Text, o => o.Label ?? "", (o, v) => o with { Label = v.Length > 0 ? v : null }, "The column to predict; required with source = csv.").CountsAlways()
+        .Set("label", Text, o => o.Label ?? "", (o, v) => o with { Label = v.Length > 0 ? v : null }, "The column to predict; required unless data.label names it.").CountsAlways()
         .Set("regression", Flag, o => o.IsRegression, "The label is a number and not a class.").CountsAlways()
         .Set("key", TextOrNull, o => o.Key, "The column that says who an example belongs to, for partition.kind = natural or continuous; it is no feature.").CountsAlways()
         .Set("group", TextOrNull, o => o.Group,
@@ -46,17 +46,16 @@ internal static class CsvSettings
         .List("spellings", Spellings, new Spelling("", ""), o => o.Spellings,
             "What this file calls otherwise than the run, names of columns and values: { died = dead }, or { outcome { died = dead } } for the values of one column. Capitals, spaces, hyphens and "
             + "underscores make no difference.", SpellingsSetting.Read)
+        .Set("dates", OneOf<DateOrder>().OrNull(DateOrder.DayFirst), o => o.Dates, "What 01/02/2024 means; null finds it, and refuses columns that leave it open.");
+
+    private static readonly SettingSection<TableOptions> Format = new SettingSection<TableOptions>()
         .Set("delimiter", Delimiter, o => o.Delimiter, "What is between fields; null finds it.")
         .Set("decimal", DecimalMark, o => o.Decimal, "The mark before decimals; null finds it, and refuses columns that leave it open.")
         .Set("header", Flag.OrNull(true), o => o.HasHeader, "Whether the first line names the columns; null finds out. Without names they are c1, c2 and so on.")
-        .Set("dates", OneOf<DateOrder>().OrNull(DateOrder.DayFirst), o => o.Dates, "What 01/02/2024 means; null finds it, and refuses columns that leave it open.")
         .Set("encoding", TextOrNull, o => o.Encoding, "The encoding of the text, such as windows-1250; null finds UTF-8 and UTF-16, and takes others for windows-1252.")
         .Set("sheet", TextOrNull, o => o.Sheet, "The sheet of a workbook; null for the first that has the column to predict.");
 
-    public static SettingSection<CsvOptions> Section { get; } = new SettingSection<CsvOptions>()
-        .Set("file", Text, o => o.File, "The file, relative to the configuration that names it; required with source = csv. Text with any delimiter, an Excel workbook, or Parquet; packed with gzip or ZIP, too.").CountsAlways()
-        .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf("file")) })
-        .With(Table, o => o.Table)
+    private static readonly SettingSection<CsvOptions> Examples = new SettingSection<CsvOptions>()
         .List("categories", Categories, new CsvCategories("", []), o => o.Categories,
             "The values of columns in their order, such as [{ column = species, values = [setosa, versicolor] }]; of other columns the file's values count, in "
             + "ordinal order. Nodes whose files may lack a value declare it, or their models differ; class columns too.").CountsAlways()
@@ -65,6 +64,16 @@ internal static class CsvSettings
             "Bring numeric columns to mean 0 and deviation 1; without it columns of large numbers dominate. A value more than 5 deviations from the mean counts as 5: a single one would otherwise decide over the model. Within one process means and "
             + "deviations are those of the train rows of all centres. Where sites agree on a schema, or the run has one, its scales count and not this.").CountsAlways()
         .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of rows kept for the test set; 0 measures nothing.").CountsAlways();
+
+    public static SettingSection<CsvOptions> Section { get; } = new SettingSection<CsvOptions>()
+        .Set("file", Text, o => o.File, "The file, relative to the configuration that names it; required with source = csv. Text with any delimiter, an Excel workbook, or Parquet; packed with gzip or ZIP, too.").CountsAlways()
+        .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf("file")) })
+        .With(Table, o => o.Table)
+        .With(Format, o => o.Table)
+        .With(Examples, o => o, (_, v) => v);
+
+    /// <summary>Those that also apply to the result of a query.</summary>
+    public static SettingSection<CsvOptions> OfQuery { get; } = new SettingSection<CsvOptions>().With(Table, o => o.Table).With(Examples, o => o, (_, v) => v);
 
     private static char DelimiterOf(ConfigSection section, string name) => section.RequiredString(name) switch
     {

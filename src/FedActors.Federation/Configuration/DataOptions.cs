@@ -13,6 +13,10 @@ internal sealed record DataOptions
 
     public CsvOptions Csv { get; init; } = new();
 
+    public SqlOptions Sql { get; init; } = new();
+
+    public SplitKind Split { get; init; }
+
     public PictureOptions Pictures { get; init; } = new();
 
     public TextOptions Text { get; init; } = new();
@@ -33,7 +37,7 @@ internal sealed record DataOptions
     public bool RunMayNameLabel { get; init; }
 
     /// <summary>Whether the examples are rows of a table, which <see cref="Csv"/> describes.</summary>
-    public bool IsTable => Source is DataSource.Csv;
+    public bool IsTable => Source is DataSource.Csv or DataSource.Sql;
 
     /// <summary>The column to predict: the request's, or else the table's own.</summary>
     public string? Label => Request.Label ?? Csv.Table.Label;
@@ -70,7 +74,7 @@ internal sealed record DataOptions
     public DeclaredOptions Declared { get; init; } = new();
 }
 
-internal enum DataSource { Synthetic, Idx, Csv, Pictures, Text, Linear, Blobs, None, Declared }
+internal enum DataSource { Synthetic, Idx, Csv, Pictures, Text, Linear, Blobs, None, Declared, Sql }
 
 /// <summary>What examples would look like where none are: for a seed that holds no data.</summary>
 internal sealed record DeclaredOptions

@@ -59,9 +59,10 @@ internal static class DataSettings
         .Set("spread", Number(0, 2), o => o.Spread, "0 makes all centres alike; up to 2, sizes follow a power law with an ever heavier tail.").CountsAlways();
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
-        .Set("source", OneOf<DataSource>(), o => o.Source, "synthetic, idx, csv, pictures, text, linear, blobs, none, or declared: a seed's, whose nodes hold the data.").CountsAlways()
+        .Set("source", OneOf<DataSource>(), o => o.Source, "synthetic, idx, csv, sql, pictures, text, linear, blobs, none, or declared: a seed's, whose nodes hold the data.").CountsAlways()
         .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "How many centres hold data.").CountsAlways()
         .Section("csv", CsvSettings.Section, o => o.Csv, "A table in a file.")
+        .With(SqlSettings.Section, o => o, (_, v) => v)
         .With(RequestSettings.Section, o => o, (_, v) => v)
         .Section("declared", Declared, o => o.Declared,
             "Examples that others hold: what a seed without data has to know of them. Nothing is evaluated then but what nodes report.")
@@ -83,7 +84,11 @@ internal static class DataSettings
             if (o.Source == DataSource.Csv)
             {
                 section.RequiredString("csv.file");
-                _ = o.RunMayNameLabel ? null : o.Request.Label ?? section.RequiredString("csv.label");
+            }
+
+            if (o is { IsTable: true, Label: null, RunMayNameLabel: false })
+            {
+                section.RequiredString($"{Kebab(o.Source)}.label");
             }
 
             return o with

@@ -78,7 +78,7 @@ internal static class FederationReader
         }
 
         from = from.Identified(out ModelCard card);
-        bool hasTables = options.Data.Source is DataSource.Csv or DataSource.Declared;
+        bool hasTables = options.Data.IsTable || options.Data.Source == DataSource.Declared;
         return options with { Model = options.Model with { From = from }, Data = options.Data with { Schema = options.Data.Schema ?? (hasTables ? card.Schema : null) } };
     }
 }

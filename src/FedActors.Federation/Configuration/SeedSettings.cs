@@ -58,6 +58,11 @@ internal static class SeedReader
         SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
 
         // A region trains as the run above says; other defaults would only change the identity of its stored runs.
+        if (root.HasValue("data.sql.query"))
+        {
+            throw root.Error("data.sql.query", SqlSettings.OnlyAtSites);
+        }
+
         options = options with { Federation = options.Upstream.Count > 0 ? FederationReader.ReadAsEarlierSeed(root) : FederationReader.Read(root) };
         options = options with { WithEarlierDefaults = TableTraining.WasOtherForSeed(root) ? FederationReader.ReadAsEarlierSeed(root) : null };
         ConfigSection run = root.Section("run");

@@ -12,7 +12,7 @@ internal sealed class FilterColumn
     public FilterColumn(Table table, ColumnProfile profile, RowFilter.Condition condition)
     {
         (_table, _profile, _condition) = (table, profile, condition);
-        _place = table.Layout.Names.Index().First(name => name.Item == profile.Name).Index;
+        _place = table.PlaceOf(profile.Name)!.Value;
         _encoder = EncoderOf(profile.Kind);
     }
 

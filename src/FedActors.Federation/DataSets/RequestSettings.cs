@@ -22,6 +22,9 @@ internal static class RequestSettings
             "The share of rows kept for testing; null for the table's own setting.")
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
             "The rows that the run uses, such as \"age >= 18 and ward in (icu, surgery)\"; null for all. docs/DATA-SETS.md has the grammar.")
+        .Set("split", OneOf<SplitKind>(), o => o.Split,
+            "How rows, pictures and texts are set apart for testing. stable: each keeps its side when others are added. shuffled: one shuffle of all, "
+            + "as in earlier releases. A run that is resumed keeps the split that it began with.").CountsNever()
         .Set("sent-defaults", Texts, o => o.SentDefaults,
             "Written into the store: which of data.csv.regression and data.csv.test-share the run's file sets to its default, so that sites are asked for that value.").CountsNever()
         .Then(Complete);
@@ -44,7 +47,14 @@ internal static class RequestSettings
     private static DataOptions Complete(ConfigSection section, DataOptions data)
     {
         // An effective configuration has every setting, so that a default in it is nobody's choice.
-        if (data.Source == DataSource.Declared && !(section.HasValue("csv.standardise") && section.HasValue("none.spread")))
+        bool isEffective = section.HasValue("csv.standardise") && section.HasValue("none.spread");
+        if (isEffective && !section.HasValue("split"))
+        {
+            // An earlier release wrote it.
+            data = data with { Split = SplitKind.Shuffled };
+        }
+
+        if (data.Source == DataSource.Declared && !isEffective)
         {
             (string Name, bool IsUsual)[] settings = [("regression", !data.Csv.Table.IsRegression), ("test-share", data.Csv.TestShare == Usual.TestShare)];
             data = data with { SentDefaults = [.. settings.Where(each => each.IsUsual && section.HasValue($"csv.{each.Name}")).Select(each => each.Name)] };

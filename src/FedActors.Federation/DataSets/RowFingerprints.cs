@@ -12,7 +12,7 @@ internal static class RowFingerprints
     public static ulong[] Of(Table table)
     {
         (int Place, ulong Name)[] columns = [.. table.Layout.Names.Index()
-            .Where(name => table.Profile.Find(name.Item) is not null && !DataRequest.Names(table.Options.Ignored, name.Item))
+            .Where(name => table.Profile.Find(name.Item) is not null && !RowIndex.IsIndexName(name.Item) && !DataRequest.Names(table.Options.Ignored, name.Item))
             .Select(name => (name.Index, Hash(Wording.Key(name.Item), FnvOffset)))];
         var occurrences = new Dictionary<ulong, int>(table.Lines.Length);
         return [.. table.EachRow().Select(row =>
@@ -26,8 +26,16 @@ internal static class RowFingerprints
                 content += cell.IsEmpty ? 0 : Hash(cell is [.. var whole, '.', '0'] ? whole : cell, name);
             }
 
-            return Mix(content + (Golden * (ulong)CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++));
+            return Numbered(content, occurrences);
         })];
+    }
+
+    /// <summary>The same for examples that are no rows, by their features.</summary>
+    public static ulong[] Of(ExampleSet examples)
+    {
+        var occurrences = new Dictionary<ulong, int>(examples.Count);
+        int width = examples.FeatureCount;
+        return [.. Enumerable.Range(0, examples.Count).Select(i => Numbered(Hash(MemoryMarshal.Cast<float, char>(examples.Features.Slice(i * width, width))), occurrences))];
     }
 
     /// <summary>FNV-1a, mixed so that sums of such hashes do not cancel.</summary>
@@ -48,4 +56,7 @@ internal static class RowFingerprints
         value = (value ^ (value >> 27)) * 0x94D049BB133111EB;
         return value ^ (value >> 31);
     }
+
+    private static ulong Numbered(ulong content, Dictionary<ulong, int> occurrences) =>
+        Mix(content + (Golden * (ulong)CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++));
 }

@@ -53,6 +53,9 @@ internal sealed class SiteRows : IDisposable
         return new SiteRows(_source, ownsSource: false, table, Data, Notes);
     }
 
+    /// <summary>Whether each of these lines is a test row. That depends on the source alone, not on the filter or the label.</summary>
+    public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
+
     /// <summary>Refuses a schema that would read a column which the site or the request excludes.</summary>
     /// <param name="isOfRun">Whether the schema comes from a seed. One in the table's own file overrides <c>data.csv.ignored</c>.</param>
     /// <exception cref="DataRequestException">It names such a column.</exception>

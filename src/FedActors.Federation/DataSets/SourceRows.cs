@@ -1,28 +1,94 @@
 namespace FedActors.Federation.DataSets;
 
 /// <summary>All rows of a source as it was read once, before any request applies.</summary>
-internal sealed class SourceRows(Table table) : IDisposable
+internal sealed class SourceRows : IDisposable
 {
-    private ulong[]? _fingerprints;
+    private readonly SourceSnapshot? _snapshot;
+    private readonly bool _hasLastingOrder;
 
-    public Table Table => table;
+    private SourceRows(DataOptions source, string? directory, TableOptions options, bool isCopied, bool isReadNext)
+    {
+        bool isSql = source.Source == DataSource.Sql;
+        string path = isSql ? SqlSource.Name : source.Csv.PathIn(directory);
 
-    /// <summary>For a site, which reads the rows several times during a run.</summary>
-    public static SourceRows Snapshot(DataOptions source) => new(Table.Open(source.Csv.PathIn(null), OptionsOf(source)));
+        // A new part of a folder may have any name.
+        _hasLastingOrder = !isSql && !Directory.Exists(path);
+        _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
+        try
+        {
+            Table = Table.Open(path, (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open }, isReadNext);
+        }
+        catch
+        {
+            _snapshot?.Dispose();
+            throw;
+        }
+    }
 
-    /// <summary>For training at once: if no request narrows the table, the file is parsed only once.</summary>
+    public Table Table { get; }
+
+    private ulong[] Fingerprints => field ??= RowFingerprints.Of(Table);
+
+    /// <summary>For a site, which reads the rows several times during a run and must find the same ones each time.</summary>
+    public static SourceRows Snapshot(DataOptions source) => new(source, null, OptionsOf(source), isCopied: true, isReadNext: false);
+
+    /// <summary>For training at once: if no request narrows the table, a file is parsed only once.</summary>
     public static SourceRows ForTraining(DataOptions source, string? directory)
     {
         // A site filters before it knows the schema.
         TableOptions options = source is { SchemaInForce: { } schema, Request.Where: null } ? OptionsOf(source).By(schema) : OptionsOf(source);
-        return new(Table.Open(source.Csv.PathIn(directory), options, isReadNext: source.Request is { Where: null, Columns: [], Ignored: [] }));
+        return new(source, directory, options, isCopied: false, isReadNext: source.Request is { Where: null, Columns: [], Ignored: [] });
     }
 
-    public ulong FingerprintOf(long line) => (_fingerprints ??= RowFingerprints.Of(table))[Array.BinarySearch(table.Lines, line)];
+    public ulong FingerprintOf(long line) => Fingerprints[RowOf(line)];
 
-    public void Dispose() => table.TakeKept()?.Dispose();
+    /// <summary>Whether each of these lines is a test row. The answer for a line does not depend on which others are asked for.</summary>
+    public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed)
+    {
+        if (share == 0)
+        {
+            return new bool[lines.Count];
+        }
+
+        bool[] isTest = _hasLastingOrder ? ByPosition(share, seed) : [.. Contents().Select(content => TestSplit.ByContent(content, share, seed))];
+        return [.. lines.Select(line => isTest[RowOf(line)])];
+    }
+
+    public void Dispose()
+    {
+        Table.TakeKept()?.Dispose();
+        _snapshot?.Dispose();
+    }
 
     /// <summary>The label also finds the sheet and the header line.</summary>
     private static TableOptions OptionsOf(DataOptions source) =>
         source.Csv.Table.Label is null ? source.Csv.Table with { Label = source.Label, IsRegression = source.IsRegression } : source.Csv.Table;
+
+    private int RowOf(long line) => Array.BinarySearch(Table.Lines, line) is >= 0 and var row ? row
+        : throw new MalformedInputException(Table.Profile.Source, "the file has changed while it was read. Start again when it is complete.");
+
+    /// <summary>Groups have the position of their first row.</summary>
+    private bool[] ByPosition(double share, ulong seed)
+    {
+        if (GroupOfRows() is not { } groups)
+        {
+            return TestSplit.ByPosition(Table.Lines.Length, share, seed);
+        }
+
+        foreach (CellRows row in Table.EachRow())
+        {
+            groups.Add(row);
+        }
+
+        bool[] isTest = TestSplit.ByPosition(groups.OfRows.Max() + 1, share, seed);
+        return [.. groups.OfRows.Select(group => isTest[group])];
+    }
+
+    private IEnumerable<ulong> Contents() => GroupOfRows() is { } groups
+        ? Table.EachRow().Select((row, i) => groups.KeyOf(row) is { } key ? RowFingerprints.Hash(key) : Fingerprints[i])
+        : Fingerprints;
+
+    private GroupColumn? GroupOfRows() => Table.Options.Group is { } group
+        ? new GroupColumn(Table.PlaceOf(SchemaFit.Require(Table.Profile, group).Name)!.Value, new Cells(Table.Options.MissingWords))
+        : null;
 }

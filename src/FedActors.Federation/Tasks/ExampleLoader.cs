@@ -17,7 +17,7 @@ internal static class ExampleLoader
             DataSource.Linear => Of(LinearRegressionGenerator.Generate(data.Linear, options.Seed)),
             DataSource.Blobs => Dealt(options, BlobGenerator.Generate(data.Blobs, options.Seed)),
             DataSource.Idx => LoadImages(options, dataDirectory),
-            DataSource.Csv => TableLoader.Load(options, dataDirectory, input => Divide(options, input)),
+            DataSource.Csv or DataSource.Sql => TableLoader.Load(options, dataDirectory, input => Divide(options, input)),
             DataSource.Pictures => PictureLoader.Load(options, dataDirectory),
             DataSource.Text => LoadText(options, dataDirectory),
             DataSource.Declared => throw new MalformedInputException(
@@ -73,7 +73,8 @@ internal static class ExampleLoader
     /// <summary>Sets some examples apart for testing and divides the others.</summary>
     internal static CentreExamples Drawn(FederationOptions options, ExampleSet all, double testShare, IReadOnlyList<string>? keys = null)
     {
-        (int[] test, int[] train) = TestDraw.Of(all.Count, testShare, options.Seed);
+        (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled ? TestDraw.Of(all.Count, testShare, options.Seed) : TestSplit.Sides(
+            all.Picture is null ? TestSplit.ByPosition(all.Count, testShare, options.Seed) : TestSplit.ByContent(all, testShare, options.Seed));
         int[] labels = all.Labels.ToArray();
         (int[][] trained, int[][] kept) = Divide(options, PartitionInput.Labelled([.. train.Select(i => labels[i])], all.ClassCount, keys is null ? null : [.. train.Select(i => keys[i])]));
         ExampleSet Of(int[] held) => all.Subset([.. held.Select(i => train[i])]);
@@ -109,7 +110,7 @@ internal static class ExampleLoader
         countMax == 0 || countMax >= all.Count ? all : all.Subset([.. Enumerable.Range(0, countMax)]);
 }
 
-/// <summary>Sets examples apart for testing, where a file has them all in one.</summary>
+/// <summary>Sets examples apart for testing by one shuffle of all; see <see cref="SplitKind.Shuffled"/>.</summary>
 internal static class TestDraw
 {
     // A stream of its own, apart from those of the partitioners.

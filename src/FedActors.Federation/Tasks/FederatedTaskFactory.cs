@@ -164,7 +164,7 @@ internal static class FederatedTaskFactory
         bool isCsv = options.Data.Source == DataSource.Csv;
         throw new MalformedInputException(
             isCsv ? options.Data.Csv.PathIn(dataDirectory) : $"data.source = {options.Data.Source.ToString().ToLowerInvariant()}",
-            $"{(isCsv ? $"column \"{options.Data.Label}\" has" : "the data have")} {examples.ClassCount} {(isOne ? "class" : "classes")}; "
+            $"{(options.Data.IsTable ? $"column \"{options.Data.Label}\" has" : "the data have")} {examples.ClassCount} {(isOne ? "class" : "classes")}; "
             + (isOne
                 ? "two or more are needed to tell apart. Name another column in data.csv.label, or set data.csv.regression = true if it is a number."
                 : "model.kind = logistic tells 2 apart. Set model.kind = softmax or mlp."));

@@ -23,7 +23,9 @@ internal static class TableLoader
         bool isFitted = given is null || (options.Data.AgreedSchema is null && options.Model.From is null && !given.IsScaled);
         Schema schema = given is null ? SchemaFit.Of(table.Profile, said) is var found && csv.KeepsOrder ? found : found.ByName() : (isFitted ? OwnScale.Of(given, table.Profile) : given) with { MissingWords = said.MissingWords ?? [] };
         TableRows rows = isFitted ? table.ReadRaw(schema) : table.Read(schema);
-        (int[] test, int[] train) = Draw(rows, csv.TestShare, options.Seed);
+        (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled
+            ? Shuffled(rows, csv.TestShare, options.Seed)
+            : TestSplit.Sides(selected.AreTestRows(rows.Lines, csv.TestShare, options.Seed));
         (int[][] trained, int[][] kept) = Divide(rows, train, divide);
         if (isFitted)
         {
@@ -39,7 +41,7 @@ internal static class TableLoader
         };
     }
 
-    private static (int[] Test, int[] Train) Draw(TableRows rows, double testShare, ulong seed)
+    private static (int[] Test, int[] Train) Shuffled(TableRows rows, double testShare, ulong seed)
     {
         if (rows.Groups is not { } groups)
         {

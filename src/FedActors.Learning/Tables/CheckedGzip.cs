@@ -19,7 +19,7 @@ internal sealed class CheckedGzip : ForwardStream
         : base(contents) => (_packed, _contents, _source) = (packed, contents, source);
 
     /// <summary>Opens the contents of a file, or the file itself if it is not compressed with gzip.</summary>
-    public static Stream Open(FileStream file, string source)
+    public static Stream Open(Stream file, string source)
     {
         bool isGzip = file.ReadByte() == 0x1F && file.ReadByte() == 0x8B;
         file.Position = 0;
@@ -61,7 +61,7 @@ internal sealed class CheckedGzip : ForwardStream
 
     private MalformedInputException Refuse(string flaw) => new(_source, $"the gzip file {flaw}. Copy or export it again.");
 
-    private sealed class Padded(FileStream file) : ForwardStream(file)
+    private sealed class Padded(Stream file) : ForwardStream(file)
     {
         public long FileLength { get; } = file.Length;
 

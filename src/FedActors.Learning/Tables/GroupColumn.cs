@@ -9,9 +9,12 @@ internal sealed class GroupColumn(int place, Cells cells)
 
     public IReadOnlyList<int> OfRows => _ofRows;
 
+    /// <summary>What the rows of a group have in common; null for a row without a value.</summary>
+    public string? KeyOf(CellRows row) => cells.IsMissingNumber(row[place]) ? null : CategoryKey.Of(row[place].ToString());
+
     public void Add(CellRows row)
     {
-        string? value = cells.IsMissingNumber(row[place]) ? null : CategoryKey.Of(row[place].ToString());
+        string? value = KeyOf(row);
         _ofRows.Add(value is null || _known.TryAdd(value, _count) ? _count++ : _known[value]);
     }
 }

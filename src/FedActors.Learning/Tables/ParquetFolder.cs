@@ -23,7 +23,7 @@ internal static partial class ParquetFolder
 
     /// <summary>Lists the parts in natural order, part-2 before part-10, and the other files, which are skipped.</summary>
     /// <exception cref="MalformedInputException">There is no part, or the files alone do not define the table.</exception>
-    public static (IReadOnlyList<ParquetPart> Parts, IReadOnlyList<string> Others) List(string folder)
+    public static (IReadOnlyList<ParquetPart> Parts, IReadOnlyList<string> Others) List(string folder, TableOptions options)
     {
         if (ManagedBy(folder) is { } format)
         {
@@ -41,7 +41,7 @@ internal static partial class ParquetFolder
             throw new MalformedInputException(folder, $"this is a folder without Parquet files{found}. Name one table, or a folder of Parquet parts.");
         }
 
-        ParquetPart PartOf(string file) => new(file, () => TableBytes.OpenFile(Path.Combine(folder, file)), PartitionOf(file));
+        ParquetPart PartOf(string file) => new(file, () => TableBytes.OpenFile(Path.Combine(folder, file), options), PartitionOf(file));
         return ([.. files[true].Select(PartOf)], [.. files[false]]);
     }
 

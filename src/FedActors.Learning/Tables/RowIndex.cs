@@ -14,6 +14,9 @@ internal static partial class RowIndex
     /// <summary>Whether a program made up the name for an index that had none.</summary>
     public static bool IsGenerated(string name) => Generated().IsMatch(name);
 
+    /// <summary>Whether the name alone shows that a column is an index.</summary>
+    public static bool IsIndexName(string name) => IsGenerated(name) || Placeholder().IsMatch(name);
+
     /// <summary>Marks the index columns as passed over, unless a setting asks for them by name.</summary>
     /// <param name="stored">The columns that the file itself declares as its index.</param>
     public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored, TableOptions options)

@@ -14,12 +14,13 @@ internal sealed class TableBytes
     private static readonly string[] Remarks = ["readme", "license", "licence", "liesmich", "lisezmoi", "leeme", "leggimi"];
 
     private readonly string _path;
+    private readonly TableOptions _options;
     private readonly bool _isTar;
 
     /// <exception cref="MalformedInputException">It is an archive without a table or with several, or it expands too much.</exception>
-    public TableBytes(string path)
+    public TableBytes(string path, TableOptions options)
     {
-        _path = path;
+        (_path, _options) = (path, options);
         using Stream bytes = Unpacked();
         Span<byte> start = stackalloc byte[TarMarkOffset + 6];
         start = start[..bytes.ReadAtLeast(start, start.Length, throwOnEndOfStream: false)];
@@ -44,8 +45,8 @@ internal sealed class TableBytes
     /// <summary>The name of the table in its archive; null where the file is none.</summary>
     public string? Entry { get; }
 
-    public static FileStream OpenFile(string path) =>
-        new(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, FileOptions.SequentialScan);
+    public static Stream OpenFile(string path, TableOptions options) =>
+        options.OpenFile?.Invoke(path) ?? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite, 1 << 16, FileOptions.SequentialScan);
 
     /// <summary>Whether the bytes are those of an Excel workbook, given that they begin as a ZIP archive does.</summary>
     public bool IsWorkbook()
@@ -64,7 +65,7 @@ internal sealed class TableBytes
 
         if (!_isTar)
         {
-            ZipArchive archive = OpenZip(OpenFile(_path));
+            ZipArchive archive = OpenZip(OpenFile(_path, _options));
             return new Archived(archive.GetEntry(Entry)!.Open(), archive, _path);
         }
 
@@ -103,7 +104,7 @@ internal sealed class TableBytes
         }
     }
 
-    private Stream Unpacked() => CheckedGzip.Open(OpenFile(_path), _path);
+    private Stream Unpacked() => CheckedGzip.Open(OpenFile(_path, _options), _path);
 
     private ZipArchive OpenZip(Stream bytes)
     {

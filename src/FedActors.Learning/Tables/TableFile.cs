@@ -18,12 +18,12 @@ internal sealed class TableFile
         _options = options;
         if (Directory.Exists(path))
         {
-            (IReadOnlyList<ParquetPart> parts, SkippedFiles) = Guard(() => ParquetFolder.List(path));
+            (IReadOnlyList<ParquetPart> parts, SkippedFiles) = Guard(() => ParquetFolder.List(path, options));
             (Kind, Parquet) = (TableFileKind.Parquet, new ParquetTable(path, parts));
             return;
         }
 
-        _bytes = Guard(() => new TableBytes(path));
+        _bytes = Guard(() => new TableBytes(path, options));
         Kind = Guard(FindKind);
         switch (Kind)
         {

@@ -58,6 +58,9 @@ internal sealed record TableOptions
     /// <summary>What this table calls otherwise than the run, columns and values.</summary>
     public IReadOnlyList<Spelling> Spellings { get; init; } = [];
 
+    /// <summary>Opens a snapshot of the file at a path, as a stream that can seek; null to open the file itself. It is no setting.</summary>
+    public Func<string, Stream>? OpenFile { get; init; }
+
     /// <summary>The same with what a schema says of missing values, where nobody says it of this table.</summary>
     public TableOptions By(Schema schema) => MissingWords is null && schema.MissingWords.Count > 0 ? this with { MissingWords = schema.MissingWords } : this;
 

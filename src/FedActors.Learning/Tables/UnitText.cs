@@ -19,7 +19,9 @@ internal static class UnitText
     /// <param name="openDecimal">As for <see cref="NumberText.TryRead"/>.</param>
     public static string? Of(IEnumerable<WordCount> words, char openDecimal)
     {
-        KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date).CountBy(word => UnitOf(word.First.Text, openDecimal))];
+        // The days of one month all end in /02/2024, and full hours in :00.
+        KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)
+            .CountBy(word => UnitOf(word.First.Text, openDecimal) is var found && word.Kind == WordKind.Date && found.Any(char.IsAsciiDigit) ? "" : found)];
         (string unit, int count) = units.Where(unit => unit.Key.Length > 0).OrderByDescending(unit => unit.Value).FirstOrDefault(KeyValuePair.Create("", 0));
         return count >= DifferentMin && (units.Sum(other => other.Value) - count) * OthersShare <= count ? unit : null;
     }
