@@ -2,4 +2,5 @@
 global using FedActors.Export;
 global using FedActors.Export.Mlflow;
 global using FedActors.Export.OpenTelemetry;
+global using FedActors.Export.SitePages;
 global using FedActors.Export.TensorBoard;

@@ -90,7 +90,7 @@ internal static class HoconDocument
     {
         foreach (var assignment in options.Overrides)
             root.MergeOver(ParseOverride(assignment, options));
-        return new Resolver(root, options.Environment).ResolveRoot();
+        return new Resolver(root, options.Environment, options.KeepsUndefined).ResolveRoot();
     }
 }
 
@@ -101,6 +101,9 @@ internal sealed record HoconParseOptions
     /// Looks up an environment variable for a substitution that no setting answers; none is consulted where this is null.
     /// </summary>
     public Func<string, string?>? Environment { get; init; }
+
+    /// <summary>Whether a required substitution that nothing answers stays as the text <c>${NAME}</c> instead of being an error.</summary>
+    public bool KeepsUndefined { get; init; }
 
     /// <summary>
     /// The folder that includes of a text without a file are relative to; without it such includes find nothing.

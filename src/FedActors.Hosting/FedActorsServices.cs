@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using FedActors.Federation.Configuration;
+using FedActors.Federation.Sites;
 using FedActors.Network.Client;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
@@ -23,7 +24,10 @@ public static class FedActorsServices
             ITrainer? trainer = program.GetService<ITrainer>();
             NodeOptions options = NodeProgram.Read(file, settings, trainer is not null);
             var contact = new SeedContact();
-            return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact);
+            return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact)
+            {
+                Site = SiteRecords.Of(options),
+            };
         });
 
     /// <summary>Runs a seed in this host. Actors that are added reach those in all data centres. The health check <c>fedactors</c> says how the seed stands.</summary>

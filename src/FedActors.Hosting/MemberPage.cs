@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Export.SitePages;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
@@ -14,6 +15,7 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
     private readonly Lock _gate = new();
     private PeerTransport? _transport;
     private SeedPage? _seeds;
+    private SitePage? _site;
 
     /// <summary>The member, once the host has started.</summary>
     public MemberTerms? Terms { get; set; }
@@ -33,9 +35,34 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
 
     public Task TellAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageData}{context.Request.QueryString}");
 
+    /// <summary>The site's own page, its CSV file or its version; a seed has none.</summary>
+    public async Task ShowSiteAsync(HttpContext context, string path)
+    {
+        if (await AdmitAsync(context) is null)
+        {
+            return;
+        }
+
+        if (_site is null)
+        {
+            context.Response.StatusCode = StatusCodes.Status404NotFound;
+            await context.Response.WriteAsync("This program is a seed. Only a node has a site's page.");
+        }
+        else if (context.Request.Path.Value!.EndsWith('/'))
+        {
+            // The page's links are relative.
+            context.Response.Redirect($"..{path}{context.Request.QueryString}");
+        }
+        else
+        {
+            await _site.GetAsync(context, path);
+        }
+    }
+
     public void Dispose() => _transport?.Dispose();
 
-    private async Task AnswerAsync(HttpContext context, string target)
+    /// <summary>Answers the request itself if the user may not see the page, or the member has not started.</summary>
+    private async Task<SeedPage?> AdmitAsync(HttpContext context)
     {
         context.Response.Headers.CacheControl = "no-store";
         EndpointMetadataCollection? rules = context.Features.Get<IEndpointFeature>()?.Endpoint?.Metadata;
@@ -43,22 +70,35 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         {
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
             await context.Response.WriteAsync("Nobody has said who may see this page. Add .RequireAuthorization() to MapFedActorsPage, or .AllowAnonymous() for everybody who reaches this program.");
-            return;
+            return null;
         }
 
-        if (Open() is not { } seeds)
+        SeedPage? seeds = Open();
+        if (seeds is null)
         {
             context.Response.StatusCode = StatusCodes.Status503ServiceUnavailable;
             await context.Response.WriteAsync("The member has not started yet. Try again in a moment.");
+        }
+
+        return seeds;
+    }
+
+    private async Task AnswerAsync(HttpContext context, string target)
+    {
+        if (await AdmitAsync(context) is not { } seeds)
+        {
             return;
         }
 
-        SeedAnswer answer = await (target == AdminPaths.Page ? seeds.ShowAsync(context.RequestAborted) : seeds.AskAsync(HttpMethod.Get, target, null, context.RequestAborted));
+        bool isPage = target == AdminPaths.Page;
+        SeedAnswer answer = await (isPage ? seeds.ShowAsync(context.RequestAborted) : seeds.AskAsync(HttpMethod.Get, target, null, context.RequestAborted));
         context.Response.StatusCode = answer.Status;
         context.Response.ContentType = answer.ContentType;
-        context.Response.Headers.ContentSecurityPolicy = answer.Policy;
+        context.Response.Headers.ContentSecurityPolicy = _site is null ? answer.Policy : SitePage.Confine(answer.Policy);
         context.Response.Headers.XContentTypeOptions = "nosniff";
-        await context.Response.Body.WriteAsync(target == AdminPaths.Page || answer.Status != StatusCodes.Status200OK ? answer.Body : WithoutWishes(answer.Body), context.RequestAborted);
+        byte[] body = isPage ? _site is null ? answer.Body : SitePage.WithLink(answer.Body)
+            : answer.Status == StatusCodes.Status200OK ? WithoutWishes(answer.Body) : answer.Body;
+        await context.Response.Body.WriteAsync(body, context.RequestAborted);
     }
 
     /// <summary>Who looks at the program's page is no operator of the federation, also where the program is a seed.</summary>
@@ -75,7 +115,9 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         {
             if (_seeds is null && Terms is { } terms && (standing.Address is { } own ? [own, .. terms.Seeds] : terms.Seeds) is { Count: > 0 } seeds)
             {
-                _transport = new PeerTransport(new SiteCredentials(SiteKit.Load(terms.Kit)), proxy: SeedProxy.Of(terms.Proxy, Environment.GetEnvironmentVariable));
+                SiteKit kit = SiteKit.Load(terms.Kit);
+                _site = terms.Site is { } site ? new SitePage(site, kit.Identity.Name, kit.Identity.Federation, mayDecide: false) : null;
+                _transport = new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(terms.Proxy, Environment.GetEnvironmentVariable));
                 _seeds = new SeedPage(_transport, seeds);
             }
 

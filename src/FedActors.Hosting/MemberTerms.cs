@@ -1,5 +1,6 @@
 using FedActors.Cluster.Membership;
 using FedActors.Federation.Hosts;
+using FedActors.Federation.Sites;
 using FedActors.Network.Client;
 
 namespace FedActors.Hosting;
@@ -10,7 +11,11 @@ namespace FedActors.Hosting;
 /// <param name="Proxy">How, as <c>node.proxy</c> says it.</param>
 /// <param name="Run">Runs it until it is asked to stop.</param>
 /// <param name="Contact">Whether a seed answers the node; null for a seed.</param>
-internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run, SeedContact? Contact = null);
+internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run, SeedContact? Contact = null)
+{
+    /// <summary>The requests and the log of a node's site; null for a seed.</summary>
+    public SiteRecords? Site { get; init; }
+}
 
 /// <summary>Reads a member's configuration file with changes to it.</summary>
 internal delegate MemberTerms MemberReader(string file, IReadOnlyList<string> settings, IServiceProvider services);

@@ -13,6 +13,12 @@ internal sealed class ClusterConnection : IDisposable
 
     private ClusterConnection(PeerTransport transport, IReadOnlyList<string> seeds) => (_transport, _seeds) = (transport, seeds);
 
+    /// <summary>Who asks.</summary>
+    public required PeerIdentity Identity { get; init; }
+
+    /// <summary>The records of the site, if the configuration is a node's; otherwise null.</summary>
+    public SiteRecords? Site { get; private init; }
+
     /// <summary>The options by which a command line says whom to ask, and as whom.</summary>
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Config, Seeds];
 
@@ -23,13 +29,16 @@ internal sealed class ClusterConnection : IDisposable
     public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) => Open(
         parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
             ?? throw new UsageException($"a cluster answers only its members: name an operator's kit with --kit DIR, --config FILE or ${Variable}. fedactors provision issue --role operator makes one."), isForNodes),
-        parsed.GetValue(Seeds) ?? []);
+        parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
 
     public static ClusterConnection Open(string kit) => Open(InKit(kit, isForNodes: false), []);
 
-    private static ClusterConnection Open(string file, string[] given)
+    /// <param name="changes">What <c>--set</c> says, for a command that takes a node's kit; null for other commands.</param>
+    private static ClusterConnection Open(string file, string[] given, string[]? changes = null)
     {
-        OperatorOptions settings = OperatorReader.Read(ConfigurationLoader.Load(ConfigurationFile.Require(file), []));
+        file = ConfigurationFile.Require(file);
+        ConfigSection? node = changes is not null && ConfigurationLoader.LoadPart(file, changes) is var part && part.HasValue("node") ? part : null;
+        OperatorOptions settings = OperatorReader.Read(node ?? ConfigurationLoader.Load(file, changes ?? []));
         IReadOnlyList<string> seeds = given.Length > 0 ? [.. given.Select(KitSettings.RequireSeed)] : settings.Seeds;
         if (seeds.Count == 0)
         {
@@ -38,7 +47,11 @@ internal sealed class ClusterConnection : IDisposable
 
         SiteKit kit = SiteKit.Load(settings.Kit);
         ErrorLine.Warn(kit.Warnings(DateTimeOffset.UtcNow));
-        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable)), seeds);
+        return new ClusterConnection(new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(settings.Proxy, Environment.GetEnvironmentVariable)), seeds)
+        {
+            Identity = kit.Identity,
+            Site = node is not null && kit.Identity.Role == PeerRole.Node ? SiteRecords.Read(file, changes!) : null,
+        };
     }
 
     public SeedPage Page() => new(_transport, _seeds);

@@ -61,6 +61,7 @@ internal static class CommandLine
             VersionCommand.Build(),
             StatusCommand.Build(),
             PageCommand.Build(),
+            SiteCommand.Build(),
             ClusterTables.BuildMembers(),
             ClusterTables.BuildRuns(),
             ClusterTables.BuildRounds(),

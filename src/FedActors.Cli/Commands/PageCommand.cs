@@ -13,10 +13,11 @@ internal static class PageCommand
     {
         Option<bool> noBrowser = Options.Flag("--no-browser", "Only print the link.");
         Option<int?> port = Options.Count("--port", "The port on this machine; a free one unless given.");
-        return new DocumentedCommand("page", "Open the page of a running cluster in the browser: rounds, sites, what holds them up. A node's kit shows its own site.",
+        return new DocumentedCommand("page", "Open the page of a running cluster in the browser: rounds, sites, what holds them up. "
+            + "A node's kit opens its site's page: requests to approve, and the log of what left.",
             "fedactors page --kit kits/olga", "fedactors page --kit kits/anna --no-browser")
         {
-            noBrowser, port, ClusterConnection.Chosen,
+            noBrowser, port, ClusterConnection.Chosen, Options.Set,
         }.Does(parsed =>
         {
             int wanted = parsed.GetValue(port) ?? 0;
@@ -29,7 +30,9 @@ internal static class PageCommand
             using var stop = new StopRequest(TimeSpan.FromSeconds(1), ExitCode.Interrupted);
             SeedPage page = connection.Page();
             Task<string?> prepared = Task.Run(() => page.PrepareAsync(CancellationToken.None));
-            using PageRelay relay = PageRelay.Start(page, wanted);
+            SitePage? site = connection.Site is not { } records ? null
+                : new SitePage(records, connection.Identity.Name, connection.Identity.Federation, mayDecide: true);
+            using PageRelay relay = PageRelay.Start(page, site, wanted);
             if (prepared.Wait(PrepareMax) && prepared.Result is { } trouble)
             {
                 ErrorLine.Warn([$"{trouble} The page shows the run as soon as a seed does."]);

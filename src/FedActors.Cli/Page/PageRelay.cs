@@ -9,7 +9,7 @@ namespace FedActors.Cli.Page;
 
 /// <summary>
 /// The seed's page on this machine: a browser knows neither the federation's certificate authority nor the operator's key, and this process has both. Only the
-/// browser that opens the link first sees the page.
+/// browser that opens the link first sees the page. With a node's kit, the link leads to the site's own page, which needs no seed.
 /// </summary>
 internal sealed class PageRelay : IDisposable
 {
@@ -20,10 +20,11 @@ internal sealed class PageRelay : IDisposable
     private readonly OneTimeLink _link = new(LinkLife, TimeProvider.System);
     private readonly WebApplication _app;
     private readonly SeedPage _page;
+    private readonly SitePage? _site;
 
-    private PageRelay(SeedPage page, int port)
+    private PageRelay(SeedPage page, SitePage? site, int port)
     {
-        _page = page;
+        (_page, _site) = (page, site);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
@@ -37,10 +38,12 @@ internal sealed class PageRelay : IDisposable
 
     public string Link { get; private set; } = "";
 
+    private string FirstPage => _site is null ? AdminPaths.Page : SitePage.Path;
+
     /// <exception cref="MalformedInputException">The port is in use.</exception>
-    public static PageRelay Start(SeedPage page, int port)
+    public static PageRelay Start(SeedPage page, SitePage? site, int port)
     {
-        var relay = new PageRelay(page, port);
+        var relay = new PageRelay(page, site, port);
         try
         {
             relay._app.StartAsync().GetAwaiter().GetResult();
@@ -68,7 +71,7 @@ internal sealed class PageRelay : IDisposable
         else if (path.StartsWith(OneTimeLink.Path, StringComparison.Ordinal) && _link.Open(path[OneTimeLink.Path.Length..]) is { } ticket)
         {
             context.Response.Cookies.Append(OneTimeLink.Cookie(request.Host.Port), ticket, new CookieOptions { HttpOnly = true, SameSite = SameSiteMode.Strict, Path = "/" });
-            context.Response.Redirect(AdminPaths.Page);
+            context.Response.Redirect(FirstPage);
         }
         else if (!_link.IsOpen(request.Cookies[OneTimeLink.Cookie(request.Host.Port)]))
         {
@@ -77,11 +80,20 @@ internal sealed class PageRelay : IDisposable
         else if (path.StartsWith(OneTimeLink.Path, StringComparison.Ordinal))
         {
             // The browser that has opened the link opens it again.
-            context.Response.Redirect(AdminPaths.Page);
+            context.Response.Redirect(FirstPage);
+        }
+        else if (_site is not null && request.Method == "GET" && SitePage.Paths.Contains(path))
+        {
+            await _site.GetAsync(context, path);
+        }
+        else if (_site is not null && request.Method == "POST" && path == SitePage.Path)
+        {
+            await _site.PostAsync(context);
         }
         else if (request.Method == "GET" && path == AdminPaths.Page)
         {
-            await TellAsync(context, await _page.ShowAsync(context.RequestAborted));
+            SeedAnswer shown = await _page.ShowAsync(context.RequestAborted);
+            await TellAsync(context, _site is null ? shown : shown with { Body = SitePage.WithLink(shown.Body) });
         }
         else if (IsOfPage(request.Method, path))
         {
@@ -114,16 +126,16 @@ internal sealed class PageRelay : IDisposable
         await TellAsync(context, await _page.AskAsync(new HttpMethod(context.Request.Method), target, body, context.RequestAborted));
     }
 
-    private static Task RefuseAsync(HttpContext context, string sentence, int status = 403) =>
+    private Task RefuseAsync(HttpContext context, string sentence, int status = 403) =>
         TellAsync(context, new SeedAnswer(status, "text/plain; charset=utf-8", null, Encoding.UTF8.GetBytes(sentence)));
 
-    private static async Task TellAsync(HttpContext context, SeedAnswer answer)
+    private async Task TellAsync(HttpContext context, SeedAnswer answer)
     {
         context.Response.StatusCode = answer.Status;
         context.Response.ContentType = answer.ContentType;
         context.Response.ContentLength = answer.Body.Length;
         context.Response.Headers.CacheControl = "no-store";
-        context.Response.Headers.ContentSecurityPolicy = answer.Policy;
+        context.Response.Headers.ContentSecurityPolicy = _site is null ? answer.Policy : SitePage.Confine(answer.Policy);
         context.Response.Headers.XContentTypeOptions = "nosniff";
         await context.Response.Body.WriteAsync(answer.Body, context.RequestAborted);
     }

@@ -21,6 +21,19 @@ internal static class ConfigurationLoader
         Environment = Environment.GetEnvironmentVariable,
     }));
 
+    /// <summary>
+    /// As <see cref="Load"/>, for a reader of a few settings. It does not need the environment variables of the others, such as a database
+    /// password. Pass each text that is read through <see cref="Resolved"/>.
+    /// </summary>
+    public static ConfigSection LoadPart(string path, IReadOnlyList<string> settings) => new(HoconDocument.ParseFile(
+        path, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable, KeepsUndefined = true }));
+
+    /// <summary>A setting's text after <see cref="LoadPart"/>.</summary>
+    /// <exception cref="HoconException">It depends on a variable that is not set.</exception>
+    public static string Resolved(ConfigSection section, string name, string text) => text.IndexOf("${", StringComparison.Ordinal) is >= 0 and var at
+        ? throw section.Error(name, $"found {text[at..]}, but no setting or environment variable has that name; set the variable.")
+        : text;
+
     /// <summary>A path in a file is relative to that file; one given on the command line to the current folder.</summary>
     internal static string DirectoryOf(HoconOrigin origin) =>
         origin.Line > 0 && origin.File.Length > 0 ? Path.GetDirectoryName(origin.File) ?? "" : "";

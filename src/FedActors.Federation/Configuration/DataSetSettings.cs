@@ -51,12 +51,14 @@ internal static class DataSetSettings
         + "ledgers, in node.state/data-sets/NAME.",
         "sections by name", "{}", []);
 
+    public static string[] NamesIn(ConfigSection node) => KeysOf(node, Name);
+
     /// <summary>Reads <c>node.data-sets</c>; the node's own rules must have been read.</summary>
     public static NodeOptions Read(ConfigSection node, NodeOptions options)
     {
         ConfigSection all = node.Section(Name);
         var sets = new List<NamedDataSet>();
-        foreach (string name in KeysOf(node, Name))
+        foreach (string name in NamesIn(node))
         {
             if (name.Length is 0 or > NameLengthMax || !name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
                 || sets.Select(set => set.Name).Append(SiteRequest.DefaultDataSet).Contains(name, StringComparer.OrdinalIgnoreCase))

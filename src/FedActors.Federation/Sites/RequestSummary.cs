@@ -14,7 +14,7 @@ internal static class RequestSummary
             ("Asked by", $"{asker} of the federation {request.Federation}"),
             ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set" : $"the data set {request.DataSet}"),
             ("Rows", Rows(request)),
-            ("Columns", request.Columns is { } columns ? $"predicts {request.Label} from {string.Join(", ", columns)}" : "the data are not a table"),
+            ("Columns", Columns(request)),
             ("Method", Method(run.Method)),
             ("Protection", string.Join("; ", Protection(run.Protection))),
             ("What leaves", string.Join("; ", Leaving(request))),
@@ -28,11 +28,16 @@ internal static class RequestSummary
             + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
     }
 
+    private static string Columns(SiteRequest request) => request.Columns is not { } columns ? "the data are not a table"
+        : $"predicts {request.Label}{(request.Description.Data.Regression == true ? ", as a number," : "")} from {string.Join(", ", columns)}";
+
     private static string Method(RunMethod method)
     {
         string work = method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
-        return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)} with the strategy {method.Strategy}, "
-            + $"for up to {Figures.Count(method.Rounds, "round")} of {work}";
+        string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden } ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
+        return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)}{layers} with the strategy {method.Strategy}, "
+            + $"for up to {Figures.Count(method.Rounds, "round")} of {work}{(method.BatchSize > 0 ? $" in batches of {method.BatchSize} rows" : "")}"
+            + (method.BestBy is { } measure ? $"; keeps the model with the best {measure}" : "");
     }
 
     private static IEnumerable<string> Protection(RunProtection protection)
@@ -40,6 +45,12 @@ internal static class RequestSummary
         yield return protection.IsMasked
             ? $"updates are masked, so the seed sees only sums over {Math.Max(protection.UploadsMin, protection.Masks?.SurvivorsMin ?? 0)} or more sites"
             : "updates are not masked, so the seed sees this site's own update";
+        yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {protection.UploadsMin}";
+        if (protection.ClipNorm is { } bound)
+        {
+            yield return $"updates are clipped to a norm of {bound}";
+        }
+
         yield return protection switch
         {
             { Privacy: { NoiseMultiplier: > 0 } site } => $"differential privacy for the whole site, epsilon at most {site.EpsilonMax} at delta {site.Delta}",

@@ -8,7 +8,7 @@ namespace FedActors.Hocon.Resolution;
 /// computed looks only at what was assigned before that value: this one rule gives the specification's self reference
 /// (<c>path = ${path}":/more"</c>), and where nothing was assigned before, a cycle.
 /// </remarks>
-internal sealed class Resolver(ObjectNode root, Func<string, string?>? environment)
+internal sealed class Resolver(ObjectNode root, Func<string, string?>? environment, bool keepsUndefined = false)
 {
     // Each level costs a few hundred bytes of stack; this leaves most of a small thread's 1 MiB free.
     private const int DepthMax = 400;
@@ -183,6 +183,8 @@ internal sealed class Resolver(ObjectNode root, Func<string, string?>? environme
         isCycle |= view == View.Cycle;
         if (view.IsAbsent && reference.SeesEnvironment && Variable(string.Join('.', reference.Target.Names)) is { } text)
             view = text;
+        if (view.IsAbsent && !reference.Optional && keepsUndefined && !isCycle)
+            view = View.Of(new HoconScalar(HoconKind.String, $"${{{string.Join('.', reference.Target.Names)}}}", reference.Origin));
         if (view.IsAbsent && !reference.Optional)
             throw isCycle ? CycleError(reference) : UndefinedError(reference);
         _following.RemoveAt(_following.Count - 1);

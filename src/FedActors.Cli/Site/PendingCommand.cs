@@ -1,0 +1,40 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Cli.Site;
+
+/// <summary><c>fedactors site pending</c>: the request that waits for a person, in plain words.</summary>
+internal static class PendingCommand
+{
+    public static Command Build()
+    {
+        Option<bool> all = Options.Flag("--all", "Also list the other requests, with who decided what and when.");
+        return new DocumentedCommand("pending", "Show the run that waits for this site's approval: who asks, for which data, and what would leave.",
+            "fedactors site pending --kit kits/anna", "fedactors site pending --kit kits/anna --all --json") { all }.AtSite((site, parsed) =>
+        {
+            IReadOnlyList<RequestStatus> requests = site.Requests();
+            RequestStatus? current = requests.FirstOrDefault(request => request.IsCurrent);
+            RequestStatus[]? others = parsed.GetValue(all) ? [.. requests.Where(request => !request.IsPending)] : null;
+            string? noEffect = site.NoEffect(current?.Request.DataSet);
+            JsonAnswer.Print(
+                parsed,
+                () => new JsonObject()
+                    .And("manualApproval", noEffect is null)
+                    .And("pending", JsonAnswer.List(requests.Where(request => request.IsPending), request => RequestText.Json(request, site)))
+                    .And("others", others is null ? null : JsonAnswer.List(others, request => RequestText.Json(request, site))),
+                Lines(parsed, current, others).Concat(noEffect is null ? [] : ["", noEffect]));
+        });
+    }
+
+    private static IEnumerable<string> Lines(ParseResult parsed, RequestStatus? current, RequestStatus[]? others)
+    {
+        IEnumerable<string> pending = current is not { IsPending: true } ? ["No request is waiting for a decision."] :
+        [
+            .. RequestText.Lines(current),
+            "",
+            $"To approve: {SiteCommand.LineFor(parsed, "approve", current)}",
+            $"To reject:  {SiteCommand.LineFor(parsed, "reject", current)}",
+        ];
+        IEnumerable<RequestStatus> listed = others ?? (current is { IsPending: false } ? [current] : []);
+        return listed.Any() ? [.. pending, "", .. listed.Select(RequestText.Title)] : pending;
+    }
+}

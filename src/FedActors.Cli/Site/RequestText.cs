@@ -1,0 +1,49 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Cli.Site;
+
+/// <summary>A request as the site's commands print it.</summary>
+internal static class RequestText
+{
+    private const int HeadingWidth = 13;
+
+    public static string Title(RequestStatus status) => SiteText.Line(
+        $"Request {status.ShortDigest} of run {status.Run}{(status is { IsCurrent: true, IsPending: false } ? " (current)" : "")}: {status.Standing}");
+
+    public static IEnumerable<string> Lines(RequestStatus status)
+    {
+        yield return Title(status);
+        IReadOnlyList<(string Heading, string Before)> changes = status.Changes();
+        foreach ((string heading, string text) in RequestSummary.Of(status.Request))
+        {
+            yield return $"  {heading,-HeadingWidth}{SiteText.Line(text)}";
+            foreach ((_, string before) in changes.Where(change => change.Heading == heading))
+            {
+                yield return $"  {"  before",-HeadingWidth}{SiteText.Line(before)}";
+            }
+        }
+
+        if (status.ChangeNotice() is { } notice)
+        {
+            yield return notice;
+        }
+    }
+
+    public static JsonObject Json(RequestStatus status, SiteRecords site) => new JsonObject()
+        .And("run", status.Run)
+        .And("digest", status.Digest)
+        .And("state", status.State)
+        .And("current", status.IsCurrent)
+        .And("dataSet", status.Request.DataSet)
+        .And("manualApproval", site.NoEffect(status.Request.DataSet) is null)
+        .And("by", status.Decision?.By)
+        .And("time", status.Decision?.Time)
+        .And("reason", status.Decision?.Reason)
+        .And("summary", Headings(RequestSummary.Of(status.Request)))
+        .And("earlier", status.Earlier is not { } earlier ? null
+            : new JsonObject { ["digest"] = earlier.Digest, ["state"] = earlier.State, ["changed"] = Headings(status.Changes()) })
+        .And("request", JsonSerializer.SerializeToNode(status.Request, AgreementJson.Default.SiteRequest));
+
+    private static JsonObject Headings(IEnumerable<(string Heading, string Text)> parts) =>
+        new(parts.Select(part => KeyValuePair.Create(part.Heading, (JsonNode?)part.Text)));
+}

@@ -1,0 +1,111 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Cli.Site;
+
+/// <summary><c>fedactors site log</c>: each request, each decision and everything that left. All forms are streamed.</summary>
+internal static class SiteLogCommand
+{
+    private const int BufferBytes = 1 << 16;
+
+    private static readonly string[] TimeFormats =
+        ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mmK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss 'UTC'"];
+
+    public static Command Build()
+    {
+        Option<string?> run = Options.Text("--run", "NAME", "Only this run, with its column statistics and test scores.");
+        Option<string?> since = Options.Text("--since", "TIME", "Only from this time on: 2030-03-01, 2030-03-01T14:30 (UTC), or an age: 90m, 12h, 7d.");
+        Option<int?> last = Options.Count("--last", "Only so many of the newest entries.");
+        Option<string?> csv = Options.Text("--csv", "FILE", "Export all fields as CSV to this file; - is standard output.");
+        return new DocumentedCommand("log", "Show the site's record: each request, the decision on it, and the values that left.",
+            "fedactors site log --kit kits/anna --last 20", "fedactors site log --kit kits/anna --run heart-study --csv left.csv")
+        {
+            run, since, last, csv,
+        }.AtSite((site, parsed) =>
+        {
+            var query = new SiteLogQuery
+            {
+                Run = parsed.GetValue(run), Last = parsed.GetValue(last),
+                Since = parsed.GetValue(since) is { } time ? TimeOf(time, DateTimeOffset.UtcNow) : null,
+            };
+            long count = 0, damaged = 0;
+            IEnumerable<SiteLogEntry> entries = query.Read(site.State).Select(entry =>
+            {
+                (count, damaged) = (count + 1, damaged + (entry.Event == SiteLogEvent.Damaged ? 1 : 0));
+                return entry;
+            });
+            switch (parsed.GetValue(csv))
+            {
+                case "-" when parsed.WantsJson:
+                    throw new UsageException("--csv - and --json both want standard output; name a file for --csv, or leave one out.");
+                case "-":
+                    Write(Console.OpenStandardOutput(), SiteLogCsv.Lines(entries));
+                    break;
+                case { } file:
+                    Write(Create(file, site), SiteLogCsv.Lines(entries));
+                    JsonAnswer.Print(parsed, () => new JsonObject { ["file"] = file, ["entries"] = count, ["damaged"] = damaged },
+                        $"Wrote {count} {(count == 1 ? "entry" : "entries")} to {SiteText.Visible(file)}.");
+                    break;
+                default:
+                    Write(Console.OpenStandardOutput(), parsed.WantsJson ? Json(entries) : Text(entries));
+                    break;
+            }
+
+            ErrorLine.Warn(damaged > 0 ? [$"{Figures.Count((int)damaged, "line")} of {SiteLog.PathIn(site.State)} cannot be read."] : []);
+            ErrorLine.Warn(count == damaged && UnknownRun(site, query.Run) is { } unknown ? [unknown] : []);
+        });
+    }
+
+    /// <summary>A time, in UTC unless it names its offset, or an age.</summary>
+    public static DateTimeOffset TimeOf(string text, DateTimeOffset now)
+    {
+        if (text is [.. var digits, var unit and ('s' or 'm' or 'h' or 'd')] && uint.TryParse(digits, out uint age))
+        {
+            double seconds = age * unit switch { 's' => 1.0, 'm' => 60, 'h' => 3600, _ => 86_400 };
+            return now.AddSeconds(-Math.Min(seconds, now.ToUnixTimeSeconds()));
+        }
+
+        return DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time
+            : throw new UsageException($"--since is '{text}'; wanted is a date (2030-03-01), a time (2030-03-01T14:30, in UTC) or an age (90m, 12h, 7d).");
+    }
+
+    private static IEnumerable<string> Text(IEnumerable<SiteLogEntry> entries) =>
+        entries.SelectMany(Lines).DefaultIfEmpty("No entries.").Select(line => $"{line}\n");
+
+    private static IEnumerable<string> Lines(SiteLogEntry entry)
+    {
+        string run = entry.Run is null ? "" : $"{entry.Run}: ", details = SiteText.Details(entry) is { Length: > 0 } some ? $" ({some})" : "";
+        string head = $"{SiteText.Time(entry.Time)}  {SiteText.Event(entry),-13}  {SiteText.Line($"{run}{entry.Summary}{details}")}";
+        return entry.Values is { } values ? SiteText.Values(values).Select(line => $"    {line}").Prepend(head) : [head];
+    }
+
+    private static IEnumerable<string> Json(IEnumerable<SiteLogEntry> entries) => entries
+        .Select((entry, i) => $"{(i > 0 ? "," : "")}\n{JsonSerializer.Serialize(entry, SiteJson.Default.SiteLogEntry)}")
+        .Prepend("{\"entries\":[").Append("\n]}\n");
+
+    private static FileStream Create(string file, SiteRecords site)
+    {
+        OutputPlace.RequireFile("--csv", file);
+        string state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.State)) + Path.DirectorySeparatorChar;
+        return File.Exists(file) && Path.GetFullPath(file).StartsWith(state, StringComparison.Ordinal) && !file.EndsWith(".csv", StringComparison.Ordinal)
+            ? throw new UsageException($"--csv is {file}, which is one of the node's own records; name another file.")
+            : File.Create(file);
+    }
+
+    private static void Write(Stream stream, IEnumerable<string> pieces)
+    {
+        using var output = new StreamWriter(stream, bufferSize: BufferBytes);
+        foreach (string piece in pieces)
+        {
+            output.Write(piece);
+        }
+    }
+
+    /// <summary>A mistyped name must not read as if nothing had left.</summary>
+    private static string? UnknownRun(SiteRecords site, string? name)
+    {
+        string[] runs = name is null ? [] : [.. SiteLog.Read(site.State).Select(entry => entry.Run).OfType<string>().Distinct()];
+        return name is null || runs.Contains(name) || runs.Select(SiteLogQuery.MainRun).Contains(name) ? null : SiteText.Line(
+            $"the log has no run named '{name}'. Its runs: {string.Join(", ", runs.Select(SiteLogQuery.MainRun).Distinct().DefaultIfEmpty("none"))}.");
+    }
+}

@@ -1,0 +1,42 @@
+using System.Net;
+
+namespace FedActors.Export.SitePages;
+
+/// <summary>Markup from an interpolated string. Every value is escaped unless it is markup itself, so none can be forgotten.</summary>
+[InterpolatedStringHandler]
+internal readonly struct Html
+{
+    private readonly StringBuilder? _text;
+
+    public Html(int literalLength, int formattedCount) => _text = new StringBuilder(literalLength + (16 * formattedCount));
+
+    public static Html Of(Html markup) => markup;
+
+    /// <summary>Text that is part of the program, such as its style sheet.</summary>
+    public static Html Trusted(string markup)
+    {
+        var html = new Html(markup.Length, 0);
+        html.AppendLiteral(markup);
+        return html;
+    }
+
+    public static Html If(bool isShown, Html markup) => isShown ? markup : default;
+
+    public void AppendLiteral(string markup) => _text!.Append(markup);
+
+    public void AppendFormatted(string? text) => _text!.Append(WebUtility.HtmlEncode(SiteText.Visible(text ?? "")));
+
+    public void AppendFormatted(int? number) => AppendFormatted(number?.ToString(CultureInfo.InvariantCulture));
+
+    public void AppendFormatted(Html markup) => _text!.Append(markup._text);
+
+    public void AppendFormatted(IEnumerable<Html> parts)
+    {
+        foreach (Html part in parts)
+        {
+            AppendFormatted(part);
+        }
+    }
+
+    public override string ToString() => _text?.ToString() ?? "";
+}

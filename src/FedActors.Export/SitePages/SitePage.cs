@@ -1,0 +1,153 @@
+using Microsoft.AspNetCore.Http;
+
+namespace FedActors.Export.SitePages;
+
+/// <summary>
+/// A site's own page: its requests and its log, from the node's files. It lies beside the run's page, which a seed supplies. The caller
+/// decides who may see it. Safe for many threads.
+/// </summary>
+/// <param name="name">The site's name in its certificate.</param>
+/// <param name="mayDecide">Whether the page has buttons; it is read-only otherwise.</param>
+internal sealed class SitePage(SiteRecords site, string name, string federation, bool mayDecide)
+{
+    public const string Path = "/site", CsvPath = "/site-log.csv", VersionPath = "/site-version";
+
+    private const int EntriesUsual = 100, EntriesMax = 10_000;
+
+    private readonly string? _token = mayDecide ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)) : null;
+
+    /// <summary>The addresses that <see cref="GetAsync"/> answers.</summary>
+    public static IReadOnlyList<string> Paths { get; } = [Path, CsvPath, VersionPath];
+
+    /// <summary>
+    /// The content security policy for anything from a seed that is served beside this page. A seed's script shares the origin, so it must
+    /// not open this page in a window, frame or worker, or send a form. <see cref="IsFromScript"/> stops it from fetching the page.
+    /// </summary>
+    public static string Confine(string? policy) =>
+        $"sandbox allow-scripts allow-same-origin; frame-src 'none'; worker-src 'none'; object-src 'none'{(policy is null ? "" : $", {policy}")}";
+
+    /// <summary>The run's page, or the notice that no seed answers, with a link to this page. Seeds do not know of it.</summary>
+    public static byte[] WithLink(byte[] runPage)
+    {
+        int at = runPage.AsSpan().IndexOf("<main>"u8) is >= 0 and var main ? main + "<main>".Length : runPage.AsSpan().IndexOf("<h1"u8);
+        return at < 0 ? runPage : [.. runPage[..at], .. "<p><a href=\"site\">This site's requests and log</a></p>"u8, .. runPage[at..]];
+    }
+
+    /// <param name="path">One of <see cref="Paths"/>.</param>
+    public Task GetAsync(HttpContext context, string path) => AnswerAsync(context, isOpenToScripts: path == VersionPath, () =>
+    {
+        IQueryCollection asked = context.Request.Query;
+        var query = new SiteLogQuery { Run = asked["run"] is [{ Length: > 0 } run] ? run : null, HidesRounds = asked["rounds"] == "hide" };
+        int last = int.TryParse(asked["last"], CultureInfo.InvariantCulture, out int wanted) ? Math.Clamp(wanted, 1, EntriesMax) : EntriesUsual;
+        return path switch
+        {
+            CsvPath => DownloadAsync(context, query),
+            VersionPath => TextAsync(context, StatusCodes.Status200OK, VersionOf(site.Requests())),
+            _ => ShowAsync(context, query with { Last = last }, problem: null),
+        };
+    });
+
+    /// <summary>Takes a form of the page. The decision binds the digest that the form was shown with.</summary>
+    public Task PostAsync(HttpContext context) => AnswerAsync(context, isOpenToScripts: false, async () =>
+    {
+        IFormCollection form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted) : FormCollection.Empty;
+        if (_token is null || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes($"{form["token"]}"), Encoding.UTF8.GetBytes(_token)))
+        {
+            await TextAsync(context, StatusCodes.Status403Forbidden, "This form is not from the present page. Load the page again.");
+        }
+        else if (Decide(form) is { } problem)
+        {
+            context.Response.StatusCode = StatusCodes.Status409Conflict;
+            await ShowAsync(context, new SiteLogQuery { Last = EntriesUsual }, $"Nothing was recorded: {problem}");
+        }
+        else
+        {
+            context.Response.StatusCode = StatusCodes.Status303SeeOther;
+            context.Response.Headers.Location = Path[1..];
+        }
+    });
+
+    /// <summary>Browsers say whether a request opens a page, and scripts cannot change these headers.</summary>
+    private static bool IsFromScript(HttpRequest request) =>
+        request.Headers.ContainsKey("Sec-Fetch-Site") && request.Headers["Sec-Fetch-Mode"] != "navigate";
+
+    private static string VersionOf(IEnumerable<RequestStatus> requests) => Sha256Digest.Of(Encoding.UTF8.GetBytes(
+        string.Concat(requests.Select(request => $"{request.Digest}{request.State}{request.IsCurrent}")))).ToString();
+
+    private static Task TextAsync(HttpContext context, int status, string text)
+    {
+        (context.Response.StatusCode, context.Response.ContentType) = (status, "text/plain; charset=utf-8");
+        return context.Response.WriteAsync(text, context.RequestAborted);
+    }
+
+    private static async Task AnswerAsync(HttpContext context, bool isOpenToScripts, Func<Task> answer)
+    {
+        IHeaderDictionary headers = context.Response.Headers;
+        (headers.CacheControl, headers.XContentTypeOptions, headers.ContentSecurityPolicy) = ("no-store", "nosniff", SitePageAssets.Policy);
+        headers["Cross-Origin-Opener-Policy"] = "same-origin";
+        try
+        {
+            await (isOpenToScripts || !IsFromScript(context.Request) ? answer()
+                : TextAsync(context, StatusCodes.Status403Forbidden, "The site's page is for people; scripts of other pages may not read it."));
+        }
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException && !context.Response.HasStarted)
+        {
+            headers.ContentDisposition = default;
+            await TextAsync(context, StatusCodes.Status500InternalServerError, $"The site's records cannot be used: {error.Message}");
+        }
+    }
+
+    /// <returns>Why the decision was not recorded; null if it was.</returns>
+    private string? Decide(IFormCollection form)
+    {
+        RequestStatus? request = site.Requests().FirstOrDefault(request => request.Digest == form["digest"]);
+        Verdict? wanted = $"{form["verdict"]}" switch
+        {
+            "approve" => Verdict.Approved, "reject" => Verdict.Rejected, "withdraw" => Verdict.Withdrawn, _ => null,
+        };
+        string by = $"{form["by"]}";
+        if (wanted is not { } verdict || string.IsNullOrWhiteSpace(by))
+        {
+            return "a decision needs your name and one of the buttons.";
+        }
+
+        if (request is null || (verdict != Verdict.Withdrawn && !request.IsCurrent))
+        {
+            return "the request that you saw has changed or ended. The page now shows the present state; read it before you decide.";
+        }
+
+        if (!request.Allows(verdict))
+        {
+            return $"the request is {request.State}, so there is no approval to withdraw.";
+        }
+
+        site.Decide(request, verdict, by, form["reason"], DateTimeOffset.UtcNow);
+        return null;
+    }
+
+    private Task ShowAsync(HttpContext context, SiteLogQuery query, string? problem)
+    {
+        string? absent = site.Exists() ? null : "The node has not run yet, or runs with another node.state than this page.";
+        IReadOnlyList<RequestStatus> requests = site.Requests();
+        SiteLogEntry[] entries = [.. query.Read(site.State)];
+        string? noEffect = site.NoEffect(requests.FirstOrDefault(request => request.IsCurrent)?.Request.DataSet);
+        var view = new SitePageView(name, federation, requests, query, entries)
+        {
+            Problem = problem, Notes = [.. new[] { noEffect, absent }.OfType<string>()], Token = _token, Version = VersionOf(requests),
+            More = entries.Length == query.Last && query.Last < EntriesMax ? Math.Min(10 * entries.Length, EntriesMax) : null,
+        };
+        context.Response.ContentType = "text/html; charset=utf-8";
+        return context.Response.WriteAsync(view.Render(), context.RequestAborted);
+    }
+
+    private async Task DownloadAsync(HttpContext context, SiteLogQuery query)
+    {
+        _ = site.Exists();
+        context.Response.ContentType = "text/csv; charset=utf-8";
+        context.Response.Headers.ContentDisposition = "attachment; filename=\"site-log.csv\"";
+        foreach (string[] lines in SiteLogCsv.Lines(query.Read(site.State)).Chunk(EntriesUsual))
+        {
+            await context.Response.WriteAsync(string.Concat(lines), context.RequestAborted);
+        }
+    }
+}

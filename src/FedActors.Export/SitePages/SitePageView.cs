@@ -1,0 +1,144 @@
+using static FedActors.Export.SitePages.Html;
+
+namespace FedActors.Export.SitePages;
+
+/// <summary>The site's page at one moment. It never changes by itself, so a button always belongs to the text beside it.</summary>
+/// <param name="Entries">What <paramref name="Query"/> has found, oldest first.</param>
+internal sealed record SitePageView(
+    string Name, string Federation, IReadOnlyList<RequestStatus> Requests, SiteLogQuery Query, IReadOnlyList<SiteLogEntry> Entries)
+{
+    /// <summary>Why the last decision was not recorded.</summary>
+    public string? Problem { get; init; }
+
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The secret that forms send back; null for a read-only page.</summary>
+    public string? Token { get; init; }
+
+    /// <summary>Changes with the requests and decisions; the script compares it.</summary>
+    public required string Version { get; init; }
+
+    /// <summary>How many entries the link to older ones asks for; null for no such link.</summary>
+    public int? More { get; init; }
+
+    private string Filter => $"run={Uri.EscapeDataString(Query.Run ?? "")}{(Query.HidesRounds ? "&rounds=hide" : "")}";
+
+    public string Render()
+    {
+        RequestStatus? current = Requests.FirstOrDefault(request => request.IsCurrent);
+        RequestStatus[] earlier = [.. Requests.Where(request => request is { IsCurrent: false, Decision: not null }).Reverse()];
+        bool waits = current is { IsPending: true };
+        return Of($"""
+            <!doctype html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <title>{(waits ? "⚠ " : "")}Site {Name}</title>
+            <link rel="icon" href="data:,">
+            <style>{Trusted(SitePageAssets.Style)}</style>
+            </head>
+            <body data-version="{Version}">
+            <main>
+            <header>
+              <div class="top"><h1>Site {Name}</h1><a href="./">The run's progress</a></div>
+              <p class="soft">Federation {Federation}. From this site's own records, as of {SiteText.Time(DateTimeOffset.UtcNow)}.</p>
+            </header>
+            {If(Problem is not null, $"""<section class="notice bad" role="alert"><p>{Problem}</p></section>""")}
+            {Notes.Select(note => Of($"""<section class="notice"><p>{note}</p></section>"""))}
+            {If(!waits, $"<section><p>No request is waiting for a decision.</p></section>")}
+            {(current is null ? default : Current(current))}
+            {If(earlier.Length > 0, $"""<section id="earlier"><h2>Earlier requests</h2>{earlier.Select(Earlier)}</section>""")}
+            {Log()}
+            <p id="stale" role="status" hidden>The requests have changed. <a href="site">Show the present ones</a></p>
+            </main>
+            <script>{Trusted(SitePageAssets.Script)}</script>
+            </body>
+            </html>
+            """).ToString();
+    }
+
+    private static Html Badge(RequestStatus status) => $"""<span class="state {status.State}">{status.State}</span>""";
+
+    private static Html Summary(RequestStatus status)
+    {
+        Dictionary<string, string> before = status.Changes().ToDictionary();
+        IEnumerable<Html> parts = RequestSummary.Of(status.Request).Select(part => before.TryGetValue(part.Heading, out string? text)
+            ? Of($"""<dt class="changed">{part.Heading} (changed)</dt><dd>{SiteText.Line(part.Text)}<small>before: {SiteText.Line(text)}</small></dd>""")
+            : Of($"<dt>{part.Heading}</dt><dd>{SiteText.Line(part.Text)}</dd>"));
+        return $"""<dl>{parts}<dt>Digest</dt><dd><code title="{status.Digest}">{status.ShortDigest}</code></dd></dl>""";
+    }
+
+    private static Html Row(SiteLogEntry entry)
+    {
+        IEnumerable<Html> values = (entry.Values is { } left ? SiteText.Values(left) : []).Select(line => Of($"{line}\n"));
+        return $"""
+            <tr class="{SettingType.Kebab(entry.Event)}"><td>{SiteText.Time(entry.Time)}</td><td>{SiteText.Event(entry)}</td><td>{entry.Run}</td>
+            <td>{SiteText.Line(entry.Summary)}<small>{SiteText.Details(entry)}</small>{If(entry.Values is not null, $"<pre>{values}</pre>")}</td></tr>
+            """;
+    }
+
+    private Html Current(RequestStatus status) => $"""
+        <section id="current" class="{status.State}">
+          <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {status.Run}</h2>{Badge(status)}</div>
+          {If(!status.IsPending, $"""<p class="soft">{status.Standing}</p>""")}
+          {If(status.Earlier is not null, $"""<p class="changed">{status.ChangeNotice()}</p>""")}
+          {Summary(status)}
+          {Form(status)}
+        </section>
+        """;
+
+    private Html Earlier(RequestStatus status) => $"""
+        <details><summary>{Badge(status)} <b>{status.Run}</b> <span class="soft">{status.Standing}</span></summary>{Summary(status)}</details>
+        {If(status.IsApproved && Token is not null, Form(status))}
+        """;
+
+    private Html Form(RequestStatus status)
+    {
+        if (Token is null)
+        {
+            string command = $"fedactors site {(status.IsApproved ? "withdraw" : "approve")} {status.ShortDigest} --kit DIR";
+            return $"""<p class="soft">This page is read-only. Decide at the node's machine, for example with <code>{command}</code>.</p>""";
+        }
+
+        // Enter in a field presses the form's first button, which is disabled so that nothing is decided by accident.
+        return $"""
+            <form method="post" action="site">
+              <button disabled hidden></button>
+              <input type="hidden" name="token" value="{Token}"><input type="hidden" name="digest" value="{status.Digest}">
+              <label>Your name <input name="by" value="{Environment.UserName}" required></label>
+              <label class="grow">Reason (optional; it stays at this site) <input name="reason"></label>
+              {If(!status.IsApproved, $"""<button name="verdict" value="approve" class="approve">Approve</button>""")}
+              {If(status.IsPending, $"""<button name="verdict" value="reject">Reject</button>""")}
+              {If(status.IsApproved, $"""<button name="verdict" value="withdraw">Withdraw</button>""")}
+            </form>
+            """;
+    }
+
+    private Html Log()
+    {
+        IEnumerable<Html> runs = Requests.Select(request => request.Run).Concat(Entries.Select(entry => entry.Run).OfType<string>())
+            .Select(SiteLogQuery.MainRun).Distinct().Select(run => Of($"""<option value="{run}"></option>"""));
+        return $"""
+            <section id="log">
+              <div class="top"><h2>Log: requests, decisions and what left</h2><a href="site-log.csv?{Filter}">Download as CSV</a></div>
+              <form action="site#log">
+                <label>Run <input name="run" type="search" list="runs" value="{Query.Run}" placeholder="all runs"></label><datalist id="runs">{runs}</datalist>
+                <label class="check"><input type="checkbox" name="rounds" value="hide"{If(Query.HidesRounds, $" checked")}> Hide training rounds</label>
+                <button>Show</button>
+              </form>
+              {If(Entries.Count == 0, $"<p>No entries{(Query.Run is null ? "" : $" of a run named {Query.Run}")}.</p>")}
+              {If(Entries.Count > 0, $"""
+                  <table>
+                  <thead><tr><th scope="col">Time, newest first</th><th scope="col">Event</th><th scope="col">Run</th><th scope="col">What</th></tr></thead>
+                  <tbody>{Entries.Reverse().Select(Row)}</tbody>
+                  </table>
+                  """)}
+              {If(Entries.Count == Query.Last, $"""
+                  <p class="soft">These are the newest {Entries.Count} entries; the CSV file has all.
+                  {If(More is not null, $"""<a href="site?{Filter}&amp;last={More}#log">Show more</a>""")}</p>
+                  """)}
+            </section>
+            """;
+    }
+}
