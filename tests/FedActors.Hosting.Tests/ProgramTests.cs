@@ -6,6 +6,8 @@ using FedActors.Cluster.Membership;
 using FedActors.Cluster.Messages;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
+using FedActors.Federation.Configuration;
+using FedActors.Federation.Sites;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.Extensions.Configuration;
@@ -46,6 +48,30 @@ public sealed class ProgramTests
         Assert.Equal(HttpStatusCode.Forbidden, closed.StatusCode);
         Assert.Contains("RequireAuthorization", await closed.Content.ReadAsStringAsync(Cancellation), StringComparison.Ordinal);
         Assert.Equal(HttpStatusCode.Forbidden, (await browser.GetAsync("/closed/v1/page", Cancellation)).StatusCode);
+    }
+
+    [Fact]
+    public async Task A_web_application_shows_its_sites_records_read_only_and_without_a_seed()
+    {
+        await using var federation = new Federation();
+        WebApplication app = await federation.WebAsync("anna", 0, new Constant(), "node.policy.approval = manual");
+        var approvals = new Approvals(app.Services.GetRequiredService<MemberPage>().Terms!.Site!.State);
+        var request = new SiteRequest("hospitals", RunDescription.Of(FederationSettings.Defaults) with { Run = "heart" }, "default", 5, default);
+        approvals.Submit(request);
+        approvals.Decide(request, Verdict.Approved, "weber", null, DateTimeOffset.UtcNow);
+        using var browser = new HttpClient { BaseAddress = new Uri(app.Urls.Single()) };
+
+        string page = await browser.GetStringAsync("/training/site/", Cancellation);
+        Assert.All(["Site anna", "heart", "approved by weber", "read-only"], words => Assert.Contains(words, page, StringComparison.Ordinal));
+        Assert.DoesNotMatch("method=\"post\"|no effect", page);
+        Assert.Equal(HttpStatusCode.MethodNotAllowed, (await browser.PostAsync("/training/site", null, Cancellation)).StatusCode);
+        Assert.Contains("approved by weber", await browser.GetStringAsync("/training/site-log.csv", Cancellation), StringComparison.Ordinal);
+        HttpResponseMessage run = await browser.GetAsync("/training/", Cancellation);
+        Assert.Contains("href=\"site\"", await run.Content.ReadAsStringAsync(Cancellation), StringComparison.Ordinal);
+        foreach (string path in (string[])["/closed/site", "/closed/site-log.csv", "/closed/site-version"])
+        {
+            Assert.Equal(HttpStatusCode.Forbidden, (await browser.GetAsync(path, Cancellation)).StatusCode);
+        }
     }
 
     [Fact]
