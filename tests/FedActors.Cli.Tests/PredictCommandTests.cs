@@ -98,6 +98,26 @@ public sealed class PredictCommandTests : IDisposable
     }
 
     [Fact]
+    public void Predict_fails_if_it_scores_no_row_and_still_says_why_for_each()
+    {
+        File.WriteAllText(_directory["new.csv"], "id;ward;crp\n1;;\n2;a;high\n3;;NA\n");
+        CliOutcome table = Predict("--to", "p.csv"), json = Predict("--json");
+
+        Assert.Equal((3, 3), (table.Code, json.Code));
+        Assert.Contains("no row could be scored", table.Errors, StringComparison.Ordinal);
+        Assert.EndsWith("the row has no value in any column of the model", File.ReadAllLines(_directory["p.csv"])[1], StringComparison.Ordinal);
+        Assert.Equal(3, JsonDocument.Parse(json.Output).RootElement.GetProperty("unscored").GetInt32());
+    }
+
+    [Fact]
+    public void Data_show_escapes_a_line_break_in_the_lines_to_paste()
+    {
+        File.WriteAllText(_directory["north.csv"], "\"Weight\n(kg)\",ill\n70.5,no\n81,yes\n64,no\n");
+
+        Assert.Contains("name = \"Weight\\n(kg)\"", CliProcess.Run(_directory.Path, "data", "show", "north.csv", "--label", "ill").Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Words_that_the_model_does_not_know_are_warned_of_until_somebody_maps_them()
     {
         File.WriteAllText(_directory["new.csv"], "id;ward;crp\n1;north;7,5\n2;south;0,5\n");

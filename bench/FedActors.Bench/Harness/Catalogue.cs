@@ -60,6 +60,8 @@ internal static class Catalogue
         new("cluster-smoke", "two nodes and three rounds, three members: whether the cluster's benchmarks work at all", SmokeBench.Run, MembersBench.Few),
         new("tables", "reading a million rows of 30 columns, and 60,000 columns", TableBench.Long, TableBench.Wide),
         new("tables-sql", "a million rows of 30 columns from PostgreSQL, beside COPY to a file and the same table as CSV", SqlBench.Postgres),
+        new("tables-limits", "refusing a 2 GB decompression bomb and a line of 200 MB",
+            TableLimitsBench.ZeroBytes, TableLimitsBench.ZeroRows, TableLimitsBench.FirstLine, TableLimitsBench.LaterLine, TableLimitsBench.ManyFields),
         new("hocon", "reading a configuration of a megabyte", HoconBench.Run),
     ];
 

@@ -68,6 +68,11 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
             return Read(meant, out number);
         }
 
+        if (!isRead && TryReadDuration(cell, out number))
+        {
+            return 0;
+        }
+
         if (!isRead && Serials is { } serials && (column.Kind == ColumnKind.Date
             ? NumberText.TryRead(cell, _openDecimal, out number, ref signs) : DateText.TryRead(cell, reading.OpenDates, out number, ref dates)))
         {
@@ -100,6 +105,16 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
         }
 
         return rank;
+    }
+
+    /// <summary>pandas writes "3 days" if all durations are whole days, which makes a number with a unit, and "3 days 00:00:00" otherwise.</summary>
+    private bool TryReadDuration(ReadOnlySpan<char> cell, out double days)
+    {
+        DateSigns signs = DateSigns.None;
+        bool isWhole = DateText.TryReadDays(cell, out int whole);
+        days = whole;
+        return column.Kind == ColumnKind.Date ? isWhole
+            : column.Unit == "days" && (cell.Contains(" day", StringComparison.Ordinal) || cell.IndexOf(':') is 1 or 2) && DateText.TryRead(cell, reading.OpenDates, out days, ref signs);
     }
 
     private int Find(string cell)

@@ -95,7 +95,7 @@ internal static class DateText
     }
 
     /// <summary>The days of a duration, as in "2 days 01:00:00" and "-1 days +23:00:00" of pandas, or Python's "1 day, 1:00:00".</summary>
-    private static bool TryReadDays(ReadOnlySpan<char> text, out int days)
+    public static bool TryReadDays(ReadOnlySpan<char> text, out int days)
     {
         days = 0;
         text = text.TrimEnd("+, ");

@@ -110,7 +110,8 @@ internal sealed class DelimitedRows : CellRows
             bool isFirst = !isOpen && row[..i].TrimEnd(' ') is var before && (before.Length == 0 || before[^1] == delimiter || row[i - 1] == '"');
             if (!isOpen && !isFirst)
             {
-                throw Refuse("a quote stands within a field that does not begin with one. Quote the whole field and double its quotes.");
+                throw Refuse("a quote stands within a field that does not begin with one. Quote the whole field and double its quotes."
+                    + (row.Contains("\\\"", StringComparison.Ordinal) ? " A backslash does not escape a quote: in R, write with qmethod = \"double\"." : ""));
             }
 
             isOpen = !isOpen;

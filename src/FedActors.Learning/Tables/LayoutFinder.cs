@@ -3,6 +3,8 @@ namespace FedActors.Learning.Tables;
 /// <summary>Finds the table in a file: what separates its fields, lines above it, the names of its columns.</summary>
 internal sealed class LayoutFinder(string source, TableOptions options, char delimiter, IReadOnlyList<SampledRow> rows)
 {
+    private const int RowNamesMin = 10;
+
     private readonly int _width = DelimiterFinder.WidthOf(rows);
 
     // Spreadsheets add empty columns for cells that only have a format.
@@ -73,7 +75,8 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
         bool areNumbers = names.All(name => name.All(char.IsAsciiDigit));
         bool hasNamesOnly = rows[0].Filled == _width - 1 && rows[0].Cells.All(cell => Number(cell) is null) && below.Length == rows.Count - 1
             && (_width > 2 || rows[0].BeginsQuoted) && !NamesColumnsBelow(below);
-        return (hasNamesOnly && (delimiter != ',' || below.All(row => row.BeginsQuoted)))
+        bool hasDecimalPoints = below.Any(row => row.Cells.Any(cell => cell.Contains('.') && double.TryParse(cell, NumberStyles.Float, NumberFormatInfo.InvariantInfo, out _)));
+        return (hasNamesOnly && (delimiter != ',' || below.All(row => row.BeginsQuoted) || (hasDecimalPoints && areNumbers && names.Length >= RowNamesMin)))
             || (names.Length > 1 && (areNumbers ? names.Zip(names.Skip(1)).All(pair => Number(pair.Second) == Number(pair.First) + 1) : names.All(name => Number(name) is null)));
     }
 

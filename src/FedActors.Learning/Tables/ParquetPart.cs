@@ -34,7 +34,9 @@ internal sealed record ParquetPart(string Name, Func<Stream> OpenBytes, IReadOnl
         }
         catch (Exception error) when (error is ParquetException or InvalidDataException or ArgumentException)
         {
-            throw new MalformedInputException(source, $"{file} is damaged, incomplete or encrypted: {error.Message}");
+            // The library puts the name of a C++ class before its message.
+            string detail = error.Message.Split("(message: '", 2) is [_, var inner] ? inner.TrimEnd('\'', ')') : error.Message;
+            throw new MalformedInputException(source, $"{file} is damaged, incomplete or encrypted. Copy or export it again. {detail}");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

@@ -1,11 +1,14 @@
+using System.Text.RegularExpressions;
+
 namespace FedActors.Learning.Tables;
 
 /// <summary>Rows whose fields stand apart by one or more spaces.</summary>
-internal sealed class SpacedRows(TextReader text) : CellRows
+internal sealed partial class SpacedRows(TextReader text) : CellRows
 {
     private readonly List<Range> _cells = [];
     private string _row = "";
     private long _line;
+    private int _quotedNames;
 
     public override long Line => _line;
 
@@ -40,6 +43,15 @@ internal sealed class SpacedRows(TextReader text) : CellRows
             i++;
         }
 
+        if (_line == 1)
+        {
+            _quotedNames = Enumerable.Range(0, Count).All(IsQuoted) ? Count : 0;
+        }
+        else if (_quotedNames > 0 && Count > _quotedNames + (BeginsQuoted && _row.Length > 1 && char.IsAsciiDigit(_row[1]) ? 1 : 0))
+        {
+            JoinTimestamps();
+        }
+
         return true;
     }
 
@@ -60,6 +72,23 @@ internal sealed class SpacedRows(TextReader text) : CellRows
     /// <summary>R does not escape backslashes, so a field may end with one. Then the next quote opens another field.</summary>
     private static bool IsEscaped(string row, int quote) => row[quote + 1] != ' '
         || (row.IndexOf('"', quote + 1) is >= 0 and var next && (row[next - 1] != ' ' || next + 1 == row.Length || row[next + 1] == ' '));
+
+    /// <summary>R quotes the names of the columns, but no timestamps, although these have a space in them.</summary>
+    private void JoinTimestamps()
+    {
+        for (int cell = 0; cell + 1 < Count; cell++)
+        {
+            Range both = _cells[cell].Start.._cells[cell + 1].End;
+            if (Timestamp().IsMatch(_row.AsSpan(both)))
+            {
+                _cells[cell] = both;
+                _cells.RemoveAt(cell + 1);
+            }
+        }
+    }
+
+    [GeneratedRegex("^[0-9]{4}-[0-9]{2}-[0-9]{2} [0-9]{2}:[0-9]{2}[0-9:.]*$")]
+    private static partial Regex Timestamp();
 
     private bool IsQuoted(int cell) => _cells[cell].Start.Value is > 0 and var start && _row[start - 1] == '"';
 }

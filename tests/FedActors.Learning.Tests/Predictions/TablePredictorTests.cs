@@ -38,6 +38,15 @@ public sealed class TablePredictorTests : IDisposable
     }
 
     [Fact]
+    public void A_row_without_any_value_is_not_scored()
+    {
+        Prediction[] rows = [.. Predict("id,temp,ward\na,,\nb,NA,?\nc,,hall\nd,,a\ne,37,\n", out TablePredictor predictor)];
+
+        Assert.Equal([true, true, true, false, false], rows.Select(row => row.Problem?.StartsWith("the row has no value", StringComparison.Ordinal) == true));
+        Assert.StartsWith("2 missing values filled", predictor.Notes[0], StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Missing_values_and_unknown_categories_are_filled_and_counted()
     {
         Prediction[] rows = [.. Predict("id,temp,ward\na,NA,a\nb,37,\nc,37,hall\nd,37,b\ne,37,hall\n", out TablePredictor predictor)];

@@ -2,6 +2,7 @@ using System.IO.Compression;
 using FedActors.Core;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
+using static FedActors.Learning.Tests.Tables.Workbooks;
 
 namespace FedActors.Learning.Tests.Tables;
 
@@ -35,6 +36,39 @@ public sealed class WorkbookTests : IDisposable
 
         Assert.Equal(["age", "sick"], profile.Columns.Select(column => column.Name));
         Assert.Contains("the table is in the sheet \"Data\"; data.csv.sheet names another", profile.Notes);
+    }
+
+    [Fact]
+    public void A_hidden_sheet_is_read_only_if_it_is_named()
+    {
+        string path = Workbook((Hidden, Row("old", "sick") + Row(1, "no") + Row(5, "yes")), ("Data", Row("age", "sick") + Row(30, "no") + Row(61, "yes")));
+        string FirstColumn(TableOptions options) => Table.Open(path, options).Profile.Columns[0].Name;
+
+        Assert.Equal("age", FirstColumn(new TableOptions { Label = "sick" }));
+        Assert.Equal("age", FirstColumn(new TableOptions()));
+        Assert.Equal("old", FirstColumn(new TableOptions { Sheet = Hidden }));
+        Assert.Contains("only the hidden sheet", Assert.Throws<MalformedInputException>(() => FirstColumn(new TableOptions { Label = "old" })).Message);
+    }
+
+    [Fact]
+    public void Without_the_label_the_sheet_with_the_wanted_columns_is_found()
+    {
+        string path = Workbook(("Cover", Row("Report", 2024) + Row("made by", "ward 3")), ("Data", Row("age", "ward") + Row(30, "a") + Row(61, "b")));
+
+        Assert.Equal("age", Table.Open(path, new TableOptions { Label = "sick", Numeric = ["age"] }).Profile.Columns[0].Name);
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("check this")]
+    public void Cells_that_only_have_a_format_are_no_part_of_the_table(string? remark)
+    {
+        object?[] empty = new object?[20];
+        string path = Workbook(("Data", Row(["Ward 3", .. empty]) + Row(["age", "sick", .. empty]) + Row([30, "no", .. empty, remark])
+            + Row([61, "yes", .. empty]) + Row(empty)));
+        Table table = Table.Open(path, new TableOptions { Label = "sick" });
+
+        Assert.Equal([30f, 61f], table.ReadRaw(SchemaFit.Of(table.Profile, table.Options)).Examples.Features.ToArray());
     }
 
     [Fact]
@@ -110,35 +144,7 @@ public sealed class WorkbookTests : IDisposable
         return path;
     }
 
-    private static string Row(params object[] cells) => $"<row>{string.Concat(cells.Select(cell =>
-        cell is decimal share ? FormattableString.Invariant($"<c s=\"1\"><v>{share}</v></c>")
-        : cell is string text ? $"<c t=\"inlineStr\"><is><t>{text}</t></is></c>" : FormattableString.Invariant($"<c><v>{cell}</v></c>")))}</row>";
-
-    /// <summary>The least that a workbook needs.</summary>
     private string Workbook(params (string Name, string Rows)[] sheets) => Workbook("", sheets);
 
-    private string Workbook(string merged, params (string Name, string Rows)[] sheets)
-    {
-        const string Main = "http://schemas.openxmlformats.org/spreadsheetml/2006/main", Office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships";
-        const string Package = "http://schemas.openxmlformats.org/package/2006";
-        string path = _directory.File("a.xlsx");
-        using ZipArchive archive = ZipFile.Open(path, ZipArchiveMode.Create);
-        void Write(string name, string text)
-        {
-            using var writer = new StreamWriter(archive.CreateEntry(name).Open());
-            writer.Write(text);
-        }
-
-        Write("[Content_Types].xml", $"<Types xmlns=\"{Package}/content-types\"><Default Extension=\"rels\" ContentType=\"application/vnd.openxmlformats-package.relationships+xml\"/><Default Extension=\"xml\" ContentType=\"application/xml\"/></Types>");
-        Write("_rels/.rels", $"<Relationships xmlns=\"{Package}/relationships\"><Relationship Id=\"r0\" Type=\"{Office}/officeDocument\" Target=\"xl/workbook.xml\"/></Relationships>");
-        Write("xl/workbook.xml", $"<workbook xmlns=\"{Main}\" xmlns:r=\"{Office}\"><sheets>{string.Concat(sheets.Select((sheet, i) => $"<sheet name=\"{sheet.Name}\" sheetId=\"{i + 1}\" r:id=\"s{i}\"/>"))}</sheets></workbook>");
-        Write("xl/_rels/workbook.xml.rels", $"<Relationships xmlns=\"{Package}/relationships\">{string.Concat(sheets.Select((_, i) => $"<Relationship Id=\"s{i}\" Type=\"{Office}/worksheet\" Target=\"worksheets/sheet{i}.xml\"/>"))}<Relationship Id=\"styles\" Type=\"{Office}/styles\" Target=\"styles.xml\"/></Relationships>");
-        Write("xl/styles.xml", $"<styleSheet xmlns=\"{Main}\"><cellXfs count=\"2\"><xf numFmtId=\"0\"/><xf numFmtId=\"10\"/></cellXfs></styleSheet>");
-        for (int i = 0; i < sheets.Length; i++)
-        {
-            Write($"xl/worksheets/sheet{i}.xml", $"<worksheet xmlns=\"{Main}\"><sheetData>{sheets[i].Rows}</sheetData>{merged}</worksheet>");
-        }
-
-        return path;
-    }
+    private string Workbook(string merged, params (string Name, string Rows)[] sheets) => Workbooks.Write(_directory.File("a.xlsx"), merged, sheets);
 }
