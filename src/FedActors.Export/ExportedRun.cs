@@ -20,6 +20,9 @@ internal sealed class ExportedRun
     /// <summary>When this process began with it.</summary>
     internal DateTimeOffset StartedAt { get; } = TimeProvider.System.GetUtcNow();
 
+    /// <summary>Its best model, if it keeps one and this process has committed a round.</summary>
+    internal Sha256Digest? Best { get; set; }
+
     /// <summary>Whether it may be told site by site who took part.</summary>
     internal bool TellsSites => Options.Run.Privacy?.Mechanism != PrivacyMechanism.Central;
 

@@ -9,6 +9,9 @@ internal abstract record News(ExportedRun Run)
     {
         /// <summary>Whether these are the figures of the round's record, which can be read again.</summary>
         public bool IsOfRecord { get; init; }
+
+        /// <summary>Whether they are written even if the receiver has these figures of this round or a later one.</summary>
+        public bool Replaces { get; init; }
     }
 
     /// <summary>The run is over.</summary>

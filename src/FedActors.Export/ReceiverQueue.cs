@@ -11,7 +11,7 @@ internal sealed class ReceiverQueue : IDisposable
 
     // News that come together are delivered together: a receiver takes many for hardly more than one. The first are awaited by whoever has started the run.
     private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(4), EndMax = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FiguresEndMax = TimeSpan.FromMinutes(5);
 
     private readonly IRunReceiver _receiver;
     private readonly Action<string> _say;
@@ -21,6 +21,7 @@ internal sealed class ReceiverQueue : IDisposable
     private ExportedRun? _run;
     private int _next;
     private int _deliveries;
+    private volatile bool _isOverdue;
     private bool _isClosed, _hasSaidThinned;
 
     public ReceiverQueue(IRunReceiver receiver, Action<string> say)
@@ -32,6 +33,8 @@ internal sealed class ReceiverQueue : IDisposable
 
     /// <summary>What ails the receiver, as a sentence; null where it takes its news.</summary>
     public string? Alarm => _trouble is { } trouble ? $"{_receiver.Name}: {trouble}" : null;
+
+    private long Progress => Volatile.Read(ref _deliveries) + _receiver.Answers;
 
     private bool IsClosed
     {
@@ -68,13 +71,21 @@ internal sealed class ReceiverQueue : IDisposable
         }
 
         long began = TimeProvider.System.GetTimestamp();
-        for (int before = Volatile.Read(ref _deliveries); !_thread.Join(SilenceMax); before = Volatile.Read(ref _deliveries))
+        bool hasSaid = false;
+        for (long before = Progress; !_thread.Join(_receiver.SilenceMax); hasSaid = true)
         {
             TimeSpan waited = TimeProvider.System.GetElapsedTime(began);
-            if (Volatile.Read(ref _deliveries) == before || waited >= EndMax)
+            long now = Progress;
+            if (now == before)
             {
                 _say($"{_receiver.Name}: {Missing}: it did not take them within {waited.TotalSeconds:0} s");
                 return;
+            }
+
+            (before, _isOverdue) = (now, waited >= FiguresEndMax);
+            if (!hasSaid)
+            {
+                _say($"{_receiver.Name} is slow; waiting for it to take the last figures");
             }
         }
     }
@@ -90,7 +101,7 @@ internal sealed class ReceiverQueue : IDisposable
             {
                 try
                 {
-                    done = Deliver(news, done);
+                    done = _isOverdue ? throw new TimeoutException($"it did not take them within {FiguresEndMax.TotalMinutes:0} minutes") : Deliver(news, done);
                     (_trouble, wait) = (null, RetryMin);
                 }
                 catch (Exception error) when (error is not OutOfMemoryException)
@@ -104,6 +115,7 @@ internal sealed class ReceiverQueue : IDisposable
 
                     if (isLast)
                     {
+                        EndWithoutFigures(news[done..]);
                         return;
                     }
 
@@ -111,6 +123,22 @@ internal sealed class ReceiverQueue : IDisposable
                     wait = wait * 2 < RetryMax ? wait * 2 : RetryMax;
                 }
             }
+        }
+    }
+
+    /// <summary>A run that has begun at the receiver must not stay running there for want of some figures.</summary>
+    private void EndWithoutFigures(News[] left)
+    {
+        try
+        {
+            if (left.Concat(Take()).OfType<News.Ended>().FirstOrDefault(ended => ended.Run == _run) is { } end)
+            {
+                _receiver.End(end);
+            }
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The receiver's failure has just been reported.
         }
     }
 
@@ -154,7 +182,7 @@ internal sealed class ReceiverQueue : IDisposable
     /// <summary>Tells of rounds before the given one that it has not heard of: of an earlier process, of another seed, or because there was no room.</summary>
     private void CatchUp(ExportedRun run, int before)
     {
-        while (_next < before && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
+        while (_next < before && !_isOverdue && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
         {
             Write([.. missed.Select(record => RoundFigures.Of(run, record))]);
             _next += missed.Count;

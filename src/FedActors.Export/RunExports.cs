@@ -81,7 +81,8 @@ internal sealed class RunExports : IDisposable
     }
 
     /// <summary>A site has judged a model of the run.</summary>
-    public void Hear(string runId, ClientId client, CentreReport report)
+    /// <param name="isOfExported">Whether the run has ended and leaves this model.</param>
+    public void Hear(string runId, ClientId client, CentreReport report, bool isOfExported = false)
     {
         lock (_gate)
         {
@@ -90,24 +91,32 @@ internal sealed class RunExports : IDisposable
             {
                 Figure[] figures = Known([("accuracy", report.Accuracy ?? report.PersonalAccuracy), ("loss", report.Loss ?? report.PersonalLoss)]);
                 OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
+                if (isOfExported && run.Best is not null)
+                {
+                    // A curve never goes back, so the best model's figures need names of their own.
+                    figures = [.. figures.Select(figure => figure with { Name = $"exported_{figure.Name}" })];
+                    OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
+                }
             }
         }
     }
 
-    /// <summary>How good the run's last model is.</summary>
+    /// <summary>How good the model is that the run leaves. It is told again if further sites report.</summary>
     public void Judge(int round, ModelMetrics metrics)
     {
         (string Name, double? Value)[] said =
         [
             ("auc", metrics.Auc), ("precision", metrics.Precision), ("recall", metrics.Recall), ("f1", metrics.F1), ("calibration_error", metrics.CalibrationError),
             ("mean_absolute_error", metrics.MeanAbsoluteError), ("mean_squared_error", metrics.MeanSquaredError), ("r2", metrics.R2),
+            ("exported_accuracy", metrics.Accuracy), ("exported_loss", metrics.Loss), ("exported_round", round), ("exported_rows", metrics.Examples),
+            ("exported_is_approximate", metrics.IsApproximate ? 1 : null),
         ];
         lock (_gate)
         {
             CatchUp();
             if (_run is { } run)
             {
-                Put(new News.Measured(run, round, null, TimeProvider.System.GetUtcNow(), Known(said)));
+                Put(new News.Measured(run, round, null, TimeProvider.System.GetUtcNow(), Known(said)) { Replaces = true });
             }
         }
     }
@@ -116,7 +125,7 @@ internal sealed class RunExports : IDisposable
     public string? TraceOf(TaskKey task) => _trace.ContextOf(task);
 
     /// <summary>The run is over.</summary>
-    /// <param name="model">Digest of the model that it leaves.</param>
+    /// <param name="model">Digest of its last model; receivers are told that of the best one if the run keeps it.</param>
     public void End(RunOutcome outcome, string model)
     {
         lock (_gate)
@@ -125,7 +134,7 @@ internal sealed class RunExports : IDisposable
             if (_run is { } run)
             {
                 // Sites may still judge its last model.
-                Put(new News.Ended(run, outcome, model, TimeProvider.System.GetUtcNow()));
+                Put(new News.Ended(run, outcome, run.Best?.ToString() ?? model, TimeProvider.System.GetUtcNow()));
             }
         }
     }
@@ -167,6 +176,7 @@ internal sealed class RunExports : IDisposable
                 (run.Identity, run.IsContinued) = (record.Hash, false);
             }
 
+            run.Best = record.Best?.Model;
             Put(RoundFigures.Of(run, record));
             _openRound.ForEach(Put);
             _openRound.Clear();

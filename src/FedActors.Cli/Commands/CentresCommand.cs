@@ -42,6 +42,11 @@ internal static class CentresCommand
             Console.Out.WriteLine(Screen.Printable($"{accuracy}on {CentreWords.JudgedOn(centres, all)}; {MetricWords.Line(all)}{worst}"));
         }
 
+        if (centres.Leak is { } leak)
+        {
+            Console.Out.WriteLine(Screen.Printable($"warning: {leak}"));
+        }
+
         if (centres is { MeasuredOn: null, Metrics: null })
         {
             Console.Out.WriteLine("No site has said how good the models are for it: it takes at least node.policy.cell-min test rows, and a policy that lets test-accuracy leave.");

@@ -11,13 +11,19 @@ internal static class StatusCommand
         CentresSummary? centres = CentresOf(connection, status);
         if (parsed.WantsJson)
         {
-            JsonAnswer.Print(status with { Run = status.Run is { } run ? run with { Metrics = centres?.Metrics } : null }, AdminJson.Default.SeedStatus);
+            JsonAnswer.Print(status with { Run = status.Run is { } run ? WithFigures(run, centres) : null }, AdminJson.Default.SeedStatus);
         }
         else
         {
-            Lines(status, DateTimeOffset.UtcNow, centres, QueuedOf(connection, status)).ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
+            Lines(status, DateTimeOffset.UtcNow, centres, QueuedOf(connection, status), BestOf(connection, status.Run, centres))
+                .ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
         }
     });
+
+    private static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
+    {
+        Metrics = centres?.Metrics, MetricsRound = centres?.MetricsRound, ExportedRound = centres?.ExportedRound, Leak = centres?.Leak,
+    };
 
     /// <summary>What the store has of the run's centres; null where it is away, or the seed is of a release that does not tell.</summary>
     private static CentresSummary? CentresOf(ClusterConnection connection, SeedStatus status)
@@ -48,7 +54,13 @@ internal static class StatusCommand
         }
     }
 
-    internal static List<string> Lines(SeedStatus status, DateTimeOffset now, CentresSummary? centres = null, string[]? queued = null)
+    /// <summary>The round of the exported model, if the run has ended and the seed has measured a later one on its own test rows.</summary>
+    private static RoundRow? BestOf(ClusterConnection connection, RunStatus? run, CentresSummary? centres) =>
+        run is { Phase: "ended", MeasuredOn: "test" } && centres?.ExportedRound is { } round && round != run.Committed
+            && connection.Ask(client => client.RoundsAsync(run.RunId, round, 1)) is [var found] ? found : null;
+
+    internal static List<string> Lines(
+        SeedStatus status, DateTimeOffset now, CentresSummary? centres = null, string[]? queued = null, RoundRow? best = null)
     {
         string up = Figures.Seconds((now - status.StartedAt).TotalSeconds);
         List<string> lines =
@@ -67,11 +79,7 @@ internal static class StatusCommand
 
         if (status.Run is { } run)
         {
-            string model = centres is { IsOfCentresOnly: true } own && run.Accuracy is null
-                ? $", {CentreWords.Headline(own.PersonalAccuracy?.Mean, own.PersonalLoss?.Mean, isOfCentres: true)}"
-                : run.Accuracy is null && centres?.Metrics is { } metrics
-                ? $", {(metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricWords.Line(metrics))} on {CentreWords.JudgedOn(centres, metrics)}"
-                : run.Loss is null ? "" : $", {CentreWords.Headline(run.Accuracy, run.Loss, isOfCentres: false, MetricWords.Rows(run.MeasuredOn, null))}";
+            string model = CentreWords.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
             lines.Add($"run {run.RunId}: {run.Phase}, {run.Committed} of {run.RoundsMax} rounds committed{model}");
             if (run.Detail is { } detail)
             {
@@ -81,6 +89,11 @@ internal static class StatusCommand
             if (centres?.MeasuredOn is not null)
             {
                 lines.Add($"centres: {CentreWords.Line(centres)}");
+            }
+
+            if (centres?.Leak is { } leak)
+            {
+                lines.Add($"warning: {leak}");
             }
 
             if (run.Epsilon is { } epsilon)

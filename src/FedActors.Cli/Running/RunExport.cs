@@ -30,14 +30,16 @@ internal sealed class RunExport(ExportOptions options, Action<string> say) : IDi
 
     private void TellMeasures(string runId, RunSummary summary)
     {
+        int round = summary.Best?.Round ?? summary.CommittedRounds;
         if (summary.Metrics is { } metrics)
         {
-            _exports.Judge(summary.Best?.Round ?? summary.CommittedRounds, metrics);
+            _exports.Judge(round, metrics);
         }
 
         foreach (CentreRow row in summary.Centres?.Rows ?? [])
         {
-            _exports.Hear(runId, new ClientId(row.Centre), new CentreReport(summary.CommittedRounds, row.Accuracy, row.Loss, row.PersonalAccuracy, row.PersonalLoss));
+            var report = new CentreReport(round, row.Accuracy, row.Loss, row.PersonalAccuracy, row.PersonalLoss);
+            _exports.Hear(runId, new ClientId(row.Centre), report, isOfExported: true);
         }
     }
 }

@@ -8,6 +8,33 @@ internal static class CentreWords
     public static string Headline(double? accuracy, double? loss, bool isOfCentres, string? on = null) =>
         $"{Figures.Quality(accuracy, loss, ", ")}{(isOfCentres ? " (mean of the centres' own models; the global one has layers that nobody trains)" : on is null ? "" : $" on {on}")}";
 
+    /// <summary>How good a cluster's run is, with the model and the rows; null if nothing is measured.</summary>
+    /// <param name="best">The exported model's round, if the seed has measured it and it is not the last.</param>
+    public static string? Quality(RunStatus run, CentresSummary? centres, RoundRow? best)
+    {
+        if (best is not null)
+        {
+            return $"{Headline(best.EvaluatedAccuracy, best.EvaluatedLoss, isOfCentres: false, "test rows")}, the model of round {best.Round}";
+        }
+
+        if (centres is { IsOfCentresOnly: true } && run.Accuracy is null)
+        {
+            return Headline(centres.PersonalAccuracy?.Mean, centres.PersonalLoss?.Mean, isOfCentres: true);
+        }
+
+        // At the end, the exported model on test rows says more than the last round on training rows.
+        if (centres?.Metrics is { } metrics && (run.Accuracy is null || run is { Phase: "ended", MeasuredOn: not "test" }))
+        {
+            return $"{(metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricWords.Line(metrics))} on {JudgedOn(centres, metrics)}";
+        }
+
+        // Sites measure the model that a round starts from, and their training loss while they change it.
+        string model = run.MeasuredOn is null ? $"during round {run.Committed}"
+            : MetricWords.Model(run.Committed - (run.MeasuredOn == "test" ? 0 : 1), run.Phase == "ended" ? centres?.ExportedRound : null);
+        return run.Loss is null ? null
+            : $"{Headline(run.Accuracy, run.Loss, isOfCentres: false, MetricWords.Rows(run.MeasuredOn ?? "train", null))}, {model}";
+    }
+
     /// <summary>The rows and the model that a cluster's pooled figures were measured on.</summary>
     public static string JudgedOn(CentresSummary centres, ModelMetrics metrics) =>
         $"{MetricWords.Coverage(centres, metrics)}, {MetricWords.Model(centres)}";

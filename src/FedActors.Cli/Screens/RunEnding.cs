@@ -18,8 +18,13 @@ internal static class RunEnding
         void Say(string text) => console.Profile.Out.Writer.WriteLine(Screen.Printable(text));
         string detail = summary.EndDetail.Length == 0 ? "the run ended" : summary.EndDetail.TrimEnd('.');
         Say($"{summary.Scenario}: {detail} ({summary.EndReason}; {summary.CommittedRounds} of {summary.Rounds} rounds)");
-        Say(CentreWords.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricWords.Rows(summary.MeasuredOn, summary.Metrics?.Examples)));
+        Say(CentreWords.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricWords.Basis(summary)));
         PrintMetrics(console, summary.Metrics, Say);
+        if (summary.Leak is { } leak)
+        {
+            Say($"warning: {leak}");
+        }
+
         if (LossTrend.Of([.. log.Rows.Select(row => row.Loss).OfType<double>()]) is { } advice)
         {
             Say(advice);

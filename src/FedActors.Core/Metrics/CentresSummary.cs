@@ -45,6 +45,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MetricsSites { get; init; }
 
+    /// <summary>Null unless a cluster's model is nearly perfect.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LeakWarning? Leak { get; init; }
+
     /// <summary>The round of the model that <c>model export</c> gives: the best one with <c>run.best-by</c>, else the last.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ExportedRound { get; init; }

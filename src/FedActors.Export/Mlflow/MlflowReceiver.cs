@@ -18,6 +18,10 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 
     public string Name => $"MLflow at {_server.Address}";
 
+    public long Answers => _server.Answers;
+
+    public TimeSpan SilenceMax => MlflowServer.Timeout + TimeSpan.FromSeconds(1);
+
     public int Begin(ExportedRun run)
     {
         if (_run != run)
@@ -51,12 +55,12 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 
     public void Write(IReadOnlyList<News.Measured> news)
     {
-        var missing = news.SelectMany(each => each.Figures, (each, figure) => (Key: KeyOf(figure, each.Site), each.Round, each.At, figure.Value))
-            .Where(each => double.IsFinite(each.Value) && _known.IsNews(each.Key, each.Round)).ToArray();
+        var missing = news.SelectMany(each => each.Figures, (each, figure) => (Key: KeyOf(figure, each.Site), each.Round, each.At, figure.Value, each.Replaces))
+            .Where(each => double.IsFinite(each.Value) && (each.Replaces || _known.IsNews(each.Key, each.Round))).ToArray();
         foreach (var some in missing.Chunk(MetricsMax))
         {
             Log("metrics", some.Select(each => new JsonObject { ["key"] = each.Key, ["value"] = each.Value, ["timestamp"] = each.At.ToUnixTimeMilliseconds(), ["step"] = each.Round }));
-            foreach ((string key, int round, _, _) in some)
+            foreach ((string key, int round, _, _, _) in some)
             {
                 _known.Note(key, round);
             }

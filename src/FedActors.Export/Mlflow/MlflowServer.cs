@@ -9,7 +9,15 @@ internal sealed class MlflowServer(MlflowSettings settings) : IDisposable
     private const int AnswerBytesMax = 16 << 20, DetailMax = 300;
     private const string NotMlflow = "no tracking server answers there; MLFLOW_TRACKING_URI is the address of MLflow's first page";
 
-    private readonly HttpClient _http = new(new SocketsHttpHandler { SslOptions = settings.Tls }) { Timeout = TimeSpan.FromSeconds(10), MaxResponseContentBufferSize = AnswerBytesMax };
+    private long _answers;
+
+    private readonly HttpClient _http = new(new SocketsHttpHandler { SslOptions = settings.Tls }) { Timeout = Timeout, MaxResponseContentBufferSize = AnswerBytesMax };
+
+    /// <summary>How long one request may take.</summary>
+    public static TimeSpan Timeout { get; } = TimeSpan.FromSeconds(15);
+
+    /// <summary>How many requests it has answered.</summary>
+    public long Answers => Interlocked.Read(ref _answers);
 
     public string Address => settings.Server.ToString().TrimEnd('/');
 
@@ -73,6 +81,7 @@ internal sealed class MlflowServer(MlflowSettings settings) : IDisposable
         try
         {
             using HttpResponseMessage answer = _http.Send(request);
+            Interlocked.Increment(ref _answers);
             using var reader = new StreamReader(answer.Content.ReadAsStream());
             return (answer.StatusCode, reader.ReadToEnd());
         }

@@ -1,6 +1,6 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using OpenTelemetry;
-using OpenTelemetry.Exporter;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -17,29 +17,31 @@ internal sealed class OtlpExport : IDisposable
     // Of this runtime, of the server, and of the sessions with nodes.
     private static readonly string[] s_meters = [Telemetry.Name, $"{Telemetry.Name}.Network", "System.Runtime"];
 
-    private readonly TracerProvider? _traces;
-    private readonly MeterProvider? _metrics;
-    private readonly ILoggerFactory? _logs;
+    private readonly OpenTelemetrySdk _sdk;
     private readonly HostLog? _log;
     private readonly LineTaker? _copy;
     private readonly CollectorTrouble? _trouble;
 
-    private OtlpExport(ResourceBuilder process, bool traces, bool metrics, bool logs, HostLog? log)
+    private OtlpExport(Action<ResourceBuilder> process, bool traces, bool metrics, bool logs, HostLog? log)
     {
         _trouble = log is null ? null : new CollectorTrouble(log);
-        _traces = traces ? Sdk.CreateTracerProviderBuilder().SetResourceBuilder(process).AddSource(Telemetry.Name).AddOtlpExporter().Build() : null;
-        _metrics = metrics ? Sdk.CreateMeterProviderBuilder().SetResourceBuilder(process).AddMeter(s_meters).AddOtlpExporter().Build() : null;
+
+        // Only UseOtlpExporter reads the variables of single signals. It exports all three, so an unwanted signal gets no source.
+        _sdk = OpenTelemetrySdk.Create(builder =>
+        {
+            builder.Services.AddLogging(logging => logging.SetMinimumLevel(Level.Trace));
+            builder.ConfigureResource(process)
+                .WithTracing(tracing => tracing.AddSource(traces ? [Telemetry.Name] : []))
+                .WithMetrics(metering => metering.AddMeter(metrics ? s_meters : []))
+                .WithLogging(null, options => options.IncludeFormattedMessage = true)
+                .UseOtlpExporter();
+        });
         if (!logs || (_log = log) is null)
         {
             return;
         }
 
-        _logs = LoggerFactory.Create(logging => logging.SetMinimumLevel(Level.Trace).AddOpenTelemetry(options =>
-        {
-            options.IncludeFormattedMessage = true;
-            options.SetResourceBuilder(process).AddOtlpExporter();
-        }));
-        ILogger lines = _logs.CreateLogger(Telemetry.Name);
+        ILogger lines = _sdk.GetLoggerFactory().CreateLogger(Telemetry.Name);
         _copy = (level, happened, text, fields) => lines.Log(LevelOf(level), new EventId(0, happened), fields, null, (_, _) => text);
 
         // A program's own log and the page's news take lines there, too.
@@ -47,7 +49,7 @@ internal sealed class OtlpExport : IDisposable
     }
 
     public static OtlpExport Start(string service, string instance, bool traces, bool metrics, bool logs, HostLog? log) => new(
-        ResourceBuilder.CreateEmpty().AddService(service, serviceVersion: HostSoftware.Version, autoGenerateServiceInstanceId: false, serviceInstanceId: instance)
+        process => process.Clear().AddService(service, serviceVersion: HostSoftware.Version, autoGenerateServiceInstanceId: false, serviceInstanceId: instance)
             .AddTelemetrySdk().AddEnvironmentVariableDetector(), traces, metrics, logs, log);
 
     /// <summary>Sends what waits; a collector that is away is not waited for.</summary>
@@ -56,9 +58,10 @@ internal sealed class OtlpExport : IDisposable
         _log?.Copy -= _copy;
         Task[] ends =
         [
-            Task.Run(() => _traces?.Shutdown(EndMaxMilliseconds)), Task.Run(() => _metrics?.Shutdown(EndMaxMilliseconds)), Task.Run(() => _logs?.Dispose()),
+            Task.Run(() => _sdk.TracerProvider.Shutdown(EndMaxMilliseconds)), Task.Run(() => _sdk.MeterProvider.Shutdown(EndMaxMilliseconds)),
+            Task.Run(() => _sdk.LoggerProvider.Shutdown(EndMaxMilliseconds)),
         ];
-        Task.WaitAll(ends, EndMaxMilliseconds);
+        Task.WaitAll([Task.WhenAll(ends).ContinueWith(_ => _sdk.Dispose(), TaskScheduler.Default)], EndMaxMilliseconds);
         _trouble?.Dispose();
     }
 

@@ -37,7 +37,8 @@ internal sealed class EventFolder
     public void Write(IEnumerable<News.Measured> news)
     {
         (int Round, DateTimeOffset At, Figure Figure)[] missing =
-            [.. news.SelectMany(each => each.Figures, (each, figure) => (each.Round, each.At, figure)).Where(each => _known.IsNews(each.figure.Name, each.Round))];
+            [.. news.SelectMany(each => each.Figures.Where(figure => each.Replaces || _known.IsNews(figure.Name, each.Round)),
+                (each, figure) => (each.Round, each.At, figure))];
         if (missing.Length == 0)
         {
             return;

@@ -50,12 +50,14 @@ internal static class ChangedSettings
         return changed.Length == 0 ? null : string.Join(", ", changed.Take(ShownMax));
     }
 
-    /// <summary>The settings of a run that differ from their defaults, each by its full name, as JSON has them.</summary>
+    /// <summary>The settings of a run that differ from those of an empty file, each by its full name. Texts are unquoted; lists are JSON.</summary>
     public static IReadOnlyDictionary<string, string> Of(FederationOptions options)
     {
-        Dictionary<string, string> usual = Flat(EffectiveConfiguration.Json(FederationSettings.Defaults));
-        return Flat(EffectiveConfiguration.Json(options)).Where(setting => usual.GetValueOrDefault(setting.Key) != setting.Value)
-            .ToDictionary(setting => setting.Key, setting => setting.Value.Trim('"'));
+        Dictionary<string, string> usual = Flat(EffectiveConfiguration.Json(FederationReader.ReadText("", "the defaults")));
+        return Flat(EffectiveConfiguration.Json(options)).Where(setting => usual.GetValueOrDefault(setting.Key, "null") != setting.Value)
+            .ToDictionary(setting => setting.Key, setting => Plain(JsonNode.Parse(setting.Value)));
+
+        static string Plain(JsonNode? value) => value is JsonValue ? value.ToString() : value?.ToJsonString(Legible) ?? "null";
     }
 
     /// <summary>A configuration for people to edit that reads back to these options: a line for each setting that differs from its default.</summary>

@@ -44,8 +44,16 @@ internal static class MetricWords
     public static string Auc(ModelMetrics? metrics) => $"{(metrics is { IsApproximate: true, Auc: not null } ? "~" : "")}{Score(metrics?.Auc)}";
 
     /// <summary>Which model a cluster's pooled figures are of, and whether it is the one that <c>model export</c> gives.</summary>
-    public static string Model(CentresSummary centres) => centres.MetricsRound is not { } round ? "the last model"
-        : $"the model of round {round}{(centres.ExportedRound is { } other && other != round ? $" (model export gives round {other})" : "")}";
+    public static string Model(CentresSummary centres) => centres.MetricsRound is { } round ? Model(round, centres.ExportedRound) : "the last model";
+
+    /// <param name="round">The round that made the model; 0 for the initial one.</param>
+    /// <param name="exported">The round of the exported model, which is named if it is another.</param>
+    public static string Model(int round, int? exported = null) => (round == 0 ? "the initial model" : $"the model of round {round}")
+        + (exported is { } other && other != round ? $" (model export gives round {other})" : "");
+
+    /// <summary>The rows and the model that a summary's figures were measured on; null if nobody says.</summary>
+    public static string? Basis(RunSummary summary) => Rows(summary.MeasuredOn, summary.Metrics?.Examples) is not { } rows ? null
+        : summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
 
     /// <summary>Whose test rows a cluster's pooled figures cover. If that is not all sites, it names them.</summary>
     public static string Coverage(CentresSummary centres, ModelMetrics metrics)

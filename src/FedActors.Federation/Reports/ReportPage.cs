@@ -73,7 +73,8 @@ internal sealed class ReportPage(ReportContents contents)
     private void DrawHead()
     {
         _html.Append($"<header>\n<h1>{Text(Summary.Scenario)}</h1>\n<p>{Text(contents.Description)}</p>\n");
-        _html.Append($"<p class=\"soft\">{Text(Ended())}</p>\n<dl class=\"facts\">\n");
+        _html.Append($"<p class=\"soft\">{Text(Ended())}</p>\n");
+        _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
         Fact("rounds committed", $"{Summary.CommittedRounds}", $"of {Summary.Rounds}");
         Fact("accuracy", Figures.Percent(Summary.Accuracy), Summary.IsOfCentres ? "of the centres' own models, on average" : On());
         Fact("loss", Figures.Loss(Summary.Loss), Summary.IsOfCentres ? "of the last model" : On());
@@ -98,7 +99,7 @@ internal sealed class ReportPage(ReportContents contents)
         return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. Seed {Summary.Seed}.";
     }
 
-    private string On() => MetricWords.Rows(Summary.MeasuredOn, Summary.Metrics?.Examples) is { } rows ? $"on {rows}" : "of the last model";
+    private string On() => MetricWords.Basis(Summary) is { } rows ? $"on {rows}" : "of the last model";
 
     private void DrawMetrics()
     {

@@ -55,6 +55,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>The best committed model; null where the run keeps none, or none has been measured.</summary>
     public BestModel? Best { get; private set; }
 
+    /// <summary>The round of the model that the run leaves.</summary>
+    private ReportedRound? Reported => _rows.FindLast(row => Best is null || row.Round == Best.Round.Value);
+
     public int Members { get; private set; }
 
     /// <summary>Members that joined after the first round had started.</summary>
@@ -155,9 +158,12 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Seed = options.Seed,
         Rounds = options.RoundsMax,
         CommittedRounds = end.CommittedRounds,
-        Accuracy = _rows.Count == 0 ? null : _rows[^1].Accuracy,
-        Loss = _rows.Count == 0 ? null : _rows[^1].Loss,
-        MeasuredOn = _rows.Count == 0 ? null : _rows[^1].MeasuredOn,
+        Accuracy = Reported?.Accuracy,
+        Loss = Reported?.Loss,
+        MeasuredOn = Reported?.MeasuredOn,
+
+        // Centres measure the model that a round starts from.
+        MeasuredRound = Reported is { MeasuredOn: { } on } row ? row.Round - (on == "test" ? 0 : 1) : null,
         Epsilon = _rows.Count == 0 ? null : _rows[^1].Epsilon,
         Delta = options.Privacy?.Delta,
         VirtualSeconds = Seconds,

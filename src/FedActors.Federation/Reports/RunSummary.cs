@@ -21,6 +21,14 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MeasuredOn { get; init; }
 
+    /// <summary>The round that made the model that accuracy, loss and metrics are of; null where nobody says.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MeasuredRound { get; init; }
+
+    /// <summary>Null unless the model is nearly perfect.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LeakWarning? Leak { get; init; }
+
     /// <summary>What is known of the model on these examples beyond accuracy and loss; null where it is not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
@@ -101,6 +109,14 @@ internal sealed record RunSummary
     /// <param name="metrics">What was found; null changes nothing.</param>
     public RunSummary Measured(ModelMetrics? metrics, string? on) => metrics is null ? this : this with
     {
-        Accuracy = metrics.Accuracy, Loss = metrics.Loss, MeasuredOn = on, Metrics = metrics,
+        Accuracy = metrics.Accuracy, Loss = metrics.Loss, MeasuredOn = on, Metrics = metrics, MeasuredRound = Best?.Round ?? CommittedRounds,
     };
+
+    /// <summary>The same with a warning if the model that the run leaves is nearly perfect.</summary>
+    public RunSummary CheckedForLeak(ModelCard card, ModelVector? model)
+    {
+        // A handful of test rows says less than the centres' rows do.
+        (ModelMetrics? metrics, string? on) = Metrics?.Examples >= LeakCheck.RowsMin ? (Metrics, MeasuredOn) : (Centres?.Metrics, Centres?.MeasuredOn);
+        return metrics is null ? this : this with { Leak = LeakCheck.Of(metrics, on, Best?.Round ?? CommittedRounds, card, () => model) };
+    }
 }

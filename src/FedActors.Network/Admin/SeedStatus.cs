@@ -50,6 +50,18 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     /// <summary>How good the last model is on the test rows of all sites, where these keep them; null where nobody says. Seeds leave it to whoever asks for the centres, too.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
+
+    /// <inheritdoc cref="CentresSummary.MetricsRound"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? MetricsRound { get; init; }
+
+    /// <inheritdoc cref="CentresSummary.ExportedRound"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? ExportedRound { get; init; }
+
+    /// <inheritdoc cref="CentresSummary.Leak"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public LeakWarning? Leak { get; init; }
 }
 
 /// <summary>A round that is under way.</summary>

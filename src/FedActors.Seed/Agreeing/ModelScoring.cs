@@ -81,7 +81,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         desk.Tell(new RunBrief(scores.Name, RunStage.AddScores));
         RunEnd end = await ending.WaitAsync(AddMax, time, cancellation);
         return end.Reason == RunEndReason.RoundsDone && ports.Read(scores, task.Shape, end.Model) is { } sums && ScoreDigits.Read(sums.Values) is { } found
-            ? PublishedScores.Of(found, PublishedScores.CellMinOf(scores)) : throw new IOException($"adding it up has ended early: {end.Detail}");
+            ? PublishedScores.Of(found, scores.CellMin) : throw new IOException($"adding it up has ended early: {end.Detail}");
     }
 
     private void Say(PublishedScores found)

@@ -5,9 +5,6 @@ namespace FedActors.Seed.Agreeing;
 /// <param name="WorstFrom">See <see cref="SummedScores.WorstFrom"/>.</param>
 internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double? WorstFrom)
 {
-    /// <summary>The threshold of the run that added the scores up.</summary>
-    public static int CellMinOf(FederationOptions scores) => 5;
-
     /// <summary>Applies to the totals the rule that a site applies to an unmasked report.</summary>
     public static PublishedScores Of(SummedScores summed, int cellMin, IReadOnlyList<string>? classNames = null)
     {

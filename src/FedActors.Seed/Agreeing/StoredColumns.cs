@@ -86,7 +86,7 @@ internal static class StoredScores
             if (store.LastEntry(scores.RunId) is { } last && StoredColumns.Read(store, last.Open(store.Name).NextModel) is { } vector)
             {
                 return ScoreDigits.Read(vector.Values) is { } summed && StoredColumns.OptionsOf(scores) is { } options
-                    ? PublishedScores.Of(summed, PublishedScores.CellMinOf(options), classNames) : null;
+                    ? PublishedScores.Of(summed, options.CellMin, classNames) : null;
             }
         }
 

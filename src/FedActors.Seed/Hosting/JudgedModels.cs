@@ -6,8 +6,10 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
 {
     private int _isDue;
 
-    /// <summary>Told of the round and its metrics, too.</summary>
+    /// <summary>Told of the round and the metrics of the exported model.</summary>
     public Action<int, ModelMetrics>? Told { get; init; }
+
+    public LeakWatch? Leaks { get; init; }
 
     /// <summary>A site has judged a model of a run that is over. Completes when that is said, or will be with what others say.</summary>
     public async Task HearAsync(string run)
@@ -47,12 +49,20 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
             return;
         }
 
-        Told?.Invoke(centres.MetricsRound ?? 0, metrics);
+        if (centres.MetricsRound is { } round && round == centres.ExportedRound)
+        {
+            Told?.Invoke(round, metrics);
+        }
+
         log.Say(LogLevel.Info, "model",
             $"run {run}: {MetricWords.Model(centres)} has {MetricWords.All(metrics)} on {MetricWords.Coverage(centres, metrics)}",
             ("run", run), ("round", centres.MetricsRound), ("sites", centres.MetricsCentres), ("examples", metrics.Examples),
             ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2),
             ("isApproximate", metrics.IsApproximate));
+        if (centres.Leak is { } leak)
+        {
+            Leaks?.Log(run, leak);
+        }
     }
 }
 

@@ -21,15 +21,12 @@ internal sealed record ReportedScores(ModelMetrics Metrics, int Round, IReadOnly
     private static ReportedScores? Pool(int round, KeyValuePair<ClientId, CentreReport>[] said, IReadOnlyList<string>? classNames)
     {
         var pool = new ReportPool();
-        ClientId[] scored = [.. said.Where(site => pool.Add(site.Value)).Select(site => site.Key)];
-        if (pool.Metrics(classNames) is { } metrics)
-        {
-            return new ReportedScores(metrics, round, scored);
-        }
+        KeyValuePair<ClientId, CentreReport>[] scored = [.. said.Where(site => pool.Add(site.Value))], covered = scored.Length > 0 ? scored : said;
+        long rows = covered.Sum(site => site.Value.Rows ?? 0);
+        ModelMetrics? metrics = pool.Metrics(classNames) ?? (rows > 0 ? new ModelMetrics { Examples = rows, Accuracy = Mean(site => site.Accuracy) } : null);
+        return metrics is null ? null : new ReportedScores(metrics with { Loss = Mean(site => site.Loss) }, round, [.. covered.Select(site => site.Key)]);
 
-        long rows = said.Sum(site => site.Value.Rows ?? 0);
-        double? accuracy = said.Sum(site => site.Value.Accuracy * site.Value.Rows) / rows;
-        return rows == 0 ? null
-            : new ReportedScores(new ModelMetrics { Examples = rows, Accuracy = accuracy }, round, [.. said.Select(site => site.Key)]);
+        double? Mean(Func<CentreReport, double?> figure) => covered.All(site => figure(site.Value) * site.Value.Rows is not null)
+            ? covered.Sum(site => figure(site.Value) * site.Value.Rows) / rows : null;
     }
 }

@@ -103,6 +103,7 @@ internal sealed class SeedHost : ILeadershipHost
         standing.Begin(options.Federation.Run);
         var host = new SeedHost(options, task, store.Store, network, standing, exports, clock, kit, log, stop, actors, above);
         (view.WishMade, view.Cluster, host._runs.SitesHaveJudged) = (host._runs.LookForWish, host._cluster.Members, view.SayJudged);
+        host._runs.Scored = view.WarnOfLeak;
         host._leadership.Start();
         WarmUp.Begin(log, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), () => store.Store.Rehearse(options.Federation.Run.RunId));
         (string reason, HostExit exit) = stop.Wait();

@@ -8,6 +8,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
     private readonly DateTimeOffset _startedAt = time.GetUtcNow();
     private readonly Lock _participationGate = new();
+    private readonly LeakWatch _leaks = new(log);
     private JudgedModels? _judged;
     private ParticipationBook _participation = new();
     private string? _participationRun;
@@ -185,6 +186,8 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
                 ExportedRound = last is null ? null : exported,
                 WorstFrom = summed?.WorstFrom,
             };
+            LeakWarning? leak = last is null ? null : _leaks.Of(Find(run)!, last, summary.Metrics, summary.MetricsRound, door.Store);
+            summary = summary with { Leak = leak };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
         }
     }
@@ -217,10 +220,12 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
         door.Store.Reports.Keep(run, client, report, last?.Best?.Round.Value);
         standing.Sites.Hear(run, client, report);
-        Exports?.Hear(run, client, report);
+        bool isOfExported = standing.EndOf(run) is not null && report.Round == (last?.Best?.Round.Value ?? committed);
+        Exports?.Hear(run, client, report, isOfExported);
         if (standing.EndOf(run) is not null)
         {
-            _ = (_judged ??= new JudgedModels(Centres, log, OthersMax) { Told = (round, metrics) => Exports?.Judge(round, metrics) }).HearAsync(run);
+            _judged ??= new JudgedModels(Centres, log, OthersMax) { Told = (round, metrics) => Exports?.Judge(round, metrics), Leaks = _leaks };
+            _ = _judged.HearAsync(run);
         }
 
         return true;
@@ -228,6 +233,15 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
     /// <summary>All sites have judged the last model of a run that is over: how good it is on all their test rows is said now.</summary>
     public void SayJudged(string run) => _judged?.Finish(run);
+
+    /// <summary>Logs a warning if the model of a run that has ended is nearly perfect.</summary>
+    public void WarnOfLeak(string run)
+    {
+        if (Centres(run)?.Leak is { } leak)
+        {
+            _leaks.Log(run, leak);
+        }
+    }
 
     public RunRow? Start(string settings, string by, out Problem? problem)
     {

@@ -75,6 +75,9 @@ internal sealed class RunSequence
     /// <summary>Told the name of a run when all sites have judged its last model, just before this process ends.</summary>
     public Action<string>? SitesHaveJudged { get; set; }
 
+    /// <summary>Told the name of a run that has ended, after its masked scores, if any, are added up. A failure there is ignored.</summary>
+    public Action<string>? Scored { get; set; }
+
     public void Lead(Epoch epoch)
     {
         lock (_gate)
@@ -487,6 +490,7 @@ internal sealed class RunSequence
         if (!isFailed)
         {
             await ((Task)ScoreAsync(end, epoch, leading)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Run(() => Scored?.Invoke(_run.Name), leading).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
         ClientId[] sites = [.. _network.Sessions.Sessions.Select(session => session.Client).Where(client => !ScoresRun.Follows(_run) && _network.Tables.IsAsking(client))];

@@ -4,4 +4,6 @@ namespace FedActors.Seed.Page;
 internal sealed record PageAlarm(string Cause, string Concerns, string Next)
 {
     public static PageAlarm Of(Alarm alarm) => new(alarm.Cause, alarm.Concerns, alarm.Next);
+
+    public static PageAlarm Of(LeakWarning leak) => new(leak.Finding, leak.Suspicion, leak.Fix);
 }

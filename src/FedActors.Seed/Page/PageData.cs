@@ -46,6 +46,13 @@ internal sealed record PageData
     /// <summary>Of how many sites the test rows are in it; 0 where that is not known.</summary>
     public int JudgedBy { get; init; }
 
+    /// <summary>Null until the run has ended, and for those who may not know.</summary>
+    public PageResult? Result { get; init; }
+
+    /// <summary>Whether the sites' figures by this measure come from merged bins.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsApproximate { get; init; }
+
     /// <summary>What example privacy has cost the site that has spent most, of those that the reader may see; null where the run has none.</summary>
     public PageSpending? Spent { get; init; }
 

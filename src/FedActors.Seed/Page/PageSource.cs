@@ -67,7 +67,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         }
         catch (TimeoutException)
         {
-            return new Look(view.Status(), _last?.Members ?? [], _last?.Summed);
+            return new Look(view.Status(), _last?.Members ?? [], _last?.Result);
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         SeedStatus status = view.Status();
         if (!status.Store.IsReachable)
         {
-            return new Look(status, _last?.Members ?? [], _last?.Summed);
+            return new Look(status, _last?.Members ?? [], _last?.Result);
         }
 
         try
@@ -90,12 +90,12 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
                 status = view.Status() is { Run: { } later } now && later.RunId == run.RunId ? now : status;
             }
 
-            return _last = new Look(status, members, SummedOf(status)) { Heard = sites.Heard, Queued = status.Run is null ? [] : view.Queued() };
+            return _last = new Look(status, members, ResultOf(status)) { Heard = sites.Heard, Queued = status.Run is null ? [] : view.Queued() };
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
             // The leadership finds out what ails the store, and says it among the alarms.
-            return new Look(view.Status(), _last?.Members ?? [], _last?.Summed);
+            return new Look(view.Status(), _last?.Members ?? [], _last?.Result);
         }
     }
 
@@ -118,22 +118,27 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         }
     }
 
-    /// <summary>Where sites say nothing of their own, they add up at the end how good the last model is.</summary>
-    private (ModelMetrics Metrics, int Round)? SummedOf(SeedStatus status)
+    /// <summary>What the sites find of the exported model when the run has ended.</summary>
+    private CentresSummary? ResultOf(SeedStatus status)
     {
-        if (status.Run is not { Phase: "ended" } run || view.SitesHidden is null)
+        if (status.Run is not { Phase: "ended" } run)
         {
+            _measuredAt = null;
             return null;
         }
 
         if (_measuredAt is { } moment && time.GetElapsedTime(moment) < MetricsFresh && _last?.Status.Run?.RunId == run.RunId)
         {
-            return _last.Summed;
+            return _last.Result;
         }
 
         _measuredAt = time.GetTimestamp();
-        return view.Centres(run.RunId) is { Metrics: { } metrics } centres ? (metrics, centres.MetricsRound ?? run.Committed) : null;
+        return view.Centres(run.RunId);
     }
+
+    /// <summary>Where sites say nothing of their own, they add up at the end how good the exported model is.</summary>
+    private (ModelMetrics Metrics, int Round)? SummedOf(Look look) =>
+        view.SitesHidden is not null && look.Result is { Metrics: { } metrics, MetricsRound: { } round } ? (metrics, round) : null;
 
     private PageData ForOperator(Look look, (int Round, long Heard) after, string? wanted)
     {
@@ -145,10 +150,11 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
             Run = look.Status.Run,
             Queued = look.Queued,
             RegionOf = look.Status.RegionOf,
-            Alarms = [.. view.Alarms().Select(PageAlarm.Of)],
+            Alarms = [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[]],
+            Result = PageResult.Of(look.Result, measure),
             News = view.News?.Lines() ?? [],
             Judged = measure is { } shown ? Together(look, run, shown, after) : [],
-            JudgedBy = look.Summed is null ? sites.Pooled(run) : 0,
+            JudgedBy = SummedOf(look) is null ? sites.Pooled(run) : 0,
             Spent = view.Spending?.Most(look.Members),
             SitesHidden = view.SitesHidden,
             Delay = view.IsAsynchronous ? null : sites.Delay(run),
@@ -160,7 +166,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
 
     private IReadOnlyList<double[]> Together(Look look, string run, ModelMeasure measure, (int Round, long Heard) after)
     {
-        if (look.Summed is { } summed)
+        if (SummedOf(look) is { } summed)
         {
             return measure.In(summed.Metrics) is { } value ? [[summed.Round, Math.Round(value, 4)]] : [];
         }
@@ -181,7 +187,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
             ModelMeasure[] first = [.. Enum.GetValues<ModelMeasure>().Where(_rounds.IsBestBy), ModelMeasure.Accuracy, ModelMeasure.R2];
             ModelMeasure[] found =
             [
-                .. _rounds.Measures(run, reader is null).Concat(sites.Measures(run, reader)).Concat(Enum.GetValues<ModelMeasure>().Where(measure => look.Summed is { } summed && measure.In(summed.Metrics) is not null))
+                .. _rounds.Measures(run, reader is null).Concat(sites.Measures(run, reader)).Concat(Enum.GetValues<ModelMeasure>().Where(measure => SummedOf(look) is { } summed && measure.In(summed.Metrics) is not null))
                     .Distinct().OrderBy(measure => Array.IndexOf(first, measure) is var place and >= 0 ? place : first.Length).ThenBy(measure => measure),
             ];
             return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure.Name() == wanted, found[0]));
@@ -223,6 +229,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
                 Measure = measure?.Name(),
                 Rounds = _rounds.After(look.Status.Run?.RunId, after.Round, measure, isOperator, look.Status.RegionOf is not null),
                 Best = isOperator && _rounds.Run == look.Status.Run?.RunId ? _rounds.Best : null,
+                IsApproximate = measure == ModelMeasure.Auc && (sites.HasMergedScores || (isOperator && look.Result?.Metrics?.IsApproximate == true)),
                 Heard = look.Heard,
                 Sites = [],
             };
@@ -254,7 +261,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
     };
 
     /// <summary>What was known at a moment, and the answers made of it.</summary>
-    private sealed record Look(SeedStatus Status, IReadOnlyList<MemberRow> Members, (ModelMetrics Metrics, int Round)? Summed)
+    private sealed record Look(SeedStatus Status, IReadOnlyList<MemberRow> Members, CentresSummary? Result)
     {
         /// <summary>How much was heard of sites by then.</summary>
         public long Heard { get; init; }

@@ -27,6 +27,9 @@ internal sealed class SiteHistory
         }
     }
 
+    /// <summary>Whether a site of the present run has merged bins of its scores.</summary>
+    public bool HasMergedScores { get; private set; }
+
     /// <summary>What is heard from now on is of this run.</summary>
     public void Begin(string run)
     {
@@ -41,6 +44,7 @@ internal sealed class SiteHistory
                 _waits.Clear();
                 _measures.Clear();
                 _together = new Judgements();
+                HasMergedScores = false;
             }
         }
     }
@@ -86,6 +90,7 @@ internal sealed class SiteHistory
             Site site = SiteOf(client);
             site.Judged.Add(report.Round, [.. Said(ReportedScores.Of(report)), .. whole], ++_heard);
             _measures.UnionWith(site.Judged.Measures);
+            HasMergedScores |= report.Scores is { Detail: not ScoreDetail.Exact };
             _together.Add(Math.Max(report.Round, _together.LastRound), Said(_pool.Add(client, report)), _heard);
         }
     }

@@ -46,8 +46,9 @@ internal static class ScenarioRun
         summary = FinalMetrics.AddTo(log, summary, scenario.Federated, surveysCentres ? model : null) with { UploadedBytes = cluster.Network.UploadedBytes, DownloadedBytes = cluster.Network.DownloadedBytes };
 
         // Where there is no global model, nothing else says how good the run was.
-        return new SimulationResult(end, !surveysCentres && scenario.Federated.Strategy.HasGlobalModel ? summary : summary.With(CentreSurvey.Take(
-            scenario.Federated, scenario.Cluster.Regions == 0 ? log.Participation : cluster.ParticipationInRegions(), model, meter, scenario.Threads, new PersonalModels(scenario.Run, end.CommittedRounds, MemoryOf))));
+        summary = !surveysCentres && scenario.Federated.Strategy.HasGlobalModel ? summary : summary.With(CentreSurvey.Take(
+            scenario.Federated, scenario.Cluster.Regions == 0 ? log.Participation : cluster.ParticipationInRegions(), model, meter, scenario.Threads, new PersonalModels(scenario.Run, end.CommittedRounds, MemoryOf)));
+        return new SimulationResult(end, summary.CheckedForLeak(scenario.Federated.Card, model));
 
         // Centres are measured at the same time, and the disk of one that was never asked is made now.
         ICentreMemory MemoryOf(ClientId client)

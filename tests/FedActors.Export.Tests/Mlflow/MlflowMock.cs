@@ -26,6 +26,12 @@ internal sealed class MlflowMock : IDisposable
 
     public List<string> Experiments { get; } = [];
 
+    /// <summary>How long each answer takes.</summary>
+    public TimeSpan Delay { get; init; }
+
+    /// <summary>Whether it answers 503 to metrics.</summary>
+    public bool RefusesMetrics { get; init; }
+
     public string? DeletedExperiment { get; init; }
 
     public HashSet<string?> Workspaces { get; } = [];
@@ -51,6 +57,7 @@ internal sealed class MlflowMock : IDisposable
             while (true)
             {
                 HttpListenerContext request = _listener.GetContext();
+                Thread.Sleep(Delay);
                 lock (Runs)
                 {
                     Credentials.Add(request.Request.Headers["Authorization"]);
@@ -72,6 +79,11 @@ internal sealed class MlflowMock : IDisposable
 
     private (int Code, JsonNode Answer) Answer(string path, HttpListenerRequest request, JsonNode body)
     {
+        if (RefusesMetrics && body["metrics"] is not null)
+        {
+            return (503, new JsonObject());
+        }
+
         MlflowRun? run = Runs.FirstOrDefault(known => known.Id == ((string?)body["run_id"] ?? request.QueryString["run_id"]));
         switch (path)
         {

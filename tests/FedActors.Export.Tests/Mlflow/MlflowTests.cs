@@ -1,3 +1,4 @@
+using FedActors.Core.Metrics;
 using FedActors.Federation.Configuration;
 using Shared;
 
@@ -19,6 +20,42 @@ public sealed class MlflowTests
         Assert.Equal(("2", "trial"), (kept.Parameters["run.cohort"], kept.Parameters["name"]));
         Assert.Equal([("accuracy", 1, 0.01), ("accuracy", 2, 0.02), ("accuracy", 3, 0.03)], kept.Metrics.Where(metric => metric.Key == "accuracy"));
         Assert.Equal([("site_seconds/site-4", 1, 2.5), ("site_seconds/site-4", 2, 2.5), ("site_seconds/site-4", 3, 2.5)], kept.Metrics.Where(metric => metric.Key == "site_seconds/site-4"));
+    }
+
+    [Theory]
+    [InlineData(1500, false)]
+    [InlineData(0, true)]
+    public void A_run_is_finished_at_a_server_that_is_slow_or_takes_no_figures(int delayMilliseconds, bool refusesMetrics)
+    {
+        using var server = new MlflowMock { Delay = TimeSpan.FromMilliseconds(delayMilliseconds), RefusesMetrics = refusesMetrics };
+        var run = new ToldRun();
+        using (RunExports exports = RunExports.Of(new ExportOptions(), name => name == "MLFLOW_TRACKING_URI" ? server.Address : null, _ => { }))
+        {
+            exports.Begin(run.Exported());
+            run.Tell(exports, 2);
+            exports.End(RunOutcome.Done, "digest");
+        }
+
+        Assert.Equal("FINISHED", server.Runs.Single().Status);
+        Assert.Equal(refusesMetrics ? [] : [1, 2], server.Runs.Single().StepsOf("loss"));
+    }
+
+    [Fact]
+    public void The_exported_models_figures_name_its_round_and_rows_and_follow_further_sites()
+    {
+        using var server = new MlflowMock();
+        var run = new ToldRun();
+        using (RunExports exports = RunExports.Of(new ExportOptions(), name => name == "MLFLOW_TRACKING_URI" ? server.Address : null, _ => { }))
+        {
+            exports.Begin(run.Exported());
+            run.Tell(exports, 3);
+            exports.Judge(2, new ModelMetrics { Examples = 40, Accuracy = 0.5 });
+            exports.End(RunOutcome.Done, "digest");
+            exports.Judge(2, new ModelMetrics { Examples = 90, Accuracy = 0.75 });
+        }
+
+        Assert.Equal(
+            [("exported_accuracy", 2, 0.75), ("exported_round", 2, 2), ("exported_rows", 2, 90)], server.Runs.Single().Metrics.TakeLast(3));
     }
 
     [Fact]

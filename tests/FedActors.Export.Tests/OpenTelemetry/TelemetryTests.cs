@@ -54,6 +54,32 @@ public sealed class TelemetryTests
     }
 
     [Fact]
+    public void A_signal_goes_to_its_own_endpoint_by_its_own_protocol_and_the_others_nowhere()
+    {
+        using var collector = new Collector();
+        (string Name, string? Value)[] variables =
+        [
+            ("OTEL_EXPORTER_OTLP_ENDPOINT", null), ("OTEL_EXPORTER_OTLP_PROTOCOL", "grpc"), ("OTEL_BLRP_SCHEDULE_DELAY", "100"),
+            ("OTEL_EXPORTER_OTLP_LOGS_ENDPOINT", $"{collector.Address}/own/logs"), ("OTEL_EXPORTER_OTLP_LOGS_PROTOCOL", "http/protobuf"),
+        ];
+        Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable.Name, variable.Value));
+        try
+        {
+            using var log = new HostLog(new LogOptions(), TextWriter.Null, TimeProvider.System);
+            using (Telemetry.Start("fedactors-seed", () => "seed-1", Environment.GetEnvironmentVariable, log))
+            {
+                Assert.False(RoundTrace.Source.HasListeners());
+                log.Say(LogLevel.Info, "round", "round 1 of 100");
+                Assert.True(SpinWait.SpinUntil(() => collector.Logs.Contains("round 1 of 100"), TimeSpan.FromSeconds(60)));
+            }
+        }
+        finally
+        {
+            Array.ForEach(variables, variable => Environment.SetEnvironmentVariable(variable.Name, null));
+        }
+    }
+
+    [Fact]
     public void That_nobody_listens_at_the_collectors_address_is_said_once()
     {
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT", $"http://127.0.0.1:{FreePorts.Take()}");

@@ -73,6 +73,14 @@ const scenes = {
     says('#rounds', '12 2.0 s 3 of 3 75.0 %');
     lacks('#rounds', '–');
   },
+  async 'an ended run has the figure of its exported model'() {
+    Object.assign(seed, { best: { by: 'accuracy', round: 4, value: 0.5 }, run: { ...seed.run, phase: 'ended' } });
+    await look();
+    says('#facts', '75.0 % round 4, on the seed\'s test rows');
+    Object.assign(seed, { result: { value: 0.625, basis: 'the model of round 4, on 90 test rows of 3 sites' }, run: { ...seed.run, measuredOn: null } });
+    await look();
+    says('#facts', '62.5 % the model of round 4, on 90 test rows of 3 sites');
+  },
   async 'the next run is offered, queued and cancelled'() {
     await look();
     await press('summary');

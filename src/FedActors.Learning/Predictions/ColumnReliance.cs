@@ -1,0 +1,70 @@
+namespace FedActors.Learning.Predictions;
+
+/// <summary>How much a model's answers depend on each column of its schema. Needs no data: the rows are drawn from the schema.</summary>
+/// <param name="Columns">Each column's share of the whole dependence, the greatest first; they add up to 1.</param>
+/// <param name="OtherAnswers">The share of drawn rows that do not get the most frequent class; 1 for a regression.</param>
+/// <param name="Variance">Of a regression's answers to the drawn rows, in the label's units.</param>
+/// <remarks>
+/// Total-effect indices of M. Jansen, "Analysis of variance designs for model output", 1999: the mean squared change of the answer
+/// if one column is drawn again. Scaled numbers are drawn from a standard normal distribution, categories uniformly.
+/// </remarks>
+internal sealed record ColumnReliance(IReadOnlyList<(string Name, double Share)> Columns, double OtherAnswers, double Variance)
+{
+    // The work is rows x columns x parameters; this much takes about a second.
+    private const double WorkMax = 1e10;
+    private const int RowsMax = 512, RowsMin = 32;
+
+    /// <summary>Null if the model has no columns, is too large, has diverged, or gives one answer to all rows.</summary>
+    public static ColumnReliance? Of(TrainedModel model)
+    {
+        IReadOnlyList<SchemaColumn> columns = model.Card.Schema?.Columns ?? [];
+        int width = model.Spec.Features, rows = (int)Math.Min(RowsMax, WorkMax / model.Spec.Shape.Dimension / Math.Max(1, columns.Count));
+        if (columns.Count == 0 || rows < RowsMin)
+        {
+            return null;
+        }
+
+        var random = new SeededRandom(0, 0, 0, RandomPurpose.DataGeneration);
+        float[] drawn = Draw(columns, rows, width, random), other = Draw(columns, rows, width, random), mixed = [.. drawn];
+        double[] answers = new double[rows * model.AnswerCount], changed = new double[answers.Length], effects = new double[columns.Count];
+        using var scorer = new Scorer(model);
+        scorer.Score(drawn, answers);
+        for (int column = 0, first = 0; column < columns.Count; first += columns[column++].Width)
+        {
+            CopyFeatures(other, first, columns[column].Width, width, mixed);
+            scorer.Score(mixed, changed);
+            effects[column] = answers.Zip(changed, (before, after) => (after - before) * (after - before)).Sum();
+            CopyFeatures(drawn, first, columns[column].Width, width, mixed);
+        }
+
+        double whole = effects.Sum(), mean = answers.Average();
+        int commonest = answers.Chunk(model.AnswerCount).CountBy(row => Array.IndexOf(row, row.Max())).Max(answer => answer.Value);
+        return !(whole > 0 && double.IsFinite(whole)) ? null : new ColumnReliance(
+            [.. columns.Select((column, at) => (column.Name, Share: effects[at] / whole)).OrderByDescending(column => column.Share)],
+            model.IsClassifier ? 1 - ((double)commonest / rows) : 1,
+            answers.Average(answer => (answer - mean) * (answer - mean)));
+    }
+
+    private static float[] Draw(IReadOnlyList<SchemaColumn> columns, int rows, int width, SeededRandom random)
+    {
+        var features = new float[rows * width];
+        for (int at = 0; at < features.Length;)
+        {
+            foreach (SchemaColumn column in columns)
+            {
+                features[at + random.NextInt(column.Width)] = column.HasCategories ? 1 : (float)random.NextGaussian();
+                at += column.Width;
+            }
+        }
+
+        return features;
+    }
+
+    private static void CopyFeatures(float[] source, int first, int count, int width, float[] destination)
+    {
+        for (int at = first; at < source.Length; at += width)
+        {
+            Array.Copy(source, at, destination, at, count);
+        }
+    }
+}

@@ -1,0 +1,47 @@
+using FedActors.Learning.Models;
+
+namespace FedActors.Seed.Hosting;
+
+/// <summary>Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many threads.</summary>
+internal sealed class LeakWatch(HostLog log)
+{
+    private readonly Lock _gate = new();
+    private (Sha256Digest Record, ModelMetrics? Metrics, int? Round, LeakWarning? Warning) _last;
+    private (string Run, string Fix)? _logged;
+
+    /// <param name="last">The run's last committed round.</param>
+    /// <param name="pooled">The sites' figures on their test rows; null if there are none.</param>
+    /// <param name="round">The round of the model that those figures are of.</param>
+    public LeakWarning? Of(RegisteredRun run, RoundRecord last, ModelMetrics? pooled, int? round, FederationStore store)
+    {
+        lock (_gate)
+        {
+            if ((_last.Record, _last.Metrics, _last.Round) == (last.Hash, pooled?.Whole, round))
+            {
+                return _last.Warning;
+            }
+
+            ModelCard card = StoredColumns.OptionsOf(run) is { } options ? FederatedTaskFactory.CardOf(options) : new ModelCard();
+            ModelVector? Model() => StoredColumns.Read(store, last.Best?.Model ?? last.NextModel);
+
+            // The training rows count unless there is an AUC or R2 of more than a handful of test rows.
+            LeakWarning? warning = pooled is null ? null : LeakCheck.Of(pooled, "test", round ?? 0, card, Model);
+            warning ??= pooled is { Examples: >= LeakCheck.RowsMin } && (pooled.Auc ?? pooled.R2) is not null ? null : LeakCheck.Of(last, card, Model);
+            _last = (last.Hash, pooled?.Whole, round, warning);
+            return warning;
+        }
+    }
+
+    /// <summary>Logs a warning, unless the same columns were named for this run before.</summary>
+    public void Log(string run, LeakWarning warning)
+    {
+        lock (_gate)
+        {
+            if (_logged != (run, warning.Fix))
+            {
+                _logged = (run, warning.Fix);
+                log.Say(LogLevel.Warning, "leak", $"run {run}: {warning}", ("run", run));
+            }
+        }
+    }
+}
