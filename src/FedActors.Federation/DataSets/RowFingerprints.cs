@@ -3,7 +3,7 @@ namespace FedActors.Federation.DataSets;
 /// <summary>Names rows by their content, whatever their position and the order of the columns. These hashes never leave the site.</summary>
 internal static class RowFingerprints
 {
-    private const ulong FnvOffset = 0xCBF29CE484222325, FnvPrime = 0x100000001B3, Golden = 0x9E3779B97F4A7C15;
+    private const ulong Golden = 0x9E3779B97F4A7C15;
 
     /// <summary>One value for each row; equal rows differ by the number of their occurrence.</summary>
     /// <remarks>
@@ -13,7 +13,7 @@ internal static class RowFingerprints
     {
         (int Place, ulong Name)[] columns = [.. table.Layout.Names.Index()
             .Where(name => table.Profile.Find(name.Item) is not null && !RowIndex.IsIndexName(name.Item) && !DataRequest.Names(table.Options.Ignored, name.Item))
-            .Select(name => (name.Index, Hash(Wording.Key(name.Item), FnvOffset)))];
+            .Select(name => (name.Index, Hash(Wording.Key(name.Item))))];
         var occurrences = new Dictionary<ulong, int>(table.Lines.Length);
         return [.. table.EachRow().Select(row =>
         {
@@ -38,15 +38,21 @@ internal static class RowFingerprints
         return [.. Enumerable.Range(0, examples.Count).Select(i => Numbered(Hash(MemoryMarshal.Cast<float, char>(examples.Features.Slice(i * width, width))), occurrences))];
     }
 
-    /// <summary>FNV-1a, mixed so that sums of such hashes do not cancel.</summary>
-    public static ulong Hash(ReadOnlySpan<char> text, ulong hash = FnvOffset)
+    /// <summary>Sites store these hashes and test rows follow from them, so that this function must not change.</summary>
+    public static ulong Hash(ReadOnlySpan<char> text, ulong hash = Golden)
     {
-        foreach (char letter in text)
+        ulong rest = (ulong)text.Length;
+        for (; text.Length >= 4; text = text[4..])
         {
-            hash = (hash ^ letter) * FnvPrime;
+            hash = Mix(hash ^ MemoryMarshal.Read<ulong>(MemoryMarshal.AsBytes(text)));
         }
 
-        return Mix(hash);
+        foreach (char letter in text)
+        {
+            rest = (rest << 16) | letter;
+        }
+
+        return Mix(hash ^ rest);
     }
 
     /// <summary>The last step of SplitMix64.</summary>

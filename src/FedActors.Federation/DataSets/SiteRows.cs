@@ -34,13 +34,13 @@ internal sealed class SiteRows : IDisposable
             throw new DataRequestException($"data.{setting}", problem, $"data.{setting}: {problem}");
         }
 
-        return Select(SourceRows.Snapshot(source), source, request, isReadNext: false);
+        return Select(SourceRows.Snapshot(source, TakesAll(source.Request) && TakesAll(request)), source, request);
     }
 
     /// <summary>The same for a process that trains on its own table at once.</summary>
     /// <param name="directory">Where the file is, whatever the configuration says; null to obey it.</param>
     public static SiteRows OpenLocal(DataOptions source, string? directory) =>
-        Select(SourceRows.ForTraining(source, directory), source, DataRequest.None, isReadNext: true);
+        Select(SourceRows.ForTraining(source, directory, TakesAll(source.Request)), source, DataRequest.None);
 
     /// <summary>Those of these rows that have one of the fingerprints. The result is valid until this is disposed.</summary>
     /// <exception cref="DataRequestException">No row is left.</exception>
@@ -74,17 +74,21 @@ internal sealed class SiteRows : IDisposable
     {
         if (_ownsSource)
         {
+            Table.TakeKept()?.Dispose();
             _source.Dispose();
         }
     }
 
-    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request, bool isReadNext)
+    /// <summary>Whether the values of the first scan are likely to be those that are trained on, so that keeping them saves a pass.</summary>
+    private static bool TakesAll(DataRequest request) => request is { Where: null, Columns: [], Ignored: [] };
+
+    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request)
     {
         try
         {
             List<string> notes = [];
-            Table table = Narrow(source.Table, data.Request, isOfRun: false, notes, isReadNext);
-            table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, notes, isReadNext);
+            Table table = Narrow(source.Table, data.Request, isOfRun: false, notes);
+            table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, notes);
             if (table.Options.Label is null)
             {
                 const string Problem = "neither the run nor the data set names the column to predict. Set data.label in the run's file.";
@@ -101,7 +105,7 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
-    private static Table Narrow(Table table, DataRequest request, bool isOfRun, List<string> notes, bool isReadNext)
+    private static Table Narrow(Table table, DataRequest request, bool isOfRun, List<string> notes)
     {
         var columns = new RequestedColumns(table, request, isOfRun);
         TableOptions options = columns.Options();
@@ -126,7 +130,7 @@ internal sealed class SiteRows : IDisposable
             }
         }
 
-        Table narrowed = ReferenceEquals(options, table.Options) && lines.Length == table.Lines.Length ? table : table.Select(options, lines, isReadNext);
+        Table narrowed = ReferenceEquals(options, table.Options) && lines.Length == table.Lines.Length ? table : table.Select(options, lines, isReadNext: true);
         if (options.Label is not null && (request.Label is not null || request.Regression is not null))
         {
             RequestedColumns.RequireLabelFits(narrowed, request);

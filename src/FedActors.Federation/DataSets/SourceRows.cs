@@ -30,14 +30,14 @@ internal sealed class SourceRows : IDisposable
     private ulong[] Fingerprints => field ??= RowFingerprints.Of(Table);
 
     /// <summary>For a site, which reads the rows several times during a run and must find the same ones each time.</summary>
-    public static SourceRows Snapshot(DataOptions source) => new(source, null, OptionsOf(source), isCopied: true, isReadNext: false);
+    public static SourceRows Snapshot(DataOptions source, bool isReadNext) => new(source, null, OptionsOf(source), isCopied: true, isReadNext);
 
     /// <summary>For training at once: if no request narrows the table, a file is parsed only once.</summary>
-    public static SourceRows ForTraining(DataOptions source, string? directory)
+    public static SourceRows ForTraining(DataOptions source, string? directory, bool isReadNext)
     {
         // A site filters before it knows the schema.
         TableOptions options = source is { SchemaInForce: { } schema, Request.Where: null } ? OptionsOf(source).By(schema) : OptionsOf(source);
-        return new(source, directory, options, isCopied: false, isReadNext: source.Request is { Where: null, Columns: [], Ignored: [] });
+        return new(source, directory, options, isCopied: false, isReadNext);
     }
 
     public ulong FingerprintOf(long line) => Fingerprints[RowOf(line)];
