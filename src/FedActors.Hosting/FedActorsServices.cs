@@ -15,6 +15,7 @@ public static class FedActorsServices
     /// Runs a data centre's node in this host: it takes part in training, and in the cluster with the actors that <see cref="FedActorsOptions.AddAkka(Action{AkkaConfigurationBuilder})"/> adds.
     /// <c>IRequiredActor</c> and <c>IReadOnlyActorRegistry</c> find them, also after a new start; where the program has an actor system of its own, the keyed service
     /// <c>fedactors</c> does. An <see cref="ITrainer"/> among the services trains in the place of FedActors' own. The health check <c>fedactors</c> says how the node stands.
+    /// A data set with <c>sql.driver = host</c> queries the <c>DbDataSource</c> among the services, or the one with the key that <c>sql.service</c> names.
     /// </summary>
     /// <param name="services">The host's services.</param>
     /// <param name="configure">Names the kit, and adds actors.</param>
@@ -22,7 +23,7 @@ public static class FedActorsServices
         Add(services, configure, "node.conf", (file, settings, program) =>
         {
             ITrainer? trainer = program.GetService<ITrainer>();
-            NodeOptions options = NodeProgram.Read(file, settings, trainer is not null);
+            NodeOptions options = HostedDataSources.AddTo(NodeProgram.Read(file, settings, trainer is not null), program);
             var contact = new SeedContact();
             return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact)
             {

@@ -140,6 +140,34 @@ public sealed class RunCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_query_is_trained_on_with_the_split_that_the_run_began_with_and_its_connection_is_written_nowhere()
+    {
+        using (var database = new Microsoft.Data.Sqlite.SqliteConnection($"Data Source={_directory["Hunter2.db"]};Pooling=false"))
+        {
+            database.Open();
+            using var fill = new Microsoft.Data.Sqlite.SqliteCommand(
+                "create table t as with recursive n(i) as (select 0 union all select i + 1 from n where i < 199) select i % 17 as x, i % 3 = 0 as y from n", database);
+            fill.ExecuteNonQuery();
+        }
+
+        File.WriteAllText(_directory["q.conf"], "data { source = sql, centres = 2, label = y, where = \"x > 2\", sql { driver = sqlite, query = \"select * from t\" } }");
+        string Model(string to, int rounds, params string[] more)
+        {
+            CliOutcome run = CliProcess.Run(_directory.Path, ["run", "q.conf", "--set", "data.sql.connection=Hunter2.db", "--out", to, "--rounds", $"{rounds}", .. more]);
+            Assert.Equal((0, ""), (run.Code, run.Errors));
+            Assert.DoesNotContain("Hunter2", run.Output, StringComparison.Ordinal);
+            return Convert.ToHexString(File.ReadAllBytes(_directory[$"{to}/model.safetensors"]));
+        }
+
+        Model("out/parted", 2, "--set", "data.split=shuffled", "--set", "training.epochs=1");
+        string resumed = Model("out/parted", 3, "--resume");
+
+        Assert.Equal(Model("out/whole", 3, "--set", "data.split=shuffled", "--set", "training.epochs=1", "--report", "out/report"), resumed);
+        Assert.NotEqual(Model("out/stable", 3, "--set", "training.epochs=1"), resumed);
+        Assert.DoesNotContain(Directory.GetFiles(_directory["out"], "*", SearchOption.AllDirectories), file => File.ReadAllBytes(file).AsSpan().IndexOf("Hunter2"u8) >= 0);
+    }
+
+    [Fact]
     public void A_table_that_was_trained_with_one_pass_a_round_goes_on_so_when_the_file_says_nothing_of_it()
     {
         File.WriteAllText(_directory["pairs.csv"], "x,y\n" + string.Concat(Enumerable.Range(0, 200).Select(i => $"{i % 7},{(i % 7 > 3 ? "b" : "a")}\n")));

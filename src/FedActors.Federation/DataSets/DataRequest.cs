@@ -23,8 +23,12 @@ internal sealed record DataRequest
     /// <summary>The text of a <see cref="RowFilter"/>; null for all rows.</summary>
     public string? Where { get; init; }
 
+    /// <summary>True for <see cref="SplitKind.Shuffled"/>; null leaves the split to the table's settings.</summary>
+    public bool? Shuffled { get; init; }
+
+    /// <summary>Whether nodes of earlier releases meet it too. They always shuffle.</summary>
     [JsonIgnore]
-    public bool IsEmpty => Equals(None);
+    public bool IsEmpty => Equals(None with { Shuffled = Shuffled });
 
     /// <summary>The setting that is wrong whatever the table holds, and why; null if there is none.</summary>
     public (string Setting, string Problem)? Validate()
@@ -48,7 +52,7 @@ internal sealed record DataRequest
     }
 
     public bool Equals(DataRequest? other) => other is not null
-        && (Set, Label, Regression, TestShare, Where) == (other.Set, other.Label, other.Regression, other.TestShare, other.Where)
+        && (Set, Label, Regression, TestShare, Where, Shuffled) == (other.Set, other.Label, other.Regression, other.TestShare, other.Where, other.Shuffled)
         && Columns.SequenceEqual(other.Columns) && Ignored.SequenceEqual(other.Ignored);
 
     public override int GetHashCode() => (Set, Label, Regression, TestShare, Where).GetHashCode();

@@ -41,6 +41,7 @@ internal static class RequestSettings
             Regression = request.Regression ?? (isCsvLabel && IsSet("regression", csv.Table.IsRegression) ? csv.Table.IsRegression : null),
             Ignored = [.. request.Ignored.Concat(csv.Table.Ignored).DistinctBy(Wording.Key)],
             TestShare = request.TestShare ?? (IsSet("test-share", csv.TestShare != Usual.TestShare) ? csv.TestShare : null),
+            Shuffled = data.Split == SplitKind.Shuffled ? true : null,
         };
     }
 

@@ -96,7 +96,7 @@ internal sealed class SiteRows : IDisposable
             }
 
             CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
-            return new SiteRows(source, ownsSource: true, table, data with { Csv = csv }, notes);
+            return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes);
         }
         catch
         {

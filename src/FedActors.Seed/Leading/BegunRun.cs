@@ -10,9 +10,10 @@ internal static class BegunRun
     /// <returns>The file's own options in every other case; <see cref="RunInStore.Open"/> corrects or refuses those.</returns>
     public static SeedOptions Resume(SeedOptions options, FederationStore store, HostLog log)
     {
-        FederationOptions own = options.Federation;
         try
         {
+            options = WithSplit(options, store);
+            FederationOptions own = options.Federation;
             if (options.Upstream.Count > 0 || store.Runs.All().FirstOrDefault(run => run.RunId == own.Name) is not { } known
                 || known.Configuration == own.Configuration || store.LastEntry(own.Name) is null)
             {
@@ -46,5 +47,22 @@ internal static class BegunRun
             // Opening the run reports a store that does not answer, and settings that this release cannot read.
             return options;
         }
+    }
+
+    /// <summary>The test split is no part of a run's identity, and a begun run keeps its own.</summary>
+    private static SeedOptions WithSplit(SeedOptions options, FederationStore store)
+    {
+        string name = options.Federation.Name;
+        if (store.Runs.All().FirstOrDefault(run => run.RunId == name) is not { } known || store.LastEntry(name) is null)
+        {
+            return options;
+        }
+
+        SplitKind split = FederationReader.ReadText(known.Settings, $"settings of run {name}").Data.Split;
+        FederationOptions Split(FederationOptions run) => run with { Data = run.Data with { Split = split } };
+        return split == options.Federation.Data.Split ? options : options with
+        {
+            Federation = Split(options.Federation), WithEarlierDefaults = options.WithEarlierDefaults is { } earlier ? Split(earlier) : null,
+        };
     }
 }

@@ -100,6 +100,13 @@ public sealed class FewerSitesTests : IDisposable
     }
 
     [Fact]
+    public void A_begun_run_keeps_asking_its_sites_for_the_split_that_it_began_with()
+    {
+        Begin(Seed("data.split = shuffled").Federation);
+        Assert.True(BegunRun.Resume(Seed(""), _store.Store, _log).Federation.Data.RequestForSites.Shuffled);
+    }
+
+    [Fact]
     public void A_run_that_began_under_the_defaults_of_an_earlier_release_keeps_them()
     {
         const string Table = "data { source = csv, csv { file = a.csv, label = y } }";
