@@ -62,6 +62,14 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
         return AgainAsync(name, configure);
     }
 
+    /// <summary>A node whose program has further services.</summary>
+    public Task<IHost> NodeWithAsync(string name, int number, Action<IServiceCollection> add)
+    {
+        string kit = _federation.Node(name, number);
+        File.WriteAllText(Path.Combine(kit, "node.conf"), $"{nodeRun}node.seeds = [\"https://localhost:{_port}\"]");
+        return StartAsync(services => add(services.AddFedActorsNode(node => node.Kit = kit)));
+    }
+
     /// <summary>A node within a web application, which says in its own configuration where the kit is; its page is for everybody under /training, and for nobody under /closed.</summary>
     public async Task<WebApplication> WebAsync(string name, int number, ITrainer trainer, string data, params (string Name, string Value)[] settings)
     {
