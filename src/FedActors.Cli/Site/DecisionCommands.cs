@@ -1,18 +1,22 @@
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site approve</c>, <c>reject</c> and <c>withdraw</c>. They ask no question, so that scripts can call them.</summary>
+/// <summary>
+/// <c>fedactors site approve</c>, <c>reject</c> and <c>withdraw</c>. They ask no question, so that scripts can call them.
+/// </summary>
 internal static class DecisionCommands
 {
     private const int PrefixDigitsMin = 4;
 
     public static Command BuildApprove() =>
-        Build("approve", Verdict.Approved, "Let this site take part in a run as described. A changed description needs a new approval.");
+        Build("approve", Verdict.Approved,
+            "Let this site take part in a run as described. A changed description needs a new approval.");
 
     public static Command BuildReject() =>
         Build("reject", Verdict.Rejected, "Refuse a run for this site. The other sites can go on, and approve can undo it.");
 
     public static Command BuildWithdraw() =>
-        Build("withdraw", Verdict.Withdrawn, "Take back an approval: the site answers no further request of that run. What has left stays out.");
+        Build("withdraw", Verdict.Withdrawn,
+            "Take back an approval: the site answers no further request of that run. What has left stays out.");
 
     /// <summary>The one request that a run's name or the start of a digest means.</summary>
     /// <exception cref="UsageException">There is none, or several; the message lists the choices.</exception>
@@ -26,17 +30,19 @@ internal static class DecisionCommands
         RequestStatus[] ofRun = [.. all.Where(request => request.Run == name)];
         RequestStatus[] meant =
         [
-            .. ofRun.Where(request => verdict == Verdict.Withdrawn ? request.IsApproved : request.IsCurrent).Union(all.Where(request =>
-                name.Length >= PrefixDigitsMin && request.Digest.StartsWith(name, StringComparison.OrdinalIgnoreCase))),
+            .. all.Where(request =>
+                (request.Run == name && (verdict == Verdict.Withdrawn ? request.IsApproved : request.IsCurrent))
+                || (name.Length >= PrefixDigitsMin && request.Digest.StartsWith(name, StringComparison.OrdinalIgnoreCase))),
         ];
         return meant switch
         {
             [{ } one] when ofRun.Length > 0 && one.Run != name =>
                 throw Refusal($"'{name}' is both a run and the start of a digest; give more of the digest.", [.. ofRun, one]),
-            [{ } one] => one.Allows(verdict) ? one : throw Refusal("only an approved request can be withdrawn; reject refuses any other.", meant),
+            [{ } one] => one.Allows(verdict) ? one
+                : throw Refusal("only an approved request can be withdrawn; reject refuses any other.", meant),
             [_, ..] => throw Refusal($"'{name}' fits {meant.Length} requests; name one by its digest.", meant),
-            _ when ofRun.Length == 0 =>
-                throw Refusal($"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
+            _ when ofRun.Length == 0 => throw Refusal(
+                $"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
             _ when verdict == Verdict.Withdrawn => throw Refusal($"run '{name}' has no approved request to withdraw.", ofRun),
             _ => throw Refusal($"run '{name}' has no current request; name an earlier one by its digest.", ofRun),
         };
@@ -46,12 +52,14 @@ internal static class DecisionCommands
     {
         var name = new Argument<string?>("RUN-OR-DIGEST")
         {
-            Description = "A run's name, or the start of a request's digest as site pending shows it.", Arity = ArgumentArity.ZeroOrOne,
+            Description = "A run's name, or the start of a request's digest as site pending shows it.",
+            Arity = ArgumentArity.ZeroOrOne,
         };
         Option<string?> reason = Options.Text("--reason", "TEXT", "Why; it goes into the site's log and stays at the site.");
         Option<string?> by = Options.Text("--by", "NAME", "Who decides; the user of this machine unless given.");
         return new DocumentedCommand(verb, description,
-            $"fedactors site {verb} heart-study --kit kits/anna", $"fedactors site {verb} 3f9a1c07be52 --kit kits/anna --by Weber --reason vote-17")
+            $"fedactors site {verb} heart-study --kit kits/anna",
+            $"fedactors site {verb} 3f9a1c07be52 --kit kits/anna --by Weber --reason vote-17")
         {
             name, reason, by,
         }.AtSite((site, parsed) =>
@@ -70,5 +78,6 @@ internal static class DecisionCommands
     }
 
     private static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SiteText.Line(problem)
-        + (choices.Count == 0 ? " This site has received no request." : string.Concat(choices.Select(choice => $"\n  {RequestText.Title(choice)}"))));
+        + (choices.Count == 0 ? " This site has received no request."
+            : string.Concat(choices.Select(choice => $"\n  {RequestText.Title(choice)}"))));
 }

@@ -8,8 +8,12 @@ internal static class PendingCommand
     public static Command Build()
     {
         Option<bool> all = Options.Flag("--all", "Also list the other requests, with who decided what and when.");
-        return new DocumentedCommand("pending", "Show the run that waits for this site's approval: who asks, for which data, and what would leave.",
-            "fedactors site pending --kit kits/anna", "fedactors site pending --kit kits/anna --all --json") { all }.AtSite((site, parsed) =>
+        return new DocumentedCommand(
+            "pending", "Show the run that waits for this site's approval: who asks, for which data, and what would leave.",
+            "fedactors site pending --kit kits/anna", "fedactors site pending --kit kits/anna --all --json")
+        {
+            all,
+        }.AtSite((site, parsed) =>
         {
             IReadOnlyList<RequestStatus> requests = site.Requests();
             RequestStatus? current = requests.FirstOrDefault(request => request.IsCurrent);
@@ -19,11 +23,14 @@ internal static class PendingCommand
                 parsed,
                 () => new JsonObject()
                     .And("manualApproval", noEffect is null)
-                    .And("pending", JsonAnswer.List(requests.Where(request => request.IsPending), request => RequestText.Json(request, site)))
-                    .And("others", others is null ? null : JsonAnswer.List(others, request => RequestText.Json(request, site))),
+                    .And("pending", Json(requests.Where(request => request.IsPending), site))
+                    .And("others", others is null ? null : Json(others, site)),
                 Lines(parsed, current, others).Concat(noEffect is null ? [] : ["", noEffect]));
         });
     }
+
+    private static JsonArray Json(IEnumerable<RequestStatus> requests, SiteRecords site) =>
+        JsonAnswer.List(requests, request => RequestText.Json(request, site));
 
     private static IEnumerable<string> Lines(ParseResult parsed, RequestStatus? current, RequestStatus[]? others)
     {

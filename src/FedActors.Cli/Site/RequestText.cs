@@ -7,8 +7,8 @@ internal static class RequestText
 {
     private const int HeadingWidth = 13;
 
-    public static string Title(RequestStatus status) => SiteText.Line(
-        $"Request {status.ShortDigest} of run {status.Run}{(status is { IsCurrent: true, IsPending: false } ? " (current)" : "")}: {status.Standing}");
+    public static string Title(RequestStatus status) => SiteText.Line($"Request {status.ShortDigest} of run {status.Run}"
+        + $"{(status is { IsCurrent: true, IsPending: false } ? " (current)" : "")}: {status.Standing}");
 
     public static IEnumerable<string> Lines(RequestStatus status)
     {
@@ -16,10 +16,11 @@ internal static class RequestText
         IReadOnlyList<(string Heading, string Before)> changes = status.Changes();
         foreach ((string heading, string text) in RequestSummary.Of(status.Request))
         {
-            yield return $"  {heading,-HeadingWidth}{SiteText.Line(text)}";
-            foreach ((_, string before) in changes.Where(change => change.Heading == heading))
+            IEnumerable<string> before = changes.Where(change => change.Heading == heading)
+                .SelectMany(change => Labelled("  before", RequestSummary.Lines(heading, change.Before)));
+            foreach (string line in Labelled(heading, RequestSummary.Lines(heading, text)).Concat(before))
             {
-                yield return $"  {"  before",-HeadingWidth}{SiteText.Line(before)}";
+                yield return line;
             }
         }
 
@@ -43,6 +44,9 @@ internal static class RequestText
         .And("earlier", status.Earlier is not { } earlier ? null
             : new JsonObject { ["digest"] = earlier.Digest, ["state"] = earlier.State, ["changed"] = Headings(status.Changes()) })
         .And("request", JsonSerializer.SerializeToNode(status.Request, AgreementJson.Default.SiteRequest));
+
+    private static IEnumerable<string> Labelled(string label, IEnumerable<string> lines) =>
+        lines.Select((line, i) => $"  {(i == 0 ? label : ""),-HeadingWidth}{line}");
 
     private static JsonObject Headings(IEnumerable<(string Heading, string Text)> parts) =>
         new(parts.Select(part => KeyValuePair.Create(part.Heading, (JsonNode?)part.Text)));

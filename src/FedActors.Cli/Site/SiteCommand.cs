@@ -1,12 +1,16 @@
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site</c>: for the people at a site. It works on the node's files, so neither node nor seed has to run.</summary>
+/// <summary>
+/// <c>fedactors site</c>: for the people at a site. It works on the node's files, so neither node nor seed has to run.
+/// </summary>
 internal static class SiteCommand
 {
     private const string Variable = "FEDACTORS_KIT";
 
-    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", $"The kit of the site's node; ${Variable} unless given.");
-    private static readonly Option<string?> Config = Options.Text("--config", "FILE", "The node's configuration instead of a kit's node.conf.");
+    private static readonly Option<string?> Kit =
+        Options.Text("--kit", "DIR", $"The kit of the site's node; ${Variable} unless given.");
+    private static readonly Option<string?> Config =
+        Options.Text("--config", "FILE", "The node's configuration instead of a kit's node.conf.");
 
     public static Command Build() => new DocumentedCommand(
         "site", "At a site: see what a run asks for, approve or reject it, and read what left.",
@@ -57,6 +61,7 @@ internal static class SiteCommand
 
         string kit = KitOf(parsed), file = Path.Combine(kit, KitDirectory.ConfigurationFile(PeerRole.Node));
         return File.Exists(file) ? file
-            : throw new UsageException($"{kit} is no kit of a node: there is no node.conf. Only a site's own kit shows its requests and its log.");
+            : throw new UsageException(
+                $"{kit} is no kit of a node: there is no node.conf. Only a site's own kit shows its requests and its log.");
     }
 }

@@ -8,12 +8,16 @@ internal static class SiteLogCommand
     private const int BufferBytes = 1 << 16;
 
     private static readonly string[] TimeFormats =
-        ["yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mmK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss 'UTC'"];
+    [
+        "yyyy-MM-dd", "yyyy-MM-dd'T'HH:mmK", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFK",
+        "yyyy-MM-dd HH:mmK", "yyyy-MM-dd HH:mm:ss.FFFFFFFK", "yyyy-MM-dd HH:mm:ss 'UTC'",
+    ];
 
     public static Command Build()
     {
         Option<string?> run = Options.Text("--run", "NAME", "Only this run, with its column statistics and test scores.");
-        Option<string?> since = Options.Text("--since", "TIME", "Only from this time on: 2030-03-01, 2030-03-01T14:30 (UTC), or an age: 90m, 12h, 7d.");
+        Option<string?> since = Options.Text(
+            "--since", "TIME", "Only from this time on: 2030-03-01, 2030-03-01T14:30 (UTC), or an age: 90m, 12h, 7d.");
         Option<int?> last = Options.Count("--last", "Only so many of the newest entries.");
         Option<string?> csv = Options.Text("--csv", "FILE", "Export all fields as CSV to this file; - is standard output.");
         return new DocumentedCommand("log", "Show the site's record: each request, the decision on it, and the values that left.",
@@ -36,7 +40,8 @@ internal static class SiteLogCommand
             switch (parsed.GetValue(csv))
             {
                 case "-" when parsed.WantsJson:
-                    throw new UsageException("--csv - and --json both want standard output; name a file for --csv, or leave one out.");
+                    throw new UsageException(
+                        "--csv - and --json both want standard output; name a file for --csv, or leave one out.");
                 case "-":
                     Write(Console.OpenStandardOutput(), SiteLogCsv.Lines(entries));
                     break;
@@ -50,7 +55,8 @@ internal static class SiteLogCommand
                     break;
             }
 
-            ErrorLine.Warn(damaged > 0 ? [$"{Figures.Count((int)damaged, "line")} of {SiteLog.PathIn(site.State)} cannot be read."] : []);
+            ErrorLine.Warn(damaged > 0
+                ? [$"{Figures.Count((int)damaged, "line")} of {SiteLog.PathIn(site.State)} cannot be read."] : []);
             ErrorLine.Warn(count == damaged && UnknownRun(site, query.Run) is { } unknown ? [unknown] : []);
         });
     }
@@ -64,9 +70,11 @@ internal static class SiteLogCommand
             return now.AddSeconds(-Math.Min(seconds, now.ToUnixTimeSeconds()));
         }
 
-        return DateTimeOffset.TryParseExact(text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+        return DateTimeOffset.TryParseExact(
+            text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
             ? time
-            : throw new UsageException($"--since is '{text}'; wanted is a date (2030-03-01), a time (2030-03-01T14:30, in UTC) or an age (90m, 12h, 7d).");
+            : throw new UsageException(
+                $"--since is '{text}'; wanted is a date (2030-03-01), a time (2030-03-01T14:30, in UTC) or an age (90m, 12h, 7d).");
     }
 
     private static IEnumerable<string> Text(IEnumerable<SiteLogEntry> entries) =>
@@ -74,8 +82,10 @@ internal static class SiteLogCommand
 
     private static IEnumerable<string> Lines(SiteLogEntry entry)
     {
-        string run = entry.Run is null ? "" : $"{entry.Run}: ", details = SiteText.Details(entry) is { Length: > 0 } some ? $" ({some})" : "";
-        string head = $"{SiteText.Time(entry.Time)}  {SiteText.Event(entry),-13}  {SiteText.Line($"{run}{entry.Summary}{details}")}";
+        string run = entry.Run is null ? "" : $"{entry.Run}: ";
+        string details = SiteText.Details(entry) is { Length: > 0 } some ? $" ({some})" : "";
+        string head =
+            $"{SiteText.Time(entry.Time)}  {SiteText.Event(entry),-13}  {SiteText.Line($"{run}{entry.Summary}{details}")}";
         return entry.Values is { } values ? SiteText.Values(values).Select(line => $"    {line}").Prepend(head) : [head];
     }
 
@@ -87,7 +97,8 @@ internal static class SiteLogCommand
     {
         OutputPlace.RequireFile("--csv", file);
         string state = Path.TrimEndingDirectorySeparator(Path.GetFullPath(site.State)) + Path.DirectorySeparatorChar;
-        return File.Exists(file) && Path.GetFullPath(file).StartsWith(state, StringComparison.Ordinal) && !file.EndsWith(".csv", StringComparison.Ordinal)
+        return File.Exists(file) && Path.GetFullPath(file).StartsWith(state, StringComparison.Ordinal)
+            && !file.EndsWith(".csv", StringComparison.Ordinal)
             ? throw new UsageException($"--csv is {file}, which is one of the node's own records; name another file.")
             : File.Create(file);
     }
@@ -106,6 +117,7 @@ internal static class SiteLogCommand
     {
         string[] runs = name is null ? [] : [.. SiteLog.Read(site.State).Select(entry => entry.Run).OfType<string>().Distinct()];
         return name is null || runs.Contains(name) || runs.Select(SiteLogQuery.MainRun).Contains(name) ? null : SiteText.Line(
-            $"the log has no run named '{name}'. Its runs: {string.Join(", ", runs.Select(SiteLogQuery.MainRun).Distinct().DefaultIfEmpty("none"))}.");
+            $"the log has no run named '{name}'. Its runs: "
+            + $"{string.Join(", ", runs.Select(SiteLogQuery.MainRun).Distinct().DefaultIfEmpty("none"))}.");
     }
 }

@@ -2,7 +2,9 @@ using System.Net;
 
 namespace FedActors.Export.SitePages;
 
-/// <summary>Markup from an interpolated string. Every value is escaped unless it is markup itself, so none can be forgotten.</summary>
+/// <summary>
+/// Markup from an interpolated string. Every value is escaped unless it is markup itself, so none can be forgotten.
+/// </summary>
 [InterpolatedStringHandler]
 internal readonly struct Html
 {

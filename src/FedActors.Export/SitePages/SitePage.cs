@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// A site's own page: its requests and its log, from the node's files. It lies beside the run's page, which a seed supplies. The caller
-/// decides who may see it. Safe for many threads.
+/// A site's own page: its requests and its log, from the node's files. It lies beside the run's page, which a seed supplies. The
+/// caller decides who may see it. Safe for many threads.
 /// </summary>
 /// <param name="name">The site's name in its certificate.</param>
 /// <param name="mayDecide">Whether the page has buttons; it is read-only otherwise.</param>
@@ -20,25 +20,31 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
     public static IReadOnlyList<string> Paths { get; } = [Path, CsvPath, VersionPath];
 
     /// <summary>
-    /// The content security policy for anything from a seed that is served beside this page. A seed's script shares the origin, so it must
-    /// not open this page in a window, frame or worker, or send a form. <see cref="IsFromScript"/> stops it from fetching the page.
+    /// The content security policy for anything from a seed that is served beside this page. A seed's script shares the origin,
+    /// so it must not open this page in a window, frame or worker, or send a form. <see cref="IsFromScript"/> stops it from
+    /// fetching the page.
     /// </summary>
     public static string Confine(string? policy) =>
-        $"sandbox allow-scripts allow-same-origin; frame-src 'none'; worker-src 'none'; object-src 'none'{(policy is null ? "" : $", {policy}")}";
+        "sandbox allow-scripts allow-same-origin; frame-src 'none'; worker-src 'none'; object-src 'none'"
+        + (policy is null ? "" : $", {policy}");
 
     /// <summary>The run's page, or the notice that no seed answers, with a link to this page. Seeds do not know of it.</summary>
     public static byte[] WithLink(byte[] runPage)
     {
-        int at = runPage.AsSpan().IndexOf("<main>"u8) is >= 0 and var main ? main + "<main>".Length : runPage.AsSpan().IndexOf("<h1"u8);
-        return at < 0 ? runPage : [.. runPage[..at], .. "<p><a href=\"site\">This site's requests and log</a></p>"u8, .. runPage[at..]];
+        int at = runPage.AsSpan().IndexOf("<main>"u8) is >= 0 and var main ? main + "<main>".Length
+            : runPage.AsSpan().IndexOf("<h1"u8);
+        return at < 0 ? runPage
+            : [.. runPage[..at], .. "<p><a href=\"site\">This site's requests and log</a></p>"u8, .. runPage[at..]];
     }
 
     /// <param name="path">One of <see cref="Paths"/>.</param>
     public Task GetAsync(HttpContext context, string path) => AnswerAsync(context, isOpenToScripts: path == VersionPath, () =>
     {
         IQueryCollection asked = context.Request.Query;
-        var query = new SiteLogQuery { Run = asked["run"] is [{ Length: > 0 } run] ? run : null, HidesRounds = asked["rounds"] == "hide" };
-        int last = int.TryParse(asked["last"], CultureInfo.InvariantCulture, out int wanted) ? Math.Clamp(wanted, 1, EntriesMax) : EntriesUsual;
+        string? run = asked["run"] is [{ Length: > 0 } named] ? named : null;
+        var query = new SiteLogQuery { Run = run, HidesRounds = asked["rounds"] == "hide" };
+        int last = int.TryParse(asked["last"], CultureInfo.InvariantCulture, out int wanted) ? Math.Clamp(wanted, 1, EntriesMax)
+            : EntriesUsual;
         return path switch
         {
             CsvPath => DownloadAsync(context, query),
@@ -50,10 +56,13 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
     /// <summary>Takes a form of the page. The decision binds the digest that the form was shown with.</summary>
     public Task PostAsync(HttpContext context) => AnswerAsync(context, isOpenToScripts: false, async () =>
     {
-        IFormCollection form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted) : FormCollection.Empty;
-        if (_token is null || !CryptographicOperations.FixedTimeEquals(Encoding.UTF8.GetBytes($"{form["token"]}"), Encoding.UTF8.GetBytes(_token)))
+        IFormCollection form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted)
+            : FormCollection.Empty;
+        if (_token is null || !CryptographicOperations.FixedTimeEquals(
+            Encoding.UTF8.GetBytes($"{form["token"]}"), Encoding.UTF8.GetBytes(_token)))
         {
-            await TextAsync(context, StatusCodes.Status403Forbidden, "This form is not from the present page. Load the page again.");
+            await TextAsync(
+                context, StatusCodes.Status403Forbidden, "This form is not from the present page. Load the page again.");
         }
         else if (Decide(form) is { } problem)
         {
@@ -83,17 +92,21 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
     private static async Task AnswerAsync(HttpContext context, bool isOpenToScripts, Func<Task> answer)
     {
         IHeaderDictionary headers = context.Response.Headers;
-        (headers.CacheControl, headers.XContentTypeOptions, headers.ContentSecurityPolicy) = ("no-store", "nosniff", SitePageAssets.Policy);
+        (headers.CacheControl, headers.XContentTypeOptions, headers.ContentSecurityPolicy) =
+            ("no-store", "nosniff", SitePageAssets.Policy);
         headers["Cross-Origin-Opener-Policy"] = "same-origin";
         try
         {
             await (isOpenToScripts || !IsFromScript(context.Request) ? answer()
-                : TextAsync(context, StatusCodes.Status403Forbidden, "The site's page is for people; scripts of other pages may not read it."));
+                : TextAsync(context, StatusCodes.Status403Forbidden,
+                    "The site's page is for people; scripts of other pages may not read it."));
         }
-        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException && !context.Response.HasStarted)
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException
+            && !context.Response.HasStarted)
         {
             headers.ContentDisposition = default;
-            await TextAsync(context, StatusCodes.Status500InternalServerError, $"The site's records cannot be used: {error.Message}");
+            await TextAsync(
+                context, StatusCodes.Status500InternalServerError, $"The site's records cannot be used: {error.Message}");
         }
     }
 
@@ -113,7 +126,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
 
         if (request is null || (verdict != Verdict.Withdrawn && !request.IsCurrent))
         {
-            return "the request that you saw has changed or ended. The page now shows the present state; read it before you decide.";
+            return "the request that you saw has changed or ended. Read the present one before you decide.";
         }
 
         if (!request.Allows(verdict))
@@ -133,7 +146,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         string? noEffect = site.NoEffect(requests.FirstOrDefault(request => request.IsCurrent)?.Request.DataSet);
         var view = new SitePageView(name, federation, requests, query, entries)
         {
-            Problem = problem, Notes = [.. new[] { noEffect, absent }.OfType<string>()], Token = _token, Version = VersionOf(requests),
+            Problem = problem, Notes = [.. new[] { noEffect, absent }.OfType<string>()], Token = _token,
+            Version = VersionOf(requests),
             More = entries.Length == query.Last && query.Last < EntriesMax ? Math.Min(10 * entries.Length, EntriesMax) : null,
         };
         context.Response.ContentType = "text/html; charset=utf-8";

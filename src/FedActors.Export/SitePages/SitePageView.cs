@@ -2,10 +2,13 @@ using static FedActors.Export.SitePages.Html;
 
 namespace FedActors.Export.SitePages;
 
-/// <summary>The site's page at one moment. It never changes by itself, so a button always belongs to the text beside it.</summary>
+/// <summary>
+/// The site's page at one moment. It never changes by itself, so a button always belongs to the text beside it.
+/// </summary>
 /// <param name="Entries">What <paramref name="Query"/> has found, oldest first.</param>
 internal sealed record SitePageView(
-    string Name, string Federation, IReadOnlyList<RequestStatus> Requests, SiteLogQuery Query, IReadOnlyList<SiteLogEntry> Entries)
+    string Name, string Federation, IReadOnlyList<RequestStatus> Requests, SiteLogQuery Query,
+    IReadOnlyList<SiteLogEntry> Entries)
 {
     /// <summary>Why the last decision was not recorded.</summary>
     public string? Problem { get; init; }
@@ -42,7 +45,8 @@ internal sealed record SitePageView(
             <main>
             <header>
               <div class="top"><h1>Site {Name}</h1><a href="./">The run's progress</a></div>
-              <p class="soft">Federation {Federation}. From this site's own records, as of {SiteText.Time(DateTimeOffset.UtcNow)}.</p>
+              <p class="soft">Federation {Federation}. From this site's own records,
+                as of {SiteText.Time(DateTimeOffset.UtcNow)}.</p>
             </header>
             {If(Problem is not null, $"""<section class="notice bad" role="alert"><p>{Problem}</p></section>""")}
             {Notes.Select(note => Of($"""<section class="notice"><p>{note}</p></section>"""))}
@@ -60,12 +64,22 @@ internal sealed record SitePageView(
 
     private static Html Badge(RequestStatus status) => $"""<span class="state {status.State}">{status.State}</span>""";
 
+    private static Html Items((string Heading, string Text) part) =>
+        RequestSummary.Lines(part.Heading, part.Text).ToArray() switch
+    {
+        [string one] => Of($"{one}"),
+        var several => Of($"<ul>{several.Select(item => Of($"<li>{item}</li>"))}</ul>"),
+    };
+
+    private static Html Before(string text) => $"<small>before: {SiteText.Line(text)}</small>";
+
     private static Html Summary(RequestStatus status)
     {
         Dictionary<string, string> before = status.Changes().ToDictionary();
-        IEnumerable<Html> parts = RequestSummary.Of(status.Request).Select(part => before.TryGetValue(part.Heading, out string? text)
-            ? Of($"""<dt class="changed">{part.Heading} (changed)</dt><dd>{SiteText.Line(part.Text)}<small>before: {SiteText.Line(text)}</small></dd>""")
-            : Of($"<dt>{part.Heading}</dt><dd>{SiteText.Line(part.Text)}</dd>"));
+        IEnumerable<Html> parts = RequestSummary.Of(status.Request)
+            .Select(part => before.TryGetValue(part.Heading, out string? text)
+            ? Of($"""<dt class="changed">{part.Heading} (changed)</dt><dd>{Items(part)}{Before(text)}</dd>""")
+            : Of($"<dt>{part.Heading}</dt><dd>{Items(part)}</dd>"));
         return $"""<dl>{parts}<dt>Digest</dt><dd><code title="{status.Digest}">{status.ShortDigest}</code></dd></dl>""";
     }
 
@@ -73,14 +87,17 @@ internal sealed record SitePageView(
     {
         IEnumerable<Html> values = (entry.Values is { } left ? SiteText.Values(left) : []).Select(line => Of($"{line}\n"));
         return $"""
-            <tr class="{SettingType.Kebab(entry.Event)}"><td>{SiteText.Time(entry.Time)}</td><td>{SiteText.Event(entry)}</td><td>{entry.Run}</td>
-            <td>{SiteText.Line(entry.Summary)}<small>{SiteText.Details(entry)}</small>{If(entry.Values is not null, $"<pre>{values}</pre>")}</td></tr>
+            <tr class="{SettingType.Kebab(entry.Event)}">
+            <td>{SiteText.Time(entry.Time)}</td><td>{SiteText.Event(entry)}</td><td>{entry.Run}</td>
+            <td>{SiteText.Line(entry.Summary)}<small>{SiteText.Details(entry)}</small>
+            {If(entry.Values is not null, $"<pre>{values}</pre>")}</td></tr>
             """;
     }
 
     private Html Current(RequestStatus status) => $"""
         <section id="current" class="{status.State}">
-          <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {status.Run}</h2>{Badge(status)}</div>
+          <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {status.Run}</h2>
+            {Badge(status)}</div>
           {If(!status.IsPending, $"""<p class="soft">{status.Standing}</p>""")}
           {If(status.Earlier is not null, $"""<p class="changed">{status.ChangeNotice()}</p>""")}
           {Summary(status)}
@@ -89,7 +106,8 @@ internal sealed record SitePageView(
         """;
 
     private Html Earlier(RequestStatus status) => $"""
-        <details><summary>{Badge(status)} <b>{status.Run}</b> <span class="soft">{status.Standing}</span></summary>{Summary(status)}</details>
+        <details><summary>{Badge(status)} <b>{status.Run}</b> <code>{status.ShortDigest}</code>
+        <span class="soft">{status.Standing}</span></summary>{Summary(status)}</details>
         {If(status.IsApproved && Token is not null, Form(status))}
         """;
 
@@ -98,7 +116,7 @@ internal sealed record SitePageView(
         if (Token is null)
         {
             string command = $"fedactors site {(status.IsApproved ? "withdraw" : "approve")} {status.ShortDigest} --kit DIR";
-            return $"""<p class="soft">This page is read-only. Decide at the node's machine, for example with <code>{command}</code>.</p>""";
+            return $"""<p class="soft">This page is read-only. To decide, run <code>{command}</code>.</p>""";
         }
 
         // Enter in a field presses the form's first button, which is disabled so that nothing is decided by accident.
@@ -117,20 +135,25 @@ internal sealed record SitePageView(
 
     private Html Log()
     {
-        IEnumerable<Html> runs = Requests.Select(request => request.Run).Concat(Entries.Select(entry => entry.Run).OfType<string>())
+        IEnumerable<Html> runs = Requests.Select(request => request.Run)
+            .Concat(Entries.Select(entry => entry.Run).OfType<string>())
             .Select(SiteLogQuery.MainRun).Distinct().Select(run => Of($"""<option value="{run}"></option>"""));
         return $"""
             <section id="log">
-              <div class="top"><h2>Log: requests, decisions and what left</h2><a href="site-log.csv?{Filter}">Download as CSV</a></div>
+              <div class="top"><h2>Log: requests, decisions and what left</h2>
+                <a href="site-log.csv?{Filter}">Download as CSV</a></div>
               <form action="site#log">
-                <label>Run <input name="run" type="search" list="runs" value="{Query.Run}" placeholder="all runs"></label><datalist id="runs">{runs}</datalist>
-                <label class="check"><input type="checkbox" name="rounds" value="hide"{If(Query.HidesRounds, $" checked")}> Hide training rounds</label>
+                <label>Run <input name="run" type="search" list="runs" value="{Query.Run}" placeholder="all runs"></label>
+                <datalist id="runs">{runs}</datalist>
+                <label class="check">
+                  <input type="checkbox" name="rounds" value="hide"{If(Query.HidesRounds, $" checked")}> Hide training rounds</label>
                 <button>Show</button>
               </form>
               {If(Entries.Count == 0, $"<p>No entries{(Query.Run is null ? "" : $" of a run named {Query.Run}")}.</p>")}
               {If(Entries.Count > 0, $"""
                   <table>
-                  <thead><tr><th scope="col">Time, newest first</th><th scope="col">Event</th><th scope="col">Run</th><th scope="col">What</th></tr></thead>
+                  <thead><tr><th scope="col">Time, newest first</th>
+                    <th scope="col">Event</th><th scope="col">Run</th><th scope="col">What</th></tr></thead>
                   <tbody>{Entries.Reverse().Select(Row)}</tbody>
                   </table>
                   """)}

@@ -30,7 +30,9 @@ internal sealed record RequestStatus(SiteRequest Request, string Digest, bool Is
 
     public bool Allows(Verdict verdict) => verdict != Verdict.Withdrawn || IsApproved;
 
-    /// <summary>The headings that read differently in <see cref="Earlier"/>, with their text there. A new row count is no change.</summary>
+    /// <summary>
+    /// The headings that read differently in <see cref="Earlier"/>, with their text there. A new row count is no change.
+    /// </summary>
     public IReadOnlyList<(string Heading, string Before)> Changes() => Earlier is null ? []
         : [.. RequestSummary.Of(Earlier.Request with { Rows = null }).Except(RequestSummary.Of(Request with { Rows = null }))];
 

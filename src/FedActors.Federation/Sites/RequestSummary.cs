@@ -3,6 +3,8 @@ namespace FedActors.Federation.Sites;
 /// <summary>A request in plain words, for the person who decides on it and for the site's log.</summary>
 internal static class RequestSummary
 {
+    private const string ProtectionHeading = "Protection", LeavingHeading = "What leaves", Separator = "; ";
+
     /// <summary>Headings with their sentences. The text includes what operators wrote, so callers must escape it.</summary>
     public static IReadOnlyList<(string Heading, string Text)> Of(SiteRequest request)
     {
@@ -12,38 +14,50 @@ internal static class RequestSummary
         [
             ("Run", run.Purpose is { } purpose ? $"{run.Run}: {purpose}" : run.Run),
             ("Asked by", $"{asker} of the federation {request.Federation}"),
-            ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set" : $"the data set {request.DataSet}"),
+            ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set"
+                : $"the data set {request.DataSet}"),
             ("Rows", Rows(request)),
             ("Columns", Columns(request)),
             ("Method", Method(run.Method)),
-            ("Protection", string.Join("; ", Protection(run.Protection))),
-            ("What leaves", string.Join("; ", Leaving(request))),
+            (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
+            (LeavingHeading, string.Join(Separator, Leaving(request))),
         ];
     }
+
+    /// <summary>
+    /// A heading's text as lines that are safe to show. Only the two lists are split, since no operator's text is in them.
+    /// </summary>
+    public static IEnumerable<string> Lines(string heading, string text) =>
+        (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SiteText.Line);
 
     private static string Rows(SiteRequest request)
     {
         DataRequest data = request.Description.Data;
-        return (data.Where is { } filter ? $"rows where {filter}" : "all rows") + (request.Rows is { } count ? $" ({count} at present)" : "")
+        return (data.Where is { } filter ? $"rows where {filter}" : "all rows")
+            + (request.Rows is { } count ? $" ({count} at present)" : "")
             + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
     }
 
     private static string Columns(SiteRequest request) => request.Columns is not { } columns ? "the data are not a table"
-        : $"predicts {request.Label}{(request.Description.Data.Regression == true ? ", as a number," : "")} from {string.Join(", ", columns)}";
+        : $"predicts {request.Label}{(request.Description.Data.Regression == true ? ", as a number," : "")} "
+            + $"from {string.Join(", ", columns)}";
 
     private static string Method(RunMethod method)
     {
         string work = method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
-        string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden } ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
+        string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
+            ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
         return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)}{layers} with the strategy {method.Strategy}, "
-            + $"for up to {Figures.Count(method.Rounds, "round")} of {work}{(method.BatchSize > 0 ? $" in batches of {method.BatchSize} rows" : "")}"
+            + $"for up to {Figures.Count(method.Rounds, "round")} of {work}"
+            + (method.BatchSize > 0 ? $" in batches of {method.BatchSize} rows" : "")
             + (method.BestBy is { } measure ? $"; keeps the model with the best {measure}" : "");
     }
 
     private static IEnumerable<string> Protection(RunProtection protection)
     {
+        int sitesMin = Math.Max(protection.UploadsMin, protection.Masks?.SurvivorsMin ?? 0);
         yield return protection.IsMasked
-            ? $"updates are masked, so the seed sees only sums over {Math.Max(protection.UploadsMin, protection.Masks?.SurvivorsMin ?? 0)} or more sites"
+            ? $"updates are masked, so the seed sees only sums over {sitesMin} or more sites"
             : "updates are not masked, so the seed sees this site's own update";
         yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {protection.UploadsMin}";
         if (protection.ClipNorm is { } bound)
@@ -53,8 +67,10 @@ internal static class RequestSummary
 
         yield return protection switch
         {
-            { Privacy: { NoiseMultiplier: > 0 } site } => $"differential privacy for the whole site, epsilon at most {site.EpsilonMax} at delta {site.Delta}",
-            { ExamplePrivacy: { } row } => $"differential privacy for each row, noise multiplier {row.NoiseMultiplier} at clip norm {row.ClipNorm}",
+            { Privacy: { NoiseMultiplier: > 0 } site } =>
+                $"differential privacy for the whole site, epsilon at most {site.EpsilonMax} at delta {site.Delta}",
+            { ExamplePrivacy: { } row } =>
+                $"differential privacy for each row, noise multiplier {row.NoiseMultiplier} at clip norm {row.ClipNorm}",
             _ => "no differential privacy, so updates and the model can reveal something about single rows",
         };
     }
@@ -80,7 +96,8 @@ internal static class RequestSummary
             yield return "the number of training rows and steps";
         }
 
-        if (!run.Protection.IsMasked && run.Protection.Privacy is null && Allows(SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy))
+        if (!run.Protection.IsMasked && run.Protection.Privacy is null
+            && Allows(SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy))
         {
             yield return "loss and accuracy on the training rows";
         }

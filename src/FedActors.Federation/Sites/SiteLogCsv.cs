@@ -1,6 +1,8 @@
 namespace FedActors.Federation.Sites;
 
-/// <summary>A site's log as CSV with every field, one line for each entry. What a spreadsheet would take for a formula stays text.</summary>
+/// <summary>
+/// A site's log as CSV with every field, one line for each entry. What a spreadsheet would take for a formula stays text.
+/// </summary>
 internal static class SiteLogCsv
 {
     private static readonly (string Name, Func<SiteLogEntry, string?> Cell)[] Columns =
@@ -24,11 +26,13 @@ internal static class SiteLogCsv
         .Select(entry => Line(Columns.Select(column => column.Cell(entry))))
         .Prepend(Line(Columns.Select(column => column.Name)));
 
-    private static string Line(IEnumerable<string?> cells) => $"{string.Join(',', cells.Select(cell => Cell(SiteText.Visible(cell ?? ""))))}\n";
+    private static string Line(IEnumerable<string?> cells) =>
+        $"{string.Join(',', cells.Select(cell => Cell(SiteText.Visible(cell ?? ""))))}\n";
 
     private static string Cell(string text)
     {
-        bool isFormula = text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..] && !double.TryParse(text, CultureInfo.InvariantCulture, out _);
+        bool isFormula = text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..]
+            && !double.TryParse(text, CultureInfo.InvariantCulture, out _);
         string cell = isFormula ? $"'{text}" : text;
         return cell.AsSpan().ContainsAny("\",;") ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : cell;
     }

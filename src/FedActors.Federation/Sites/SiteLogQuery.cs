@@ -1,6 +1,8 @@
 namespace FedActors.Federation.Sites;
 
-/// <summary>A choice of entries of a site's log. Damaged lines could have been of any run, so no run's filter hides them.</summary>
+/// <summary>
+/// A choice of entries of a site's log. Damaged lines could have been of any run, so no run's filter hides them.
+/// </summary>
 internal sealed record SiteLogQuery
 {
     private const long TailBytesMin = 1 << 16;
@@ -19,7 +21,9 @@ internal sealed record SiteLogQuery
     /// <summary>The run that an operator started, given its name or that of one of its short runs.</summary>
     public static string MainRun(string run) => SumsRun.RunOf(run) ?? ScoresRun.Of(run)?.Run ?? run;
 
-    /// <summary>The entries in order of time. They are streamed, and <see cref="Last"/> reads little more of the file than it needs.</summary>
+    /// <summary>
+    /// The entries in order of time. They are streamed, and <see cref="Last"/> reads little more of the file than it needs.
+    /// </summary>
     public IEnumerable<SiteLogEntry> Read(string state)
     {
         if (Last is not { } last)
@@ -30,10 +34,11 @@ internal sealed record SiteLogQuery
         long length = new FileInfo(SiteLog.PathIn(state)) is { Exists: true } file ? file.Length : 0;
         for (long bytes = TailBytesMin; bytes < length / 4; bytes *= 8)
         {
-            // Decisions have a file of their own, and those from before the tail come with it. They prove nothing about its length.
+            // Decisions from before the tail come with it, since they have their own file. They must not count as part of it.
             SiteLogEntry[] tail =
             [
-                .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged").Where(Matches).TakeLast(last),
+                .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged").Where(Matches)
+                    .TakeLast(last),
             ];
             if (tail.Length == last)
             {
@@ -45,7 +50,8 @@ internal sealed record SiteLogQuery
     }
 
     private bool Matches(SiteLogEntry entry) => !(entry.Time < Since) && (entry.Event == SiteLogEvent.Damaged
-        || ((Run is null || (entry.Run is { } run && (run == Run || MainRun(run) == Run))) && !(HidesRounds && IsOfRound(entry))));
+        || ((Run is null || (entry.Run is { } run && (run == Run || MainRun(run) == Run)))
+            && !(HidesRounds && IsOfRound(entry))));
 
     private static bool IsOfRound(SiteLogEntry entry) => entry is { Round: not null, Run: { } run } && MainRun(run) == run;
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Federation.Sites;
 
-/// <summary>A site's requests, decisions and log as its people read them. It needs no running node, no seed and none of the data.</summary>
+/// <summary>
+/// A site's requests, decisions and log as its people read them. It needs no running node, no seed and none of the data.
+/// </summary>
 /// <param name="state">The node's state directory.</param>
 /// <param name="modes">The approval mode of each data set that the node offers.</param>
 internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, ApprovalMode Mode)> modes)
@@ -13,9 +15,12 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     public string State => state;
 
     public static SiteRecords Of(NodeOptions node) => new(
-        node.State, [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);
+        node.State,
+        [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);
 
-    /// <summary>Reads only <c>node.state</c> and the approval modes of a node's configuration; the rest is the node's to check.</summary>
+    /// <summary>
+    /// Reads only <c>node.state</c> and the approval modes of a node's configuration; the rest is the node's to check.
+    /// </summary>
     public static SiteRecords Read(string file, IReadOnlyList<string> settings)
     {
         ConfigSection root = ConfigurationLoader.LoadPart(file, settings), node = root.Section("node");
@@ -27,7 +32,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         ApprovalMode usual = node.Choice("policy.approval", ApprovalMode.Automatic);
         IEnumerable<(string, ApprovalMode)> named = DataSetSettings.NamesIn(node)
             .Select(name => (name, node.Section("data-sets").Section(name).Choice("policy.approval", usual)));
-        string directory = ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
+        string directory =
+            ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
         return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named]);
     }
 
@@ -46,7 +52,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         }
         catch (UnauthorizedAccessException)
         {
-            throw new MalformedInputException(state, "this user may not read the node's state directory. Run the command as the node's user.");
+            throw new MalformedInputException(
+                state, "this user may not read the node's state directory. Run the command as the node's user.");
         }
     }
 
@@ -60,8 +67,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         }
 
         string section = dataSet is null or SiteRequest.DefaultDataSet ? "node" : $"node.data-sets.{dataSet}";
-        return $"This node does not have {section}.policy.approval = manual, so runs do not wait for a person and decisions have no effect. "
-            + "Set it and restart the node.";
+        return $"This node does not have {section}.policy.approval = manual, so runs do not wait for a person "
+            + "and decisions have no effect. Set it and restart the node.";
     }
 
     /// <summary>Every request with the latest decision on it, oldest first.</summary>

@@ -2,12 +2,16 @@ using System.Text.Encodings.Web;
 
 namespace FedActors.Federation.Sites;
 
-/// <summary>A site's records as text for people. Operators wrote parts of them, so nothing in them may act on a terminal or a page.</summary>
+/// <summary>
+/// A site's records as text for people. Operators wrote parts of them, so nothing in them may act on a terminal or a page.
+/// </summary>
 internal static class SiteText
 {
     private static readonly JsonWriterOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>The text on one line. Control characters, and invisible ones that hide or reorder text, appear as escapes.</summary>
+    /// <summary>
+    /// The text on one line. Control characters, and invisible ones that hide or reorder text, appear as escapes.
+    /// </summary>
     public static string Visible(string text) =>
         !text.Any(IsHidden) ? text : string.Concat(text.Select(c => IsHidden(c) ? $"\\u{(int)c:x4}" : $"{c}"));
 
@@ -19,7 +23,8 @@ internal static class SiteText
         time == default ? "unknown time" : time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
     /// <summary>What happened, in a word or two.</summary>
-    public static string Event(SiteLogEntry entry) => entry.Event == SiteLogEvent.Release ? "left the site" : SettingType.Kebab(entry.Event);
+    public static string Event(SiteLogEntry entry) =>
+        entry.Event == SiteLogEvent.Release ? "left the site" : SettingType.Kebab(entry.Event);
 
     /// <summary>The fields of an entry beside its time, run, summary and values.</summary>
     public static string Details(SiteLogEntry entry) => string.Join(", ", new[]
@@ -33,7 +38,9 @@ internal static class SiteText
         entry.Digest is { } digest ? $"digest {RequestStatus.Shorten(digest)}" : null,
     }.OfType<string>());
 
-    /// <summary>The values that left as indented lines, each safe to show: one for each object, with its plain fields side by side.</summary>
+    /// <summary>
+    /// The values that left as indented lines, each safe to show: one for each object, with its plain fields side by side.
+    /// </summary>
     public static IEnumerable<string> Values(JsonElement value, string indent = "")
     {
         if (IsFlat(value))
@@ -66,7 +73,8 @@ internal static class SiteText
     }
 
     private static bool IsHidden(char c) => char.GetUnicodeCategory(c)
-        is UnicodeCategory.Control or UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
+        is UnicodeCategory.Control or UnicodeCategory.Format
+        or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
     private static bool IsFlat(JsonElement value) =>
         value.ValueKind == JsonValueKind.Array ? value.EnumerateArray().All(IsFlat) : value.ValueKind != JsonValueKind.Object;

@@ -16,8 +16,10 @@ public sealed class SiteCommandTests
 
         CliOutcome shown = site.Run("pending");
         Assert.Equal((0, ""), (shown.Code, shown.Errors));
-        Says(shown.Output, "the operator olga", "rows where age >= 18 (120 at present)", "predicts outcome from age, ward", "not masked", "site reject");
-        string[] command = shown.Output.Split('\n').Single(line => line.StartsWith("To approve", StringComparison.Ordinal)).Split(' ')[3..];
+        Says(shown.Output, "the operator olga", "rows where age >= 18 (120 at present)", "predicts outcome from age, ward",
+            "not masked", "site reject");
+        string[] command = shown.Output.Split('\n').Single(line => line.StartsWith("To approve", StringComparison.Ordinal))
+            .Split(' ')[3..];
         CliOutcome approved = CliProcess.Run(site.State, command);
 
         Says(approved.Output, $"approved by {Environment.UserName}", "rows where age >= 18");
@@ -33,10 +35,12 @@ public sealed class SiteCommandTests
         Assert.Equal(ExitCode.Usage, site.Run("withdraw", "heart").Code);
         foreach ((string verb, Verdict verdict) in new[]
         {
-            ("reject", Verdict.Rejected), ("approve", Verdict.Approved), ("withdraw", Verdict.Withdrawn), ("approve", Verdict.Approved),
+            ("reject", Verdict.Rejected), ("approve", Verdict.Approved), ("withdraw", Verdict.Withdrawn),
+            ("approve", Verdict.Approved),
         })
         {
-            JsonElement told = JsonElement.Parse(site.Run(verb, "heart", "--by", "Dr Weber", "--reason", $"vote to {verb}", "--json").Output);
+            JsonElement told =
+                JsonElement.Parse(site.Run(verb, "heart", "--by", "Dr Weber", "--reason", $"vote to {verb}", "--json").Output);
             Assert.Equal((verdict, $"{request.Digest()}"), (site.VerdictOn(request), told.GetProperty("digest").GetString()));
         }
 
@@ -51,9 +55,11 @@ public sealed class SiteCommandTests
         site.Approvals.Decide(first, Verdict.Approved, "weber", null, Start);
         site.Submit(first with { Columns = ["age", "ward", "hiv"], Rows = 130 });
 
-        Says(site.Run("pending", "--all").Output, "Changed since then: Columns.", "before     predicts outcome from age, ward\n", "approved by weber at 2020-03-01 09:00:00 UTC");
+        Says(site.Run("pending", "--all").Output, "Changed since then: Columns.", "before     predicts outcome from age, ward\n",
+            "approved by weber at 2020-03-01 09:00:00 UTC");
         JsonElement told = JsonElement.Parse(site.Run("pending", "--all", "--json").Output);
-        Assert.Equal(["Columns"], told.GetProperty("pending")[0].GetProperty("earlier").GetProperty("changed").EnumerateObject().Select(heading => heading.Name));
+        Assert.Equal(["Columns"], told.GetProperty("pending")[0].GetProperty("earlier").GetProperty("changed").EnumerateObject()
+            .Select(heading => heading.Name));
         Assert.Equal("approved", Assert.Single(told.GetProperty("others").EnumerateArray()).GetProperty("state").GetString());
     }
 
@@ -74,16 +80,19 @@ public sealed class SiteCommandTests
     [InlineData("lung", "Approved", "no current request", 1)]
     [InlineData("cccc3", "Withdrawn", "only an approved request", 1)]
     [InlineData("dddd", "Approved", "both a run and the start of a digest", 2)]
-    public void An_unknown_or_ambiguous_name_is_refused_with_the_choices(string? name, string verdict, string problem, int choices)
+    public void An_unknown_or_ambiguous_name_is_refused_with_the_choices(
+        string? name, string verdict, string problem, int choices)
     {
-        string message = Assert.Throws<UsageException>(() => DecisionCommands.Choose(Several(), name, Enum.Parse<Verdict>(verdict))).Message;
+        string message =
+            Assert.Throws<UsageException>(() => DecisionCommands.Choose(Several(), name, Enum.Parse<Verdict>(verdict))).Message;
         Says(message, problem);
         Assert.Equal(choices, message.Split("\n  Request ").Length - 1);
     }
 
     [Theory]
     [InlineData("policy.cell-min = 9", "default", "node.policy.approval = manual")]
-    [InlineData("policy.approval = manual, data-sets.icu.policy.approval = automatic", "icu", "node.data-sets.icu.policy.approval = manual")]
+    [InlineData("policy.approval = manual, data-sets.icu.policy.approval = automatic", "icu",
+        "node.data-sets.icu.policy.approval = manual")]
     [InlineData("policy.approval = manual, data-sets.icu.source = csv", "icu", null)]
     [InlineData("data-sets.icu.policy.approval = manual", "ICU", null)]
     public void A_decision_without_effect_says_so(string node, string dataSet, string? setting)
@@ -115,7 +124,8 @@ public sealed class SiteCommandTests
         site.Submit(Request(Hostile, Hostile, Hostile));
         site.Log(Release(0, Hostile, Hostile, JsonSerializer.Serialize(new Dictionary<string, string> { [Hostile] = Hostile })));
 
-        foreach (string[] arguments in (string[][])[["pending"], ["approve", "nothing"], ["approve", Hostile], ["log"], ["log", "--csv", "-"]])
+        foreach (string[] arguments in (string[][])[["pending"], ["approve", "nothing"], ["approve", Hostile], ["log"],
+            ["log", "--csv", "-"]])
         {
             CliOutcome outcome = site.Run(arguments);
             string all = outcome.Output + outcome.Errors;
@@ -125,7 +135,8 @@ public sealed class SiteCommandTests
         }
     }
 
-    internal static void Says(string text, params string[] parts) => Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
+    internal static void Says(string text, params string[] parts) =>
+        Assert.All(parts, part => Assert.Contains(part, text, StringComparison.Ordinal));
 
     private static RequestStatus[] Several()
     {

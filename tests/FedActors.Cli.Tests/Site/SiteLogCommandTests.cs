@@ -14,7 +14,8 @@ public sealed class SiteLogCommandTests
     public void The_log_shows_the_values_that_left_and_its_damaged_lines()
     {
         using var site = new TestSite();
-        site.Log(Release(0, "heart", "column sums", """{"rows":120,"columns":[{"name":"age","mean":61.5},{"name":"ward","words":["icu","Säugling"]}]}"""));
+        site.Log(Release(0, "heart", "column sums",
+            """{"rows":120,"columns":[{"name":"age","mean":61.5},{"name":"ward","words":["icu","Säugling"]}]}"""));
         File.AppendAllText(SiteLog.PathIn(site.State), "{\"time\":\"2020-");
         site.Log(Release(2, "heart", "an update") with { Kind = "update", Round = 3, Bytes = 88, Masked = true });
 
@@ -41,9 +42,12 @@ public sealed class SiteLogCommandTests
     public void Filters_choose_entries_and_a_run_includes_its_statistics(string filters, string expected)
     {
         using var site = new TestSite();
-        site.Log(Release(0, "heart", "a"), Release(1, "heart.columns-1", "b"), Release(2, "heart-2", "c"), Release(3, "heart", "d"));
-        JsonElement told = JsonElement.Parse(site.Run(["log", "--json", .. filters.Split(' ', StringSplitOptions.RemoveEmptyEntries)]).Output);
-        Assert.Equal(expected, string.Join(' ', told.GetProperty("entries").EnumerateArray().Select(entry => entry.GetProperty("summary"))));
+        site.Log(Release(0, "heart", "a"), Release(1, "heart.columns-1", "b"), Release(2, "heart-2", "c"),
+            Release(3, "heart", "d"));
+        JsonElement told =
+            JsonElement.Parse(site.Run(["log", "--json", .. filters.Split(' ', StringSplitOptions.RemoveEmptyEntries)]).Output);
+        Assert.Equal(expected,
+            string.Join(' ', told.GetProperty("entries").EnumerateArray().Select(entry => entry.GetProperty("summary"))));
     }
 
     [Fact]
@@ -61,13 +65,15 @@ public sealed class SiteLogCommandTests
     {
         using var site = new TestSite();
         var random = new Random(28);
-        site.Log(Enumerable.Range(0, 3000).Select(i => Release(i, random.Next(20) == 0 ? "lung" : "heart", $"{i} {new string('x', random.Next(2000))}")));
+        site.Log(Enumerable.Range(0, 3000)
+            .Select(i => Release(i, random.Next(20) == 0 ? "lung" : "heart", $"{i} {new string('x', random.Next(2000))}")));
         foreach (int minute in Enumerable.Range(0, 30))
         {
             site.Approvals.Decide(Request("lung"), Verdict.Approved, "weber", null, Start.AddMinutes(100 * minute));
         }
 
-        foreach ((string? run, int last) in new (string?, int)[] { (null, 1), (null, 70), (null, 900), ("lung", 10), ("lung", 40), ("lung", 900) })
+        foreach ((string? run, int last) in new (string?, int)[] { (null, 1), (null, 70), (null, 900), ("lung", 10),
+            ("lung", 40), ("lung", 900) })
         {
             var all = new SiteLogQuery { Run = run };
             Assert.Equal(all.Read(site.State).TakeLast(last), (all with { Last = last }).Read(site.State));
@@ -89,7 +95,8 @@ public sealed class SiteLogCommandTests
             table.ReadFields()!.Select(name => name.Replace("_", "", StringComparison.Ordinal)).Order());
         string[] expected =
         [
-            "2020-03-01T09:00:00.0000000Z", "release", "column-sums", "'=1+1", "'+icu", "3", "'-x", "' @SUM(A1), \"so\"", "88", "ab12", "false",
+            "2020-03-01T09:00:00.0000000Z", "release", "column-sums", "'=1+1", "'+icu", "3", "'-x", "' @SUM(A1), \"so\"", "88",
+            "ab12", "false",
             """{"mean":-1.5,"ward":"Säugling"}""",
         ];
         Assert.Equal(expected, table.ReadFields());

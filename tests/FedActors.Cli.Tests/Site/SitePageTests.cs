@@ -70,7 +70,8 @@ public sealed partial class SitePageTests : IDisposable
         }
 
         Assert.Equal(HttpStatusCode.Forbidden, (await PressAsync(page, "approve", stranger)).StatusCode);
-        Assert.Equal(HttpStatusCode.Forbidden, (await PressAsync(page.Replace("\"token\" value=\"", "\"token\" value=\"0"), "approve")).StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden,
+            (await PressAsync(page.Replace("\"token\" value=\"", "\"token\" value=\"0"), "approve")).StatusCode);
         _browser.DefaultRequestHeaders.Add("Origin", "https://elsewhere.example");
         Assert.Equal(HttpStatusCode.Forbidden, (await PressAsync(page, "approve")).StatusCode);
         Assert.Empty(_site.Approvals.Decisions());
@@ -82,7 +83,8 @@ public sealed partial class SitePageTests : IDisposable
         await _browser.GetStringAsync(_link, Stop);
         HttpResponseMessage run = await _browser.GetAsync(new Uri(_link, "/"), Stop);
         Says(await run.Content.ReadAsStringAsync(Stop), "No seed shows the run", "href=\"site\"");
-        Assert.StartsWith("sandbox allow-scripts allow-same-origin;", run.Headers.GetValues("Content-Security-Policy").Single(), StringComparison.Ordinal);
+        Assert.StartsWith("sandbox allow-scripts allow-same-origin;", run.Headers.GetValues("Content-Security-Policy").Single(),
+            StringComparison.Ordinal);
 
         _browser.DefaultRequestHeaders.Add("Sec-Fetch-Site", "same-origin");
         _browser.DefaultRequestHeaders.Add("Sec-Fetch-Mode", "cors");
@@ -115,7 +117,8 @@ public sealed partial class SitePageTests : IDisposable
         WriteHostile();
         await _browser.GetStringAsync(_link, Stop);
         HttpResponseMessage answer = await _browser.GetAsync(new Uri(_link, $"/site?run={Uri.EscapeDataString(Hostile)}"), Stop);
-        string page = await answer.Content.ReadAsStringAsync(Stop), policy = answer.Headers.GetValues("Content-Security-Policy").Single();
+        string page = await answer.Content.ReadAsStringAsync(Stop),
+            policy = answer.Headers.GetValues("Content-Security-Policy").Single();
         Says(page, WebUtility.HtmlEncode(Hostile), "Rows (changed)");
         Assert.DoesNotMatch("<img|<script>alert|\"'>", page);
         Says(policy, "default-src 'none'", "frame-ancestors 'none'");
@@ -126,13 +129,16 @@ public sealed partial class SitePageTests : IDisposable
     public async Task A_browser_shows_the_page_within_its_policy()
     {
         string? browser = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
-            .SelectMany(_ => (string[])["chromium", "chromium-browser", "google-chrome"], Path.Combine).FirstOrDefault(File.Exists);
+            .SelectMany(_ => (string[])["chromium", "chromium-browser", "google-chrome"], Path.Combine)
+            .FirstOrDefault(File.Exists);
         Assert.SkipWhen(browser is null, "There is no Chromium on this machine.");
         WriteHostile();
         using Process shown = Process.Start(new ProcessStartInfo(browser!,
         [
-            "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update",
-            $"--user-data-dir={Path.Combine(_site.Kit, "profile")}", "--enable-logging=stderr", "--virtual-time-budget=3000", "--dump-dom", $"{_link}",
+            "--headless", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking",
+            "--disable-component-update",
+            $"--user-data-dir={Path.Combine(_site.Kit, "profile")}", "--enable-logging=stderr", "--virtual-time-budget=3000",
+            "--dump-dom", $"{_link}",
         ]) { RedirectStandardOutput = true, RedirectStandardError = true })!;
         string[] said = await Task.WhenAll(shown.StandardOutput.ReadToEndAsync(Stop), shown.StandardError.ReadToEndAsync(Stop));
         await shown.WaitForExitAsync(Stop);
@@ -155,7 +161,8 @@ public sealed partial class SitePageTests : IDisposable
         _site.Approvals.Decide(_site.Submit(Request(Hostile, Hostile, Hostile)), Verdict.Approved, Hostile, Hostile, Start);
         _site.Submit(Request(Hostile, null, Hostile) with { Columns = [Hostile] });
         string values = System.Text.Json.JsonSerializer.Serialize(new Dictionary<string, string> { [Hostile] = Hostile });
-        _site.Log(Release(0, Hostile, Hostile, values) with { Kind = Hostile, DataSet = Hostile, Decision = Hostile, Digest = Hostile });
+        _site.Log(Release(
+            0, Hostile, Hostile, values) with { Kind = Hostile, DataSet = Hostile, Decision = Hostile, Digest = Hostile });
     }
 
     private Task<string> GetAsync(string path) => _browser.GetStringAsync(new Uri(_link, path), Stop);
@@ -163,7 +170,8 @@ public sealed partial class SitePageTests : IDisposable
     /// <summary>Sends the page's first form.</summary>
     private Task<HttpResponseMessage> PressAsync(string page, string button, HttpClient? browser = null)
     {
-        Dictionary<string, string> form = HiddenField().Matches(page).Take(2).ToDictionary(field => field.Groups[1].Value, field => field.Groups[2].Value);
+        Dictionary<string, string> form = HiddenField().Matches(page).Take(2)
+            .ToDictionary(field => field.Groups[1].Value, field => field.Groups[2].Value);
         (form["verdict"], form["by"], form["reason"]) = (button, "weber", "vote 17");
         return (browser ?? _browser).PostAsync(new Uri(_link, "/site"), new FormUrlEncodedContent(form), Stop);
     }

@@ -7,7 +7,9 @@ using Shared;
 
 namespace FedActors.Cli.Tests.Site;
 
-/// <summary>A node's kit whose records a test writes as the node would. Its data need a password that is not set, and no seed runs.</summary>
+/// <summary>
+/// A node's kit whose records a test writes as the node would. Its data need a password that is not set, and no seed runs.
+/// </summary>
 internal sealed class TestSite : IDisposable
 {
     public static readonly DateTimeOffset Start = new(2020, 3, 1, 9, 0, 0, TimeSpan.Zero);
@@ -34,7 +36,8 @@ internal sealed class TestSite : IDisposable
     public static SiteRequest Request(string run, string? where = null, string? purpose = null)
     {
         RunDescription usual = RunDescription.Of(FederationSettings.Defaults);
-        RunDescription description = usual with { Run = run, RequestedBy = "olga", Purpose = purpose, Data = new DataRequest { Where = where } };
+        RunDescription description =
+            usual with { Run = run, RequestedBy = "olga", Purpose = purpose, Data = new DataRequest { Where = where } };
         return new SiteRequest("hospitals", description, SiteRequest.DefaultDataSet, 5, SiteMetrics.All)
         {
             Label = "outcome", Columns = ["age", "ward"], Rows = 120,
