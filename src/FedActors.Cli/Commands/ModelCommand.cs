@@ -91,7 +91,7 @@ internal static class ModelFirstCommand
     private static void Write(string configuration, IReadOnlyList<string> settings, string file)
     {
         ConfigSection root = ConfigurationLoader.Load(configuration, settings);
-        FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation : FederationReader.ReadAlone(root);
+        FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation : SettingWarnings.Read(SettingPlace.AnyFile, root);
         FederatedTask task = FederatedTaskFactory.Create(options);
         using (task.Processes)
         {

@@ -39,6 +39,7 @@ internal static class SettingsCommand
         entry.Inner.SelectMany(inner => WithInner($"{path}.{inner.Name}", inner)).Prepend((path, entry));
 
     private static IEnumerable<string> Lines(string path, SettingEntry entry) =>
-        SettingFile.Lines(entry.Sentence, Width).Where(line => line.Length > 0).Select(line => $"    {line}")
+        SettingFile.Lines(entry.Sentence, Width).Where(line => line.Length > 0)
+            .Concat(entry.Scope is { } scope ? SettingFile.Lines($"Takes effect in: {scope.Words}.", Width) : []).Select(line => $"    {line}")
             .Prepend(entry.IsSection ? $"{path} {{ }}" : $"{path} = {entry.Default}   ({entry.Type})");
 }

@@ -32,6 +32,7 @@ internal static class SimulateCommand
 
     private static TrainingJob Load(string path, ScenarioOverrides overrides, bool wantsContributions)
     {
+        SettingWarnings.Print(Scenario.Ineffective(path, overrides));
         FetchedPictures.Require(Scenario.ReadOptions(path, overrides).Options.Data, overrides.DataDirectory);
         Scenario scenario = Scenario.Load(path, overrides);
         string[] asked = wantsContributions ? ["--contributions"] : [];

@@ -38,6 +38,8 @@ internal static class SweepCommand
                 throw new UsageException("with --kit the seeds write TensorBoard's files: start them with --tensorboard DIR, and leave it out here.");
             }
 
+            SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Scenario.Ineffective(
+                path, overrides with { Settings = [.. overrides.Settings, .. trial.Settings] }, cluster is null ? SettingPlace.Simulate : SettingPlace.Start))));
             var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]));
             if (cluster is null)
             {

@@ -84,7 +84,7 @@ internal static class StartCommand
         return new DocumentedCommand("start", "Start the next run on a running cluster: seeds and nodes go on to it when those before it have ended, without a restart.",
             "fedactors start second.conf --kit kits/olga", "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga") { file, Options.Set }.Asks((connection, parsed) =>
         {
-            FederationOptions run = FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings));
+            FederationOptions run = SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings));
             RunRow started = connection.Start(run);
             if (parsed.WantsJson)
             {

@@ -7,7 +7,7 @@ internal static class FederationJob
     {
         List<string> settings = [.. request.Changes.Settings, .. request.Changes.Seed is { } seed ? [$"seed={seed}"] : Array.Empty<string>(), .. request.Changes.Rounds is { } most ? [$"run.rounds={most}"] : Array.Empty<string>()];
         ConfigSection root = ConfigurationLoader.Load(request.File, settings);
-        FederationOptions options = FederationReader.ReadAlone(root);
+        FederationOptions options = SettingWarnings.Read(SettingPlace.Run, root);
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
         if (directory.EpochsBefore is { } epochs && epochs != options.Run.Local.Epochs && !root.Section("training").HasValue("epochs"))
         {

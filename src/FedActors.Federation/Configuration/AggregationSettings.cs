@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -18,7 +19,8 @@ internal static class AggregationSettings
                 ? null
                 : $"found {v}; wanted is a multiple of {PaillierPublicKey.BitsStep}, for example paillier-key-bits = 3072."),
             o => o.KeyBits,
-            "The length of paillier keys: 2048 is taken for as strong as a cipher's key of 112 bits, 3072 for 128 and takes three times as long.").CountsWhen(o => o.Kind == SecAggKind.Paillier);
+            "The length of paillier keys: 2048 is taken for as strong as a cipher's key of 112 bits, 3072 for 128 and takes three times as long.").CountsWhen(o => o.Kind == SecAggKind.Paillier)
+            .In(When("aggregation.encryption = paillier", o => o.Run.Encryption?.Kind == SecAggKind.Paillier));
 
     private static readonly SettingSection<SecAggOptions?> Encryption = new SettingSection<SecAggOptions?>()
         .Set("encryption", OneOf<EncryptionKind>(),
@@ -36,10 +38,11 @@ internal static class AggregationSettings
             + "several of them, of whom a threshold open the sum; for models of some thousand parameters and cohorts of at most 128. A model that is too large is "
             + "refused with the numbers. The sum has the same bits as without encryption. In a cluster at most 8192 centres can be asked, and each can share its "
             + "secrets with at most 400 others: a seed refuses more when it starts.")
-        .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null);
+        .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null)
+            .In(When("aggregation.encryption", o => o.Run.Encryption is not null));
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
-        .With(RuleSettings.Section, o => o, (_, v) => v)
+        .With(RuleSettings.Section, o => o, (_, v) => v).In(TheRun)
         .With(Encryption, o => o.Encryption);
 }
 

@@ -20,7 +20,11 @@ internal static class AkkaSettings
         Name,
         "Settings of Akka.NET for the actor system that makes this process a member of the cluster, as Akka.NET names them, for example actor.ask-timeout = 5 s or "
         + "loglevel = INFO. They go before those of FedActors; serializers, transports, roles and who decides about members cannot be changed.",
-        "section of Akka.NET", "{}", []);
+        "section of Akka.NET", "{}", [])
+    {
+        Scope = SettingScope.Of(SettingPlace.Seed | SettingPlace.Region) | (Scopes.Nodes & Scopes.Written("node.membership", NodeMembership.Member, NodeMembership.Member)),
+        IsDefault = root => root.Json(Name) == "{}",
+    };
 
     /// <exception cref="HoconException">It has a setting that cannot be changed.</exception>
     public static string Read(ConfigSection root)

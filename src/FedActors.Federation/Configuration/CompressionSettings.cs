@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -18,8 +19,10 @@ internal static class CompressionSettings
         .Set("error-feedback", Flag, o => o.ErrorFeedback,
             "Whether a centre adds what an update lost to its next one; costs it memory and disk for one more model. null: where learning needs it, which is with "
             + "top-k below 1 and with sign unless rotated.", usual: "null").CountsAlways()
+            .In(When("compression.values other than float32, or top-k below 1", o => o.Run.Local.Compression is not { Values: ValueCode.Float32, TopShare: 1 }))
         .Set("block", Whole(UpdateCompression.BlockMin, UpdateCompression.BlockMax).Unless(v => int.IsPow2(v) ? null : $"found {v}; wanted is a power of two, for example block = 256."),
             o => o.BlockSize, "So many values share a scale, a power of two from 32 to 2048: fewer lose less, for 32 bits each time.").CountsAlways()
+            .In(When("compression.values", o => o.Run.Local.Compression.Values, ValueCode.Int8, ValueCode.Int4, ValueCode.Sign))
         .Then((section, o) => o.Flaw() is { } flaw
             ? throw section.Error(o.TopShare < 1 ? "top-k" : "values", $"{flaw}.")
             : o.Values < ValueCode.Int8 ? o with { BlockSize = UpdateCompression.None.BlockSize } : o);

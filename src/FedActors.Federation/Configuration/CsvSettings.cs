@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -32,48 +33,66 @@ internal static class CsvSettings
 
     private static readonly SettingSection<TableOptions> Table = new SettingSection<TableOptions>()
         .Set("label", Text, o => o.Label ?? "", (o, v) => o with { Label = v.Length > 0 ? v : null }, "The column to predict; required unless data.label names it.").CountsAlways()
+            .In(OwnTable | SentToSites)
         .Set("regression", Flag, o => o.IsRegression, "The label is a number and not a class.").CountsAlways()
+            .In(OwnTable | SentToSites)
         .Set("key", TextOrNull, o => o.Key, "The column that says who an example belongs to, for partition.kind = natural or continuous; it is no feature.").CountsAlways()
+            .In(OwnTable)
         .Set("group", TextOrNull, o => o.Group,
             "The column that says which rows belong together, such as the visits of a patient: all of them are trained on, or all are kept for testing. Test shares and partitions then count groups. It is no feature.")
+            .In(OwnTable)
         .Set("categorical", Texts, o => o.Categorical, "Columns that are categories although they look like numbers, or like names and numbers of rows, which nothing is learnt from otherwise.").CountsAlways()
+            .In(OwnTable)
         .Set("numeric", Texts, o => o.Numeric, "Columns that measure something although they look like codes: 027, or 20240201.")
-        .Set("ignored", Texts, o => o.Ignored, "Columns not to read.").CountsAlways()
+            .In(OwnTable)
+        .Set("ignored", Texts, o => o.Ignored, "Columns not to read.").CountsAlways().In(OwnTable | SentToSites)
         .Set("missing-values", OneOf<MissingValues>(), o => o.MissingValues,
             "What becomes of a row in which a feature is missing: fill takes the mean or the most frequent value, drop leaves the row out, refuse ends the start. Rows without a label are always left out.")
+            .In(OwnTable)
         .Set("missing", Texts, o => o.MissingWords ?? [], (o, v) => o with { MissingWords = v.Count > 0 ? v : null },
             "The words and numbers that stand for a missing value, such as -999, beside the empty field and the usual words: ?, NA, n/d, null, #DIV/0! and, among numbers, - and none. With \"\" in the list only what it names counts, and NA can be a value.")
+            .In(OwnTable)
         .List("spellings", Spellings, new Spelling("", ""), o => o.Spellings,
             "What this file calls otherwise than the run, names of columns and values: { died = dead }, or { outcome { died = dead } } for the values of one column. Capitals, spaces, hyphens and "
-            + "underscores make no difference.", SpellingsSetting.Read)
-        .Set("dates", OneOf<DateOrder>().OrNull(DateOrder.DayFirst), o => o.Dates, "What 01/02/2024 means; null finds it, and refuses columns that leave it open.");
+            + "underscores make no difference.", SpellingsSetting.Read).In(OwnTable)
+        .Set("dates", OneOf<DateOrder>().OrNull(DateOrder.DayFirst), o => o.Dates, "What 01/02/2024 means; null finds it, and refuses columns that leave it open.")
+            .In(OwnTable);
 
     private static readonly SettingSection<TableOptions> Format = new SettingSection<TableOptions>()
         .Set("delimiter", Delimiter, o => o.Delimiter, "What is between fields; null finds it.")
+            .In(When("a text file", o => !HasEnding(o, ".xlsx", ".parquet")))
         .Set("decimal", DecimalMark, o => o.Decimal, "The mark before decimals; null finds it, and refuses columns that leave it open.")
         .Set("header", Flag.OrNull(true), o => o.HasHeader, "Whether the first line names the columns; null finds out. Without names they are c1, c2 and so on.")
         .Set("encoding", TextOrNull, o => o.Encoding, "The encoding of the text, such as windows-1250; null finds UTF-8 and UTF-16, and takes others for windows-1252.")
-        .Set("sheet", TextOrNull, o => o.Sheet, "The sheet of a workbook; null for the first that has the column to predict.");
+        .Set("sheet", TextOrNull, o => o.Sheet, "The sheet of a workbook; null for the first that has the column to predict.")
+            .In(When("a workbook", o => !HasEnding(o, ".csv", ".tsv", ".txt", ".csv.gz", ".parquet")));
 
     private static readonly SettingSection<CsvOptions> Examples = new SettingSection<CsvOptions>()
         .List("categories", Categories, new CsvCategories("", []), o => o.Categories,
             "The values of columns in their order, such as [{ column = species, values = [setosa, versicolor] }]; of other columns the file's values count, in "
             + "ordinal order. Nodes whose files may lack a value declare it, or their models differ; class columns too.").CountsAlways()
+            .In(OwnTable)
         .Then((_, o) => o with { Table = o.Table with { Categories = o.Categories.ToDictionary(declared => declared.Column, declared => declared.Values, StringComparer.Ordinal) } })
         .Set("standardise", Flag, o => o.Standardise,
             "Bring numeric columns to mean 0 and deviation 1; without it columns of large numbers dominate. A value more than 5 deviations from the mean counts as 5: a single one would otherwise decide over the model. Within one process means and "
             + "deviations are those of the train rows of all centres. Where sites agree on a schema, or the run has one, its scales count and not this.").CountsAlways()
-        .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of rows kept for the test set; 0 measures nothing.").CountsAlways();
+            .In(OwnTable)
+        .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of rows kept for the test set; 0 measures nothing.").CountsAlways()
+            .In(OwnTable | SentToSites);
 
     public static SettingSection<CsvOptions> Section { get; } = new SettingSection<CsvOptions>()
         .Set("file", Text, o => o.File, "The file, relative to the configuration that names it; required with source = csv. Text with any delimiter, an Excel workbook, or Parquet; packed with gzip or ZIP, too.").CountsAlways()
+            .In(Source(DataSource.Csv))
         .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf("file")) })
         .With(Table, o => o.Table)
-        .With(Format, o => o.Table)
+        .With(Format, o => o.Table).In(Source(DataSource.Csv))
         .With(Examples, o => o, (_, v) => v);
 
     /// <summary>Those that also apply to the result of a query.</summary>
     public static SettingSection<CsvOptions> OfQuery { get; } = new SettingSection<CsvOptions>().With(Table, o => o.Table).With(Examples, o => o, (_, v) => v);
+
+    private static bool HasEnding(FederationOptions options, params string[] endings) =>
+        endings.Any(ending => options.Data.Csv.File.EndsWith(ending, StringComparison.OrdinalIgnoreCase));
 
     private static char DelimiterOf(ConfigSection section, string name) => section.RequiredString(name) switch
     {

@@ -16,7 +16,8 @@ internal static class DataSetSettings
         .Set("epsilon-max", Number(above: 0, max: 1e6).OrNull(1), o => o.EpsilonMax == 0 ? null : o.EpsilonMax, (o, v) => o with { EpsilonMax = v ?? 0 },
             "A task that would bring epsilon above this is refused before it trains, and so is each one without example privacy. null sets no bound.")
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
-            "The delta at which epsilon is computed here, whatever a task says; below one over the examples.");
+            "The delta at which epsilon is computed here, whatever a task says; below one over the examples.")
+            .In(SettingScope.When("node.example-privacy.epsilon-max", use => use.Root.HasValue("node.example-privacy.epsilon-max")));
 
     private static readonly SettingSection<DataSetRules> ExamplePrivacy = new SettingSection<DataSetRules>()
         .With(Budget, o => o.ExampleBudget ?? new ExampleBudget(0, 1e-5), (o, v) => o with { ExampleBudget = v.EpsilonMax == 0 ? null : v })
@@ -31,7 +32,8 @@ internal static class DataSetSettings
             + "refused if it differs from an earlier one by fewer rows. It holds without a policy too; 1 turns it off. See docs/SITES.md.")
         .Set("approval", OneOf<ApprovalMode>(), o => o.Approval,
             "manual: each run waits until a person at this site approves it with fedactors site approve. automatic: the other rules decide alone.")
-        .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v });
+        .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v })
+            .In(SettingScope.When("node.policy.enabled = true", use => use.Root.Bool("node.policy.enabled", true)));
 
     public static SettingSection<DataSetRules> Rules { get; } = new SettingSection<DataSetRules>()
         .Section("example-privacy", ExamplePrivacy, o => o, (_, v) => v,

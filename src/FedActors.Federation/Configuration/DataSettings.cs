@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -7,6 +8,10 @@ namespace FedActors.Federation.Configuration;
 internal static class DataSettings
 {
     private const int ExamplesPerCentreMax = 10_000_000, FeaturesMax = 1_000_000, ClassesMax = 100_000;
+
+    private static readonly SettingScope Unlike = When("data.synthetic.iid = false", o => !o.Data.Synthetic.Iid);
+
+    private static readonly SettingScope WithSchema = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Declared);
 
     private static readonly SettingSection<DeclaredOptions> Declared = new SettingSection<DeclaredOptions>()
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "Features per example, after categories have become a feature each.").CountsAlways()
@@ -20,8 +25,8 @@ internal static class DataSettings
             : throw section.Error("classes", "found 1; one class leaves nothing to tell apart. Wanted is 2 or more, or 0 where a number is predicted."));
 
     private static readonly SettingSection<SyntheticOptions> Synthetic = new SettingSection<SyntheticOptions>()
-        .Set("alpha", Number(0, 1000), o => o.Alpha, "How much the centres' true models differ.").CountsAlways()
-        .Set("beta", Number(0, 1000), o => o.Beta, "How much the centres' features differ.").CountsAlways()
+        .Set("alpha", Number(0, 1000), o => o.Alpha, "How much the centres' true models differ. As in the paper's generator it shifts all classes alike, so that labels hardly change.").CountsAlways().In(Unlike)
+        .Set("beta", Number(0, 1000), o => o.Beta, "How much the centres' features differ.").CountsAlways().In(Unlike)
         .Set("iid", Flag, o => o.Iid, "All centres alike; alpha and beta are then unused.").CountsAlways()
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "Features per example.").CountsAlways()
         .Set("classes", Whole(2, ClassesMax), o => o.Classes, "Classes.").CountsAlways()
@@ -32,6 +37,7 @@ internal static class DataSettings
         .Set("directory", TextOrNull, o => o.Directory,
             "Where the files are; null looks for fashion-mnist in $FEDACTORS_DATA and in data/ here and above, and fedactors run and simulate fetch it where it is in none of them.").CountsNever()
         .Set("mirror", TextOrNull, o => o.Mirror, "An http or https address from which it is fetched in the place of the official one; the contents are checked all the same.").CountsNever()
+            .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate))
         .Set("classes", Wholes(0, 9), o => o.Classes, "Only these of the ten classes, numbered anew in this order, for example [0, 2, 6]; none takes all.")
         .Then((section, o) => o.Classes.Count != 1 && o.Classes.Distinct().Count() == o.Classes.Count
             ? o
@@ -60,25 +66,35 @@ internal static class DataSettings
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("source", OneOf<DataSource>(), o => o.Source, "synthetic, idx, csv, sql, pictures, text, linear, blobs, none, or declared: a seed's, whose nodes hold the data.").CountsAlways()
+            .In(Everywhere)
         .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "How many centres hold data.").CountsAlways()
+            .In(Everywhere)
         .Section("csv", CsvSettings.Section, o => o.Csv, "A table in a file.")
         .With(SqlSettings.Section, o => o, (_, v) => v)
         .With(RequestSettings.Section, o => o, (_, v) => v)
         .Section("declared", Declared, o => o.Declared,
             "Examples that others hold: what a seed without data has to know of them. Nothing is evaluated then but what nodes report.")
+            .In(Source(DataSource.Declared))
         .Set("schema", SchemaSetting.Type, o => o.Schema,
             "How the rows of all sites' tables are read, for a seed whose nodes hold the data (source = declared); null: the sites agree on it before the first round. For example "
             + "{ label = outcome, classes = [no, yes], columns = [{ name = age, kind = number }, { name = ward, kind = category, values = [icu, surgery] }] }; kinds are number, category, yes-no and date. "
             + "Without columns the sites agree on them, without mean and deviation on these. \"fedactors data show FILE\" prints it for a table.")
+            .In(WithSchema)
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema, "Written by seeds into the store: what the sites have agreed on.").CountsNever()
-        .Section("idx", Idx, o => o.Idx, "An MNIST-like image set: four IDX files.")
+            .In(WithSchema)
+        .Section("idx", Idx, o => o.Idx, "An MNIST-like image set: four IDX files.").In(Source(DataSource.Idx))
         .Section("pictures", PictureSettings.Section, o => o.Pictures, "Pictures in folders by class.")
+            .In(Source(DataSource.Pictures))
         .Section("text", TextSettings.Section, o => o.Text, "Texts, from which a model learns which character comes next.")
+            .In(Source(DataSource.Text))
         .Section("synthetic", Synthetic, o => o.Synthetic,
             "Synthetic(alpha, beta) of the FedProx paper: centres of very different size, each with its own classifier and features.")
+            .In(Source(DataSource.Synthetic))
         .Section("linear", Linear, o => o.Linear, "A linear regression problem: one true line, each centre its own examples.")
-        .Section("blobs", Blobs, o => o.Blobs, "Gaussian blobs, one per class: an easy problem.")
+            .In(Source(DataSource.Linear))
+        .Section("blobs", Blobs, o => o.Blobs, "Gaussian blobs, one per class: an easy problem.").In(Source(DataSource.Blobs))
         .Section("none", None, o => o.None, "No data: how many examples centres pretend to have, which weighs their drawn updates.")
+            .In(Trainers & When("drawn updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
         .Then((section, o) =>
         {
             if (o.Source == DataSource.Csv)
@@ -124,6 +140,7 @@ internal static class TextSettings
         .Set("step", Whole(1, 1_000_000), o => o.Step, "After so many characters the next example begins. Less makes more examples, which have more in common.")
         .Set("characters", Text, o => o.Characters, "Characters with a class of their own beside the 96 of ASCII, such as \"äöüß\", alike at all sites; all others share one class.")
         .Set("by", OneOf<TextOwner>(), o => o.By, "Whose text an example is, for partition.kind = natural: file, or speaker in plays and chats, whose name stands before what is said.")
+            .In(When("partition.kind", o => o.Partition.Kind, PartitionKind.Natural, PartitionKind.Continuous))
         .Set("encoding", TextOrNull, o => o.Encoding, "The encoding, such as windows-1250; null finds UTF-8 and UTF-16, and takes others for windows-1252.")
         .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of examples kept for testing.");
 }

@@ -61,7 +61,15 @@ internal static class HostSettings
             root.HasValue(section);
         }
 
-        root.RejectUnknown();
+        try
+        {
+            root.RejectUnknown();
+        }
+        catch (HoconException error) when (error.Path is "node" or "seed-node" or "akka" or "operator")
+        {
+            string file = error.Path switch { "node" => "a node's file", "seed-node" => "a seed's file", "akka" => "the file of a seed or node", _ => "operator.conf" };
+            throw root.Error(error.Path, $"found a section that has no effect here; it belongs in {file}.");
+        }
     }
 
     private static string? ValidateEndpoint(string written, int example) => System.Net.IPEndPoint.TryParse(written, out _) && written.Contains(':', StringComparison.Ordinal)

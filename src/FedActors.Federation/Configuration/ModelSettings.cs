@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -30,26 +31,49 @@ internal static class ModelSettings
 
     private static readonly SettingType<IReadOnlyList<string>> Layers = Texts.Unless(FlawOf);
 
+    // A node needs a first model only for the tensors that are not trained.
+    private static readonly SettingScope Drawing =
+        RunOrRegion | (Nodes & When("training.parameters, or a table or pictures of its own", o => o.Model.Trained.Count > 0 || FollowsRun(o)));
+
+    private static readonly SettingScope SiteCode = Trainers with
+    {
+        Advice = use => use.Place is SettingPlace.Seed or SettingPlace.Start or SettingPlace.Region
+            ? "Seeds never send code: each site trains with the script or module that its own file names, whatever this says." : null,
+    };
+
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
             "softmax, logistic (2 classes), linear (numbers), mlp, cnn (convolutions, for pictures), resnet18 (deeper, for pictures), lstm (for text by characters), or a network of yours (docs/TRAINERS.md): python, torchscript, module. none: a flat vector with drawn updates, together with data.source = none.").CountsAlways()
+            .In(Everywhere)
         .Set("script", OwnFile, o => o.Script,
             "The Python file that trains, with kind = python; the network that PyTorch has saved, with torchscript. Only nodes need it, and runs in one process: seeds take the first model from model.from.").CountsNever()
+            .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript))
         .Set("assembly", OwnFile, o => o.Assembly, "The .dll with your module of TorchSharp, with kind = module. Its code runs with the rights of this program.").CountsNever()
+            .In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class, "Its class, a torch.nn.Module<Tensor, Tensor>.").CountsNever()
+            .In(SiteCode & Model(ModelKind.Module))
         .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden, "Units of an mlp's hidden layers; these are the 2NN of the FedAvg paper.").CountsAlways()
+            .In(Model(ModelKind.Mlp))
         .Set("layers", Layers, o => o.Layers, $"Layers of a cnn but the last, which has an output for each class: {NetworkLayer.Wanted}. These are those of the FedAvg paper.")
+            .In(Model(ModelKind.Cnn))
         .Set("activation", OneOf<Activation>(), o => o.Activation, "relu, tanh or sigmoid after each hidden layer.").CountsAlways()
+            .In(Model(ModelKind.Mlp))
         .Set("initialisation", OneOf<InitialisationKind>(), o => o.Initialisation,
             "auto (zeros without hidden layers, else pytorch), pytorch, glorot-uniform, he-uniform or zeros.").CountsAlways()
+            .In(Drawing & When("a built-in model without model.from", o => o.Model is { Design: not null, From: null }))
         .Set("normalisation", OneOf<Normalisation>(), o => o.Normalisation,
             "Between hidden layers and their activation: none, batch (over the examples of a batch; its statistics travel with the model, or stay with fedbn), "
             + "layer (over the units of each example, for small or unlike batches) or group (the same over each of so many groups of units).")
+            .In(Model(ModelKind.Mlp))
         .Set("groups", Whole(1, 1_000_000), o => o.Groups, "How many groups with normalisation = group; it must divide each hidden layer's units.").CountsWhen(o => o.Normalisation == Normalisation.Group)
+            .In(When("model.normalisation", o => o.Model.Normalisation, Normalisation.Group))
         .Set("whole", TextOrNull, o => o.Whole, "Written by seeds into the store: the whole first model of a run with training.parameters.").CountsNever()
+            .In(Stored)
         .Set("parameters", Whole(1, Core.Vectors.ModelShape.DimensionMax), o => o.Parameters, "Length of the flat vector of kind none.").CountsAlways()
+            .In(Model(ModelKind.None))
         .Set("from", From, o => o.From,
-            "A safetensors file with the weights to start from, such as an earlier run's; null draws them. The run reads its tables as the file says, unless data.schema does. Only seeds need the file; with training.parameters nodes take it from them.");
+            "A safetensors file with the weights to start from, such as an earlier run's; null draws them. The run reads its tables as the file says, unless data.schema does. Only seeds need the file; with training.parameters nodes take it from them.")
+            .In(Drawing);
 
     private static string? FlawOf(IReadOnlyList<string> layers)
     {
@@ -67,10 +91,16 @@ internal static class ModelSettings
 
 internal static class TrainerSettings
 {
+    private static readonly SettingScope Process = When("a model that a process of its own trains", o => o.Model.IsOfProcess)
+        | (Nodes & When("a table or pictures of its own", FollowsRun));
+
     public static SettingSection<TrainerOptions> Section { get; } = new SettingSection<TrainerOptions>()
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,
             "The command that runs the script of model.kind = python, such as that of a virtual environment.")
+            .In(Model(ModelKind.Python))
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax, "A process that neither takes a step nor answers for so long is ended, and its task declined.")
+            .In(Process)
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
-            "A process that holds more memory is ended, and its task declined; null is three quarters of this machine's.");
+            "A process that holds more memory is ended, and its task declined; null is three quarters of this machine's.")
+            .In(Process);
 }

@@ -42,6 +42,9 @@ internal sealed record NodeOptions
 
     public LogOptions Log { get; init; } = new();
 
+    /// <summary>What the file sets without effect, for the log.</summary>
+    public IReadOnlyList<IneffectiveSetting> Ineffective { get; init; } = [];
+
     /// <summary>This node with one of its data sets as its data, under that set's rules and with its ledgers; null if it has no such set.</summary>
     /// <param name="name">Null for the default one.</param>
     public NodeOptions? WithDataSet(string? name) => name is null or SiteRequest.DefaultDataSet ? HasDefaultDataSet ? this : null
@@ -77,7 +80,7 @@ internal static class NodeReader
         }
 
         HostSettings.RejectUnknown(root);
-        return options;
+        return options with { Ineffective = IneffectiveSettings.InNode(root, options) };
     }
 }
 

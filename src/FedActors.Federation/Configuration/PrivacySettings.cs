@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -7,12 +8,16 @@ internal static class PrivacySettings
     // What is 0 here was not said, and follows from the run.
     private static readonly ClientPrivacy Usual = new() { PopulationSize = 0, NoiseMultiplier = 0, EpsilonMax = 8, Delta = 1e-5, Accountant = AccountantKind.Pld };
 
+    private static readonly SettingScope Adaptive = When("privacy.adaptive-clip.enabled = true", o => o.Run.Privacy is { AdaptiveClip.Enabled: true });
+
     private static readonly SettingSection<AdaptiveClipOptions> AdaptiveClip = new SettingSection<AdaptiveClipOptions>()
         .Set("enabled", Flag, o => o.Enabled, "Whether the bound moves; else it stays at clip-norm.").CountsAlways()
         .Set("quantile", Number(above: 0, below: 1), o => o.Quantile, "The share of updates that shall not be clipped.").CountsAlways()
+            .In(Adaptive)
         .Set("learning-rate", Number(above: 0, max: 10), o => o.LearningRate, "How fast the bound follows.").CountsAlways()
+            .In(Adaptive)
         .Set("count-noise", Number(above: 0, max: 1e9).OrNull(1), o => o.CountNoise,
-            "Standard deviation of the noise on the count; null takes cohort / 20.").CountsAlways();
+            "Standard deviation of the noise on the count; null takes cohort / 20.").CountsAlways().In(Adaptive);
 
     private static readonly SettingSection<ClientPrivacy> Promise = new SettingSection<ClientPrivacy>()
         .Set("noise", OneOf<NoiseKind>(), o => o.Noise,
@@ -40,7 +45,8 @@ internal static class PrivacySettings
 
             "none, or central: the aggregator, which sees the updates, adds noise to their exact sum; distributed: every centre adds a share and only sums are ever "
             + "seen (together with aggregation.encryption). Each update then counts once, whoever has more examples.")
-        .With(Promise, o => o ?? Usual, (o, v) => o is null ? null : v, when: o => o is not null);
+        .With(Promise, o => o ?? Usual, (o, v) => o is null ? null : v, when: o => o is not null)
+            .In(TheRun & When("privacy.mechanism = central or distributed", o => o.Run.Privacy is not null));
 
     /// <summary>Fills in what follows from the run, and refuses what promises nothing.</summary>
     public static ClientPrivacy Complete(ConfigSection section, ClientPrivacy read, RunOptions run, int centres)

@@ -23,14 +23,19 @@ internal static class ReferenceConfiguration
 
         Relative paths start at the file that has them.
         """,
-        [new SettingEntry("seed-node", "", "", "", SeedSettings.Section.Describe(SeedSettings.Defaults)), AkkaSettings.Entry]);
+        [
+            new SettingEntry("seed-node", "", "", "", SeedSettings.Section.Describe(SeedSettings.Defaults))
+                .Within(SettingScope.Of(SettingPlace.Seed | SettingPlace.Region)),
+            AkkaSettings.Entry,
+        ]);
 
     public static SettingFile Node { get; } = new(
         "node.conf",
         """
         Every setting of a worker node with its default, and what it does: fedactors node --config FILE. A file needs only what differs from this.
         The same file says what the node trains on, with these sections of reference.conf: data, partition, model, training.synthetic, clients, threads,
-        and seed (the run's, which draws generated data). How long and how fast it trains, and how updates are clipped, the seed tells it with every
+        and seed (the run's, which draws generated data). Other settings of a run get a warning, unless they come from the run's file by an include.
+        How long and how fast it trains, and how updates are clipped, the seed tells it with every
         task; a training.clip-norm in this file is a bound of the node's own, and the tighter of the two holds. The model has to be the run's: a node
         whose tensors differ says which, and stops; one that has taken part in a run before passes this one over.
 
@@ -44,7 +49,7 @@ internal static class ReferenceConfiguration
 
         Relative paths start at the file that has them.
         """,
-        [new SettingEntry("node", "", "", "", NodeSettings.Section.Describe(NodeSettings.Defaults)), AkkaSettings.Entry]);
+        [new SettingEntry("node", "", "", "", NodeSettings.Section.Describe(NodeSettings.Defaults)).Within(Scopes.Nodes), AkkaSettings.Entry]);
 }
 
 /// <summary>A setting or a section as people read of it: what reference, documentation and help are made of.</summary>
@@ -55,6 +60,20 @@ internal static class ReferenceConfiguration
 internal sealed record SettingEntry(string Name, string Sentence, string Type, string Default, IReadOnlyList<SettingEntry> Inner)
 {
     public bool IsSection => Type.Length == 0;
+
+    /// <summary>Where it takes effect; null for a section.</summary>
+    public SettingScope? Scope { get; init; }
+
+    /// <summary>Whether the section around it sets it to its default.</summary>
+    public Func<ConfigSection, bool>? IsDefault { get; init; }
+
+    /// <summary>The same setting, or all settings of the section, with a narrower scope.</summary>
+    public SettingEntry Within(SettingScope scope) =>
+        IsSection ? this with { Inner = [.. Inner.Select(inner => inner.Within(scope))] } : this with { Scope = Scope is null ? scope : scope & Scope };
+
+    /// <summary>The setting, or all settings of the section, by their paths.</summary>
+    public IEnumerable<(string Path, SettingEntry Entry)> Settings =>
+        IsSection ? Inner.SelectMany(inner => inner.Settings).Select(each => ($"{Name}.{each.Path}", each.Entry)) : [(Name, this)];
 }
 
 /// <summary>A configuration file that explains every setting: each with its default below its sentence.</summary>
@@ -62,6 +81,8 @@ internal sealed record SettingEntry(string Name, string Sentence, string Type, s
 /// <param name="Head">What is said of them all; its lines keep their breaks.</param>
 internal sealed record SettingFile(string Name, string Head, IReadOnlyList<SettingEntry> Entries)
 {
+    public IEnumerable<(string Path, SettingEntry Entry)> Settings => Entries.SelectMany(entry => entry.Settings);
+
     /// <summary>A text in lines of bounded length; one that has line breaks keeps them.</summary>
     public static IEnumerable<string> Lines(string text, int width)
     {

@@ -63,7 +63,7 @@ internal static class RuleSettings
     private static SettingSection<RunOptions> Rule<TRule>(this SettingSection<RunOptions> section, RuleKind kind, SettingSection<TRule> settings)
         where TRule : class, IRobustRule => section
         .Section(Kebab(kind), settings, o => o.Rule as TRule ?? (TRule)Usual(kind, o.QuorumMax)!, (o, v) => o.Rule is TRule ? o with { Rule = v } : o)
-        .CountsWhen(o => o.Rule is TRule);
+        .CountsWhen(o => o.Rule is TRule).In(Scopes.When($"aggregation.rule = {Kebab(kind)}", o => o.Run.Rule is TRule));
 
     /// <summary>A rule of which nothing else is said.</summary>
     private static IRobustRule? Usual(RuleKind kind, int cohort) => kind switch

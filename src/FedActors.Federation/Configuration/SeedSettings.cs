@@ -46,6 +46,9 @@ internal sealed record SeedOptions
     public string Akka { get; init; } = "{}";
 
     public LogOptions Log { get; init; } = new();
+
+    /// <summary>What the file sets without effect, for the log.</summary>
+    public IReadOnlyList<IneffectiveSetting> Ineffective { get; init; } = [];
 }
 
 /// <summary>Reads a seed's configuration: the section <c>seed-node</c> and all settings of the run.</summary>
@@ -68,7 +71,7 @@ internal static class SeedReader
         ConfigSection run = root.Section("run");
         options = options with { SaysCohort = run.HasValue("cohort"), SaysQuorum = run.HasValue("uploads-min") };
         HostSettings.RejectUnknown(root);
-        return options;
+        return options with { Ineffective = IneffectiveSettings.InSeed(root, options) };
     }
 }
 
@@ -82,6 +85,8 @@ internal static class SeedSettings
     private static readonly LeadershipOptions Embedded = new() { TimeToLive = TimeSpan.FromMinutes(2) };
 
     private static readonly SettingType<TimeSpan> Pause = Duration(LeaseMin / 10, LeaseMax);
+
+    private static readonly SettingScope Regions = SettingScope.Of(SettingPlace.Region) with { Advice = _ => "seed-node.upstream makes a seed that of a region." };
 
     private static readonly SettingType<string> Store = Text with { Read = ReadStore };
 
@@ -130,9 +135,10 @@ internal static class SeedSettings
             + "the sum of its own centres' updates. Models, the run's seed and how centres train come from there. null: a federation of its own.")
         .Set("upstream-kit", HostSettings.Place, o => o.UpstreamKit,
             "The directory with the region's kit for the federation above, which the operator there makes as that of a node. All seeds of the region have the same.")
+            .In(Regions)
         .Set("ask-all-centres", Flag, o => o.AskAllCentres,
             "true: a region asks all its centres in each round, whatever run.cohort says. For a region with the file of the run above, whose cohort counts the nodes "
-            + "there. A run that has begun goes on when this changes.")
+            + "there. A run that has begun goes on when this changes.").In(Regions)
         .Then((_, o) => o with { Lease = o.Store.StartsWith("postgres", StringComparison.Ordinal) ? new LeadershipOptions() : Embedded })
         .Section("lease", Lease, o => o.Lease)
         .Section("limits", SeedLimitSettings.Section, o => o.Limits,

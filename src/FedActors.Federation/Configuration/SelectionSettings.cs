@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -36,7 +37,9 @@ internal static class SelectionSettings
             + "privacy.mechanism = central counts on it. power-of-choice: of some drawn at random, those with the greatest last loss; fewer rounds where centres "
             + "differ. fedcs: of some drawn at random, those who are likely to be done first; shorter rounds. oort: both at once. Real runs with fedcs or oort follow "
             + "how fast centres were, and no longer repeat bit for bit.").CountsAlways()
-        .Section("power-of-choice", PowerOfChoice, o => o, (_, v) => v)
-        .Section("fedcs", Fedcs, o => o, (_, v) => v)
-        .Section("oort", Oort, o => o.Oort);
+        .Section("power-of-choice", PowerOfChoice, o => o, (_, v) => v).In(Chosen(SelectionKind.PowerOfChoice))
+        .Section("fedcs", Fedcs, o => o, (_, v) => v).In(Chosen(SelectionKind.Fedcs))
+        .Section("oort", Oort, o => o.Oort).In(Chosen(SelectionKind.Oort));
+
+    private static SettingScope Chosen(SelectionKind kind) => When("selection.name", o => o.Run.Selection.Kind, kind);
 }

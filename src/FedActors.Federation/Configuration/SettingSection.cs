@@ -12,6 +12,7 @@ namespace FedActors.Federation.Configuration;
 /// .Set("test-share", Number(min: 0, below: 1), o => o.TestShare, "The share of rows kept for the test set; 0 measures nothing.")
 /// </code>
 /// Then <c>FEDACTORS_WRITE_SETTINGS=1 dotnet FedActors.Simulation.Tests.dll --filter-class "*SettingFilesTests"</c> writes the generated files anew.
+/// <see cref="In"/> says where it takes effect, unless its section does; a file that sets it elsewhere gets a warning.
 /// The setting counts for a run's identity where it differs from its default, so that runs of before keep theirs; <see cref="CountsNever"/> is for what
 /// changes no committed round. What several settings have to agree on is checked in <see cref="Then"/>, or in <c>Contradictions</c>.
 /// </remarks>
@@ -19,6 +20,9 @@ namespace FedActors.Federation.Configuration;
 internal sealed class SettingSection<TOptions>
 {
     private readonly List<Step> _steps = [];
+
+    // The first step of the last declaration.
+    private int _latest;
 
     /// <param name="type">What it may be; see <see cref="SettingType"/>.</param>
     /// <param name="get">Its property of the options, whose default is the setting's.</param>
@@ -35,7 +39,7 @@ internal sealed class SettingSection<TOptions>
         name,
         (section, options) => set(options, type.Read(section, name, get(options))),
         (options, _, _) => type.Json(get(options)),
-        defaults => new SettingEntry(name, sentence, type.Words, usual ?? type.Text(get(defaults)), [])));
+        defaults => new SettingEntry(name, sentence, type.Words, usual ?? type.Text(get(defaults)), []) { IsDefault = type.Matcher(name, get(defaults)) }));
 
     /// <summary>Declares a section inside this one, which a property of the options has.</summary>
     public SettingSection<TOptions> Section<TPart>(
@@ -59,7 +63,7 @@ internal sealed class SettingSection<TOptions>
         name,
         (section, options) => SetterOf<IReadOnlyList<TItem>>(property)(options, brief is not null && section.HasValue(name) && !section.HasList(name) ? brief(section, name) : [.. section.SectionList(name).Select(each => item.Read(each, usual))]),
         (options, _, isIdentity) => new JsonArray([.. get(options).Select(each => item.Write(each, usual, isIdentity))]),
-        _ => new SettingEntry(name, sentence, "list of sections", "[]", item.Describe(usual))));
+        _ => new SettingEntry(name, sentence, "list of sections", "[]", item.Describe(usual)) { IsDefault = section => section.Json(name) == "[]" }));
 
     /// <summary>Takes over the settings of a part of the options that has no section of its own, but a property.</summary>
     public SettingSection<TOptions> With<TPart>(SettingSection<TPart> part, Func<TOptions, TPart> get, [CallerArgumentExpression(nameof(get))] string property = "") =>
@@ -71,6 +75,7 @@ internal sealed class SettingSection<TOptions>
     public SettingSection<TOptions> With<TPart>(
         SettingSection<TPart> part, Func<TOptions, TPart> get, Func<TOptions, TPart, TOptions> set, Func<TOptions, bool>? when = null)
     {
+        _latest = _steps.Count;
         _steps.AddRange(part._steps.Select(step => new Step(
             step.Name,
             (section, options) => set(options, step.Read(section, get(options))),
@@ -106,6 +111,20 @@ internal sealed class SettingSection<TOptions>
     public SettingSection<TOptions> CountsWhen(Func<TOptions, bool> counts)
     {
         _steps[^1] = _steps[^1] with { Counts = options => counts(options) };
+        return this;
+    }
+
+    /// <summary>The last declaration takes effect only within this scope, and within those of the sections around it. Every setting needs one.</summary>
+    public SettingSection<TOptions> In(SettingScope scope)
+    {
+        for (int i = _latest; i < _steps.Count; i++)
+        {
+            if (_steps[i].Describe is { } describe)
+            {
+                _steps[i] = _steps[i] with { Describe = defaults => describe(defaults).Within(scope) };
+            }
+        }
+
         return this;
     }
 
@@ -155,6 +174,7 @@ internal sealed class SettingSection<TOptions>
 
     private SettingSection<TOptions> Add(Step step)
     {
+        _latest = _steps.Count;
         _steps.Add(step);
         return this;
     }

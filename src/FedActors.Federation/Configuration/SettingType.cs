@@ -77,6 +77,10 @@ internal static class SettingType
         Read = (section, name, usual) => type.Read(section, name, usual) is var value && flaw(value) is { } found ? throw section.Error(name, found) : value,
     };
 
+    /// <summary>Whether a section sets the setting of that name to this value.</summary>
+    public static Func<ConfigSection, bool> Matcher<T>(this SettingType<T> type, string name, T value) =>
+        section => type.Text(type.Read(section, name, value)) == type.Text(value);
+
     public static string Kebab<T>(T choice)
         where T : struct, Enum =>
         string.Concat(choice.ToString().Select((letter, i) => char.IsUpper(letter) && i > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));

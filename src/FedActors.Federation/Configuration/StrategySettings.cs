@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Runtime.Loader;
 using System.Text.Json.Nodes;
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -8,11 +9,14 @@ namespace FedActors.Federation.Configuration;
 /// <summary>The settings of <c>strategy</c>. Those of single strategies are declared where each strategy reads them.</summary>
 internal static class StrategySettings
 {
+    private static readonly SettingScope Curve = When(
+        "strategy.schedule.kind", o => o.Strategy.Schedule.Kind, ScheduleKind.Step, ScheduleKind.Exponential, ScheduleKind.Linear, ScheduleKind.Cosine);
+
     private static readonly SettingSection<LearningRateSchedule> Schedule = new SettingSection<LearningRateSchedule>()
         .Set("kind", OneOf<ScheduleKind>(), o => o.Kind,
             "constant; step: falls to factor after every so many rounds; exponential: the same evenly; linear, cosine: reach factor after so many rounds and stay; settle: reaches a fiftieth in the last round, whatever rounds and factor are, so that the last models are a mean of many. settle for tables, where the file has no training.epochs.").CountsAlways()
-        .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "So many rounds.").CountsAlways()
-        .Set("factor", Number(above: 0, max: 1), o => o.Factor, "What is left of the rate by then.").CountsAlways()
+        .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "So many rounds.").CountsAlways().In(Curve)
+        .Set("factor", Number(above: 0, max: 1), o => o.Factor, "What is left of the rate by then.").CountsAlways().In(Curve)
         .Set("warm-up", Whole(0, 1_000_000), o => o.WarmUp,
             "So many rounds at the beginning the rate rises evenly, which keeps adaptive steps from jumping.").CountsAlways();
 
@@ -22,14 +26,19 @@ internal static class StrategySettings
             + "step. For centres whose data differ: fedprox, scaffold, fednova. For a server that steps better than by the mean: fedavgm, fedadagrad, fedadam, "
             + "fedyogi. For centres that shall be served evenly: qfedavg. For a model that adapts to each centre: reptile, perfedavg. For models of the centres' own "
             + "beside the global one: ditto; with layers of their own: fedper (the last ones), fedbn (model.normalisation).").CountsAlways()
+            .In(TheRun)
         .Set("server-learning-rate", Number(above: 0, max: 1e6).OrNull(1), o => o.ServerLearningRate,
             $"The server's step size; null is 1, with fedsgd training.learning-rate, {OtherRates()}.").CountsAlways()
+            .In(TheRun)
         .Section("schedule", Schedule, o => o.Schedule, "How that step size changes from round to round.").CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
+            .In(TheRun)
         .Set("reduction", OneOf<FedSgdReduction>(), o => o.Reduction,
             "With fedsgd, gradients are averaged by examples (mean) or added up (sum); all others know mean only.").CountsAlways()
+            .In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
             "A .dll with strategies of your own (docs/STRATEGIES.md); each node that takes part names it too. Its code runs in the seed and in the nodes.").CountsNever()
-        .Several(ReadStrategies, WriteStrategies, DescribeStrategies);
+            .In(Everywhere)
+        .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 
     private static StrategyOptions ReadStrategies(ConfigSection section, StrategyOptions options)
     {
@@ -65,7 +74,8 @@ internal static class StrategySettings
 
     private static IReadOnlyList<SettingEntry> DescribeStrategies() =>
     [
-        .. StrategyCatalogue.BuiltIn.Names.Select(name => new SettingEntry(name, "", "", "", Described(name).Entries)).Where(entry => entry.Inner.Count > 0),
+        .. StrategyCatalogue.BuiltIn.Names.Select(name => new SettingEntry(name, "", "", "", Described(name).Entries)
+            .Within(When($"strategy.name = {name}", o => o.Strategy.Name == name))).Where(entry => entry.Inner.Count > 0),
     ];
 
     private static string OtherRates() => string.Join(", ", StrategyCatalogue.BuiltIn.Names.GroupBy(name => Described(name).Rate).Where(alike => alike.Key != 1).OrderByDescending(alike => alike.Key)
@@ -94,12 +104,11 @@ internal sealed class SectionSettings(ConfigSection strategies, string name) : I
 
     public int Whole(string setting, int fallback, int min, int max) => strategies.Section(name).Int(setting, fallback, min, max);
 
-    public bool Flag(string setting, bool fallback)
-    {
-        // An effective configuration has it as the number that tasks name.
-        ConfigSection section = strategies.Section(name);
-        return section.String(setting, "") is "0" or "1" ? section.Int(setting, 0) == 1 : section.Bool(setting, fallback);
-    }
+    public bool Flag(string setting, bool fallback) => FlagOf(strategies.Section(name), setting, fallback);
+
+    /// <summary>An effective configuration has a flag as the number that tasks name.</summary>
+    public static bool FlagOf(ConfigSection section, string setting, bool fallback) =>
+        section.String(setting, "") is "0" or "1" ? section.Int(setting, 0) == 1 : section.Bool(setting, fallback);
 
     public IReadOnlyList<string> Patterns(string setting, string sentence)
     {
@@ -139,7 +148,10 @@ internal sealed class DescribedSettings : IStrategySettings
 
     private T Note<T>(string name, SettingType<T> type, T fallback, string sentence)
     {
-        _entries.Add(new SettingEntry(name, sentence, type.Words, type.Text(fallback), []));
+        _entries.Add(new SettingEntry(name, sentence, type.Words, type.Text(fallback), [])
+        {
+            IsDefault = fallback is bool flag ? section => SectionSettings.FlagOf(section, name, flag) == flag : type.Matcher(name, fallback),
+        });
         return fallback;
     }
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.Configuration;
@@ -32,6 +33,8 @@ internal static class TrainingSettings
         .Set("beta2", Number(0, below: 1), o => o.AdamBeta2, "Decay of adam's second moment, in [0, 1).").CountsAlways()
         .Set("epsilon", Number(1e-40, 1), o => o.AdamEpsilon, "Adam's denominator offset; larger takes smaller steps where gradients are tiny.").CountsAlways();
 
+    private static readonly SettingScope Noisy = When("training.example-privacy.noise-multiplier", o => o.Run.Local.ExamplePrivacy is not null);
+
     // A noise multiplier of 0 stands for none.
     private static readonly SettingSection<ExamplePrivacy> ExamplePrivacy = new SettingSection<ExamplePrivacy>()
         .Set("noise-multiplier", Number(above: 0, below: 1e6).OrNull(1), o => o.NoiseMultiplier == 0 ? null : o.NoiseMultiplier, (o, v) => o with { NoiseMultiplier = v ?? 0 },
@@ -39,47 +42,66 @@ internal static class TrainingSettings
         .Set("mechanism", OneOf<ExampleMechanism>(), o => o.Mechanism,
             "sgd (DP-SGD): batches become secret random samples of about batch-size. ftrl (DP-FTRL): batches in a fixed order, for centres that cannot sample, and "
             + "noise that is kept over steps; needs more noise for the same epsilon where batches are small, and costs several times the time.")
+            .In(Noisy)
         .Set("restart-epochs", Whole(0, 1_000_000), o => o.RestartEpochs,
             "With ftrl, after how many passes over the examples a new tree of noise begins; 0 keeps one for each round's training.")
             .CountsWhen(o => o.Mechanism != ExampleMechanism.Sgd)
+            .In(When("training.example-privacy.mechanism", o => o.Run.Local.ExamplePrivacy?.Mechanism, ExampleMechanism.Ftrl))
         .Set("clip-norm", Number(1e-20, 1e20), o => o.ClipNorm,
             "No example's gradient counts for more than this Euclidean norm: lower needs less noise and bends the gradient more.").CountsAlways()
+            .In(Noisy)
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
-            "The probability with which the guarantee may fail; well below one over the examples of a centre.").CountsAlways();
+            "The probability with which the guarantee may fail; well below one over the examples of a centre.").CountsAlways()
+            .In(Noisy);
 
     private static readonly SettingSection<LocalTraining> Local = new SettingSection<LocalTraining>()
         .Set("epochs", Whole(1, 1_000_000), o => o.Epochs, "Passes over a centre's examples in each round: more saves rounds and lets centres drift apart. 5 for tables, here or at the sites, unless privacy is promised.").CountsAlways()
+            .In(TheRun)
         .Set("batch-size", BatchSize, o => o.BatchSize, "Examples per step; full takes all of a centre at once. Smaller takes more steps and more time.").CountsAlways()
+            .In(TheRun)
         .Set("learning-rate", Number(above: 0, max: float.MaxValue), o => o.LearningRate,
             "The local step size; too large and training diverges, which the failed round reports. 0.3 for tables and model.kind softmax or logistic, where epochs is not set. A linear model of a number takes at most the step that its columns stand.").CountsAlways()
+            .In(TheRun)
         .Set("momentum", Number(0, below: 1), o => o.Momentum, "Heavy-ball momentum in [0, 1); it starts at zero in every round.").CountsAlways()
+            .In(TheRun)
         .Set("weight-decay", Number(0, 1e6), o => o.WeightDecay, "L2 penalty added to each gradient.").CountsAlways()
+            .In(TheRun)
         .Set("optimizer", OneOf<LocalOptimizer>(), o => o.Optimizer, "sgd or adam; adam's moments start at zero in every round.").CountsAlways()
+            .In(TheRun)
         .Section("adam", Adam, o => o, (_, v) => v)
+            .In(TheRun & When("training.optimizer", o => o.Run.Local.Optimizer, LocalOptimizer.Adam))
         .Set("steps-max", Whole(), o => o.StepsMax, "At most so many steps per round, for slow centres; 0 sets no bound.").CountsAlways()
+            .In(TheRun)
         .Set("clip-norm", Number(above: 0, max: 1e12).OrNull(1), o => o.ClipNorm,
             "Updates longer than this Euclidean norm are scaled down to it before they leave; null sends them as they are.").CountsAlways()
+            .In(Everywhere)
         .Set("evaluate-first", Flag, o => o.EvaluateFirst, "Also measure the received model on each centre's own examples: one more forward pass.").CountsAlways()
+            .In(TheRun)
         .Set("class-weights", Weights, o => o.ClassWeights,
             "How much an example of each class weighs in training. balanced: a rare class as much as a frequent one, at each centre, so that events are found that "
             + "few rows have; probabilities are then too high for the rare class. Or a number for each class in their order, such as [1, 20]. What is measured "
-            + "is not weighted.")
+            + "is not weighted.").In(TheRun)
         // Runs keep the identity that they had when this was a setting.
         .OnlyIdentity("update-precision", o => Kebab(CompressionSettings.IsRounded(o.Compression) ? o.Compression.Values : ValueCode.Float32))
         .Section("example-privacy", ExamplePrivacy, o => o.ExamplePrivacy ?? new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 0 },
             (o, v) => o with { ExamplePrivacy = v.NoiseMultiplier > 0 ? v : null },
             "Differential privacy of single examples: each example's gradient is clipped, and every step adds noise. Costs accuracy and up to half the speed, "
-            + "withholds training losses, and needs small models and many examples.").CountsWhen(o => o.ExamplePrivacy is not null);
+            + "withholds training losses, and needs small models and many examples.").CountsWhen(o => o.ExamplePrivacy is not null)
+            .In(TheRun);
 
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
         .With(Local, o => o.Run.Local, (o, v) => o with { Run = o.Run with { Local = v } })
         .Set("parameters", Texts, o => o.Model.Trained, (o, v) => o with { Model = o.Model with { Trained = v } },
             "The tensors to train, by name: [\"head.*\"], or [\"*.lora_a\", \"*.lora_b\"]. Only they travel; the others stay as the first model has them, which each node draws, or takes from model.from. [] trains all.")
+            .In(Everywhere)
         .Set("device", OneOf<TrainingDevice>(), o => o.Device,
             "What a script of model.kind = python trains on (fedactors.device()): auto takes a GPU where its PyTorch has one. Everything else trains on the processor.").CountsNever()
+            .In(Trainers & Model(ModelKind.Python))
         .Set("table-defaults", Texts, o => o.TableDefaults,
             "Written into the store: the settings that have the defaults for tables, and get those of other data if no site has a table.").CountsNever()
-        .Set("synthetic", Flag, o => o.SyntheticTraining, "Draw updates instead of training, to measure everything else; nothing is learnt.").CountsAlways();
+            .In(Stored)
+        .Set("synthetic", Flag, o => o.SyntheticTraining, "Draw updates instead of training, to measure everything else; nothing is learnt.").CountsAlways()
+            .In(Everywhere);
 
     private enum WeightKind { None, Balanced }
 }

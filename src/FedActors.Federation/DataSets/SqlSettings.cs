@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Federation.DataSets;
@@ -33,7 +34,7 @@ internal static class SqlSettings
     /// <summary>Messages about a table name settings of <c>data.csv</c>, so that these apply to a query too unless <c>data.sql</c> sets them.</summary>
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Section("sql", Query, o => o.Source == DataSource.Sql ? o.Sql with { Table = o.Csv } : o.Sql, WithSql, "A table that a query returns.")
-        .CountsWhen(o => o.Source == DataSource.Sql)
+        .CountsWhen(o => o.Source == DataSource.Sql).In((Trainers & Source(DataSource.Sql)).Strictly)
         .Then(Complete);
 
     private static DataOptions WithSql(DataOptions data, SqlOptions sql)

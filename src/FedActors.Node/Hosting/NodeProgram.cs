@@ -68,6 +68,7 @@ internal static class NodeProgram
     /// <param name="contact">Told whether a seed answers, for the program's health check.</param>
     public static HostExit TakePart(NodeOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null, ITrainer? trainer = null, SeedContact? contact = null)
     {
+        log.Say(options.Ineffective);
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
         {

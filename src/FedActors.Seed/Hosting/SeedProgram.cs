@@ -73,6 +73,7 @@ internal static class SeedProgram
     /// <param name="actors">Actors of the program around it; null for none.</param>
     public static HostExit Serve(SeedOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null)
     {
+        log.Say(options.Ineffective);
         MaskedCohort.Require(options.Federation.Run);
         StoreAddress address = StoreAddress.Parse(options.Store, "seed-node.store");
         SiteKit kit = SiteKit.Load(options.Kit);

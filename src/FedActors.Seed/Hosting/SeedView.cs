@@ -256,7 +256,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         {
             // Runs are led in the order in which the store has them.
             FindOrRegister(OwnRun?.Name);
-            RegisteredRun run = StartedRuns.Add(Known, door.Store.Blobs, settings, by);
+            RegisteredRun run = StartedRuns.Add(Known, door.Store.Blobs, settings, by, log);
             log.Say(LogLevel.Info, "run-started", $"{by} has started run {run.RunId}; it is led when those before it have ended", ("run", run.RunId), ("by", by));
             WishMade?.Invoke();
             return Row(run, committed: 0);

@@ -5,9 +5,14 @@ internal static class StartedRuns
 {
     /// <summary>Notes a run that is to be led when its turn comes.</summary>
     /// <exception cref="MalformedInputException">It cannot be led: the message says why, and what to change.</exception>
-    public static RegisteredRun Add(IRunRegistry runs, IBlobStore blobs, string settings, string by)
+    public static RegisteredRun Add(IRunRegistry runs, IBlobStore blobs, string settings, string by, HostLog? log = null)
     {
-        FederationOptions options = Read(settings, "the run's configuration", blobs);
+        FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
+        {
+            // The command sends an effective configuration, which has the settings that are meant for the store.
+            IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
+            log?.Say(ineffective);
+        });
         string? flaw = runs.All().Any(run => run.RunId == options.Name)
             ? $"there is a run named {options.Name} already; give this one another name."
             : options.Data.IsOfFiles
@@ -66,12 +71,15 @@ internal static class StartedRuns
     public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
 
     /// <summary>The run that its settings in the store describe.</summary>
+    /// <param name="check">Looks at what was read, and may refuse it.</param>
     /// <exception cref="MalformedInputException">This release cannot read them.</exception>
-    public static FederationOptions Read(string settings, string source, IBlobStore blobs)
+    public static FederationOptions Read(string settings, string source, IBlobStore blobs, Action<ConfigSection, FederationOptions>? check = null)
     {
         try
         {
-            FederationOptions options = FederationReader.ReadText(settings, source);
+            var root = new ConfigSection(HoconDocument.ParseText(settings, source));
+            FederationOptions options = FederationReader.ReadAlone(root);
+            check?.Invoke(root, options);
             return options with { Model = options.Model with { From = options.Model.From?.In(blobs.Find) } };
         }
         catch (HoconException error)

@@ -72,12 +72,22 @@ internal sealed class Scenario
     }
 
     /// <summary>Reads and checks the settings without loading any data.</summary>
-    public static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ScenarioOverrides overrides)
+    public static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ScenarioOverrides overrides) =>
+        ReadOptions(path, ConfigurationLoader.Load(path, SettingsOf(overrides)));
+
+    /// <summary>What the file and the overrides set without effect in that place.</summary>
+    /// <exception cref="HoconException">A setting is wrong, unknown, or refused there.</exception>
+    public static IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
         ConfigSection root = ConfigurationLoader.Load(path, SettingsOf(overrides));
+        return IneffectiveSettings.In(place, root, ReadOptions(path, root).Options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null);
+    }
+
+    private static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ConfigSection root)
+    {
         FederationOptions options = FederationReader.Read(root);
         ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".");
-        root.RejectUnknown();
+        HostSettings.RejectUnknown(root);
         return (options, cluster with { Run = cluster.Run.Validated() });
     }
 

@@ -1,3 +1,4 @@
+using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
 namespace FedActors.Simulation.Scenarios;
@@ -20,31 +21,44 @@ internal static class ScenarioSettings
         .Set("reorder", Number(0, 0.99), o => o.Reorder, (o, v) => o with { Reorder = v },
             "Share of messages that may overtake others, up to 0.99; the rest keep their order between two parties.");
 
-    private static readonly SettingSection<SpeedOptions> Speed = new SettingSection<SpeedOptions>()
+    private static readonly SettingScope DayNight = Written("devices.availability", AvailabilityKind.Always, AvailabilityKind.DayNight);
+
+    private static readonly SettingScope Changing = SettingScope.When(
+        "membership.initial or leave-share", use => use.Root.HasValue("membership.initial") || use.Root.HasValue("membership.leave-share"));
+
+    private static readonly SettingScope Attacked =
+        SettingScope.When("faults.attack.kind", use => use.Root.Choice("faults.attack.kind", AttackKind.None) != AttackKind.None);
+
+    private static SettingScope Drawn(string device, DistributionKind kind) => Written($"devices.{device}.distribution", DistributionKind.Constant, kind);
+
+    private static SettingSection<SpeedOptions> Speed(string device) => new SettingSection<SpeedOptions>()
         .Set("distribution", OneOf<DistributionKind>(), o => o.Distribution, (o, v) => o with { Distribution = v }, "constant gives all centres the median, log-normal spreads them around it, pareto gives a heavy tail of slow ones below it.")
         .Set("median", Number(above: 0, max: 1e15), o => o.Median, (o, v) => o with { Median = v }, "The speed, or the bandwidth, of the middle centre; with pareto the greatest.")
         .Set("sigma", Number(0, 5), o => o.Sigma, (o, v) => o with { Sigma = v },
             "With log-normal: deviation of the logarithm; 0.5 puts two thirds of the centres within a factor of 1.6 of the median.")
+            .In(Drawn(device, DistributionKind.LogNormal))
         .Set("tail-exponent", Number(0.1, 100), o => o.TailExponent, (o, v) => o with { TailExponent = v },
             "With pareto: the tail's exponent; at 1.5 one centre in thirty is ten times slower than the fastest, and smaller makes it more.")
+            .In(Drawn(device, DistributionKind.Pareto))
         .Set("slow-share", Number(0, 1), o => o.SlowShare, (o, v) => o with { SlowShare = v },
             "This share of the centres is slower still, in [0, 1]: stragglers for deadline and over-selection to deal with.")
-        .Set("slow-factor", Number(1, 1e6), o => o.SlowFactor, (o, v) => o with { SlowFactor = v }, "They are slower by this factor.");
+        .Set("slow-factor", Number(1, 1e6), o => o.SlowFactor, (o, v) => o with { SlowFactor = v }, "They are slower by this factor.")
+            .In(SettingScope.When($"devices.{device}.slow-share above 0", use => use.Root.Double($"devices.{device}.slow-share", 0) > 0));
 
     private static readonly SettingSection<DeviceOptions> Devices = new SettingSection<DeviceOptions>()
-        .Section("compute", Speed, o => o.Compute, (o, v) => o with { Compute = v },
+        .Section("compute", Speed("compute"), o => o.Compute, (o, v) => o with { Compute = v },
             "Training speed in examples a second: a task takes overhead + examples x epochs / speed of virtual time, whatever the real time is.")
         .Set("overhead", Span, o => o.Overhead, (o, v) => o with { Overhead = v }, "Time a task takes before its first example, whatever its size: it bounds how short a round can be.")
         .Set("duration-sigma", Number(0, 5), o => o.DurationSigma, (o, v) => o with { DurationSigma = v },
             "Deviation of the logarithm of a task's time from one time to the next; 0 lets a centre need the same time always.")
-        .Section("upload", Speed, o => o.Upload, (o, v) => o with { Upload = v }, "Upload bandwidth in bytes a second; an update of d parameters is 4 d bytes, or fewer (compression).")
-        .Section("download", Speed, o => o.Download, (o, v) => o with { Download = v }, "Download bandwidth in bytes a second; a model of d parameters is 4 d bytes.")
+        .Section("upload", Speed("upload"), o => o.Upload, (o, v) => o with { Upload = v }, "Upload bandwidth in bytes a second; an update of d parameters is 4 d bytes, or fewer (compression).")
+        .Section("download", Speed("download"), o => o.Download, (o, v) => o with { Download = v }, "Download bandwidth in bytes a second; a model of d parameters is 4 d bytes.")
         .Set("availability", OneOf<AvailabilityKind>(), o => o.Availability, (o, v) => o with { Availability = v },
             "always; day-night lets each centre sleep for a part of each period at a phase of its own; trace follows a file.")
         .Set("period", Duration(TimeSpan.FromSeconds(1), DurationMax), o => o.Period, (o, v) => o with { Period = v },
-            "With day-night: the length of a day; a short one makes centres come and go within a run.")
+            "With day-night: the length of a day; a short one makes centres come and go within a run.").In(DayNight)
         .Set("awake-share", Number(above: 0, max: 1), o => o.AwakeShare, (o, v) => o with { AwakeShare = v },
-            "With day-night: the share of the day that a centre is reachable, in (0, 1]; 1 never sleeps.")
+            "With day-night: the share of the day that a centre is reachable, in (0, 1]; 1 never sleeps.").In(DayNight)
         .Set("trace-file", Text, o => o.TraceFile, (o, v) => o with { TraceFile = v },
             "With trace: a CSV file with the header seconds,centre,state, relative to the scenario; centres go up and down at its moments.");
 
@@ -62,8 +76,10 @@ internal static class ScenarioSettings
             "Centres that are there at the start, the rest joins later; null takes all of data.centres. The first round waits for a whole cohort of them, unless "
             + "run.members-min says otherwise.", usual: "null")
         .Set("joins-from", Span, o => o.JoinsFrom, (o, v) => o with { JoinsFrom = v }, "When the first late joiner arrives.")
+            .In(Changing)
         .Set("joins-until", Span, o => o.JoinsUntil, (o, v) => o with { JoinsUntil = v },
             "When the last one has; joiners are spread evenly in between, so that the same moment as joins-from brings all at once.")
+            .In(Changing)
         .Set("leave-share", Number(0, 1), o => o.LeaveShare, (o, v) => o with { LeaveShare = v }, "The share of all centres that leave for good, each at a random moment of the same span.")
         .Then((section, o) => o.JoinsUntil >= o.JoinsFrom
             ? o
@@ -78,7 +94,8 @@ internal static class ScenarioSettings
     private static readonly SettingSection<VanishOptions> Vanish = new SettingSection<VanishOptions>()
         .Set("probability", Number(0, 1), o => o.Probability, (o, v) => o with { Probability = v },
             "The share of tasks during which the centre vanishes; a round closes with the rest, or fails below the quorum.")
-        .Set("returns-after", Span, o => o.ReturnsAfter, (o, v) => o with { ReturnsAfter = v }, "How long it stays away before it joins again.");
+        .Set("returns-after", Span, o => o.ReturnsAfter, (o, v) => o with { ReturnsAfter = v }, "How long it stays away before it joins again.")
+            .In(SettingScope.When("faults.vanish.probability above 0", use => use.Root.Double("faults.vanish.probability", 0) > 0));
 
     private static readonly SettingSection<AttackOptions> Attack = new SettingSection<AttackOptions>()
         .Set("kind", OneOf<AttackKind>(), o => o.Kind, (o, v) => o with { Kind = v },
@@ -92,7 +109,9 @@ internal static class ScenarioSettings
             + "copycat            a copy of one honest centre's update\n"
             + "With alie, ipm and copycat attackers know what the honest centres of their round send.")
         .Set("share", Number(0, 1), o => o.Share, (o, v) => o with { Share = v }, "The attackers' share of all centres, which the seed chooses; a cohort of some of them may have more.")
-        .Set("strength", Number(above: 0, max: 1e6).OrNull(1), o => o.Strength, (o, v) => o with { Strength = v }, "How hard they push; null takes what stands in brackets.");
+            .In(Attacked)
+        .Set("strength", Number(above: 0, max: 1e6).OrNull(1), o => o.Strength, (o, v) => o with { Strength = v }, "How hard they push; null takes what stands in brackets.")
+            .In(Attacked);
 
     private static readonly SettingSection<JournalFaultOptions> Journal = new SettingSection<JournalFaultOptions>()
         .Set("unknown-share", Number(0, 0.99), o => o.UnknownShare, (o, v) => o with { UnknownShare = v },
@@ -192,5 +211,5 @@ internal static class ScenarioSettings
         Every setting of the simulator with its default, and what it does: the world around a run, which reference.conf describes. These sections
         count with `fedactors simulate`; `fedactors run` passes over them. A scenario needs only what differs from this.
         """,
-        Section.Describe(Defaults));
+        [.. Section.Describe(Defaults).Select(entry => entry.Within(SettingScope.Of(SettingPlace.Simulate)))]);
 }

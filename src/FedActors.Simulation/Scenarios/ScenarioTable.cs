@@ -11,20 +11,30 @@ internal sealed record ScenarioTable(TableAxis Rows, TableAxis Columns)
     public static ScenarioTable? Find(string path, ScenarioOverrides overrides) =>
         ScenarioSettings.Table.Read(ConfigurationLoader.Load(path, overrides.Settings).Section("table"), None) is { Rows.Values.Count: > 0 } table ? table : null;
 
+    /// <summary>The settings that have no effect in any of its runs.</summary>
+    public IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides) =>
+        IneffectiveSettings.InAll(Cells(overrides).Select(cell => Scenario.Ineffective(path, cell.Overrides)));
+
     /// <summary>Runs the scenario for each pair, row by row.</summary>
     /// <param name="stop">Ends the table after the round at hand.</param>
     public IEnumerable<ComparedRun> Run(string path, ScenarioOverrides overrides, CancellationToken stop)
     {
         Scenario? before = null;
-        foreach ((string row, string column) in Rows.Values.SelectMany(_ => Columns.Values, (row, column) => (row, column)))
+        foreach ((string row, string column, ScenarioOverrides own) in Cells(overrides))
         {
-            ScenarioOverrides own = overrides with { Settings = [.. overrides.Settings, HoconDocument.Assignment(Rows.Setting, row), HoconDocument.Assignment(Columns.Setting, column)] };
             before = Scenario.Load(path, own, before);
             RunSummary summary = ScenarioRun.Run(before, new RunLog(() => 0), stop, surveysCentres: false).Summary;
             stop.ThrowIfCancellationRequested();
             yield return new ComparedRun(row, column, summary.Accuracy, summary.Loss, summary.CommittedRounds, summary.EndReason);
         }
     }
+
+    private IEnumerable<(string Row, string Column, ScenarioOverrides Overrides)> Cells(ScenarioOverrides overrides) => Rows.Values.SelectMany(
+        _ => Columns.Values,
+        (row, column) => (row, column, overrides with
+        {
+            Settings = [.. overrides.Settings, HoconDocument.Assignment(Rows.Setting, row), HoconDocument.Assignment(Columns.Setting, column)],
+        }));
 }
 
 /// <summary>A setting and the values that it takes one after the other.</summary>

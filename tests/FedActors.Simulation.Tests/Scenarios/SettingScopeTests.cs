@@ -1,0 +1,133 @@
+using FedActors.Federation.Configuration;
+using FedActors.Simulation.Scenarios;
+
+namespace FedActors.Simulation.Tests.Scenarios;
+
+/// <summary>No setting is accepted and then ignored, and no warning is false: the scopes are compared with what the places do.</summary>
+public sealed class SettingScopeTests : IDisposable
+{
+    private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. ReferenceConfiguration.Run.Settings], OfWorld = [.. ScenarioSettings.Reference.Settings];
+
+    // These small runs cannot show the effect of these settings, so the place only has to keep their values.
+    private static readonly string[] NotInOutcome =
+    [
+        // They change no model.
+        "description", "threads", "export.", "training.evaluate-first", "strategy.ditto.", "privacy.population", "privacy.delta", "privacy.accountant",
+        "training.example-privacy.delta", "data.synthetic.alpha",
+
+        // They act on faults, delays and bounds that do not occur.
+        "run.uploads-min", "run.members-min", "run.attempts-max", "run.retry-delay", "run.silence-max", "run.suspicion.", "run.recon", "run.staleness-max",
+        "run.examples-max", "run.adaptive-deadline.", "run.task-sizing.", "run.fedbuff.hinge.", "run.fedasync.hinge.", "clients.retr", "selection.oort.",
+        "aggregation.krum.", "aggregation.dropout-rate", "aggregation.corruption-rate", "cluster.seeds", "faults.journal.", "faults.aggregator-restart",
+
+        // They need other files, a larger model, or are seen only by a part of the hosts.
+        "data.csv.numeric", "data.csv.dates", "data.csv.delimiter", "data.csv.decimal", "data.centres", "partition.kind", "partition.correlation",
+        "compression.block", "strategy.perfedavg.delta",
+    ];
+
+    private readonly SettingTrials _trials = new();
+
+    public static TheoryData<string> Places { get; } = ["Run", "Simulate", "Seed", "Start", "Node", "Region"];
+
+    public void Dispose() => _trials.Dispose();
+
+    [Fact]
+    public void Every_setting_has_a_scope_with_a_place() => Assert.Empty(
+        OfRun.Concat(OfWorld).Concat(ReferenceConfiguration.Seed.Settings).Concat(ReferenceConfiguration.Node.Settings)
+            .Where(setting => setting.Entry.Scope is not { Cases.Count: > 0 }).Select(setting => setting.Path));
+
+    [Theory]
+    [MemberData(nameof(Places))]
+    public void A_setting_changes_what_the_place_does_or_gets_a_message(string name)
+    {
+        SettingPlace place = Enum.Parse<SettingPlace>(name);
+        string[] ignored = [.. SettingsOf(place).Select(setting => IgnoredIn(place, setting.Path, setting.Entry)).OfType<string>()];
+        Assert.True(ignored.Length == 0, $"Accepted without effect or message:\n{string.Join('\n', ignored)}");
+    }
+
+    [Theory]
+    [InlineData("Simulate")]
+    [InlineData("Node")]
+    public void Settings_that_get_a_warning_change_nothing(string name)
+    {
+        SettingPlace place = Enum.Parse<SettingPlace>(name);
+        var wrong = new List<string>();
+        foreach (string context in SettingTrials.Contexts.Where(SettingTrials.IsRun))
+        {
+            if (Outcome(place, context, "") is not { } expected)
+            {
+                continue;
+            }
+
+            // All at once, and one by one only to name the culprit.
+            string[] lines = [.. Warned(place, context)];
+            if (Outcome(place, context, string.Join('\n', lines)) != expected)
+            {
+                wrong.AddRange(lines.Where(line => Outcome(place, context, line) is { } found && found != expected).Select(line => $"{line} in \"{context}\""));
+            }
+        }
+
+        Assert.True(wrong.Count == 0, $"Warned of, but with an effect:\n{string.Join('\n', wrong)}");
+    }
+
+    private static (string Path, SettingEntry Entry)[] SettingsOf(SettingPlace place) =>
+        place == SettingPlace.Run ? OfRun : [.. OfRun, .. OfWorld.Where(setting => !setting.Path.StartsWith("table.", StringComparison.Ordinal))];
+
+    private string? Outcome(SettingPlace place, string context, string settings) =>
+        _trials.Read(place, context, settings)?.Outcome is { } outcome ? SettingTrials.Unless(outcome) : null;
+
+    /// <summary>A line for each setting that gets a warning in that context; beyond the first context, only for the sections that it sets.</summary>
+    private IEnumerable<string> Warned(SettingPlace place, string context)
+    {
+        SettingUse use = _trials.Use(place, context);
+        return SettingsOf(place).Where(setting => context.Length == 0 || context.Contains(setting.Path.Split('.')[0], StringComparison.Ordinal))
+            .Where(setting => setting.Entry.Scope is { IsStrict: false } scope && !scope.Holds(use) && !scope.Has(SettingPlace.Store))
+            .Select(setting => SettingTrials.ValuesOf(setting.Path, setting.Entry).FirstOrDefault(line => _trials.Read(place, context, line)?.WarnsOf(setting.Path) == true))
+            .OfType<string>();
+    }
+
+    /// <summary>Tries the setting in the first context that accepts it without a message.</summary>
+    /// <returns>The setting and that context if no value changes anything; else null.</returns>
+    private string? IgnoredIn(SettingPlace place, string path, SettingEntry entry)
+    {
+        string[] lines = [.. SettingTrials.ValuesOf(path, entry)];
+        Assert.True(lines.Length > 0, $"No value is known for {path}; add one to {nameof(SettingTrials)}.");
+
+        // The first context is tried whatever the scope says; it only chooses among the others.
+        foreach (string context in SettingTrials.Contexts.Where(context => context.Length == 0 || entry.Scope!.Holds(_trials.Use(place, context))))
+        {
+            bool isObserved = SettingTrials.IsRun(context) && !NotInOutcome.Any(start => path.StartsWith(start, StringComparison.Ordinal));
+            string? Observe(SettingTrials.Reading? reading) => reading is null ? null : SettingTrials.Unless(isObserved ? reading.Outcome ?? reading.Options : reading.Options);
+            string? before = null;
+            bool isAccepted = false;
+            foreach (string line in lines)
+            {
+                SettingTrials.Reading? reading = _trials.Read(place, context, line);
+                if (reading?.WarnsOf(path) == true)
+                {
+                    isAccepted = false;
+                    break;
+                }
+
+                if (Observe(reading) is not { } after)
+                {
+                    continue;
+                }
+
+                if (after != (before ??= Observe(_trials.Read(place, context, ""))))
+                {
+                    return null;
+                }
+
+                isAccepted = true;
+            }
+
+            if (isAccepted)
+            {
+                return $"{path} in \"{context}\"";
+            }
+        }
+
+        return null;
+    }
+}
