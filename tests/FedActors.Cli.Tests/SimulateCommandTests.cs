@@ -61,7 +61,7 @@ public sealed class SimulateCommandTests : IDisposable
     [Fact]
     public void A_scenario_with_a_table_prints_and_reports_it()
     {
-        string[] small = ["--rounds", "2", "--set", "data.source=blobs", "--set", "table.rows.values=[mean, median]", "--set", "table.columns.values=[none, sign-flip]"];
+        string[] small = ["--rounds", "2", "--set", "data.source=blobs", "--set", "data.idx=null", "--set", "table.rows.values=[mean, median]", "--set", "table.columns.values=[none, sign-flip]"];
         CliOutcome run = CliProcess.Run(_directory.Path, ["simulate", Scenario("byzantine"), "--report", "report", .. small]);
         Assert.Equal((0, ""), (run.Code, run.Errors));
         string[] lines = run.Output.Split('\n');

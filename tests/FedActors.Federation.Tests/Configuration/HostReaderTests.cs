@@ -15,7 +15,7 @@ public sealed class HostReaderTests
     public static TheoryData<string, string, string[]> SeedMistakes { get; } = new()
     {
         { "seed-node.lisen = 1", "seed.conf:1:1: seed-node.lisen:", ["did you mean 'listen'?"] },
-        { "node.kit = a", "seed.conf:1:1: node:", ["allowed in the top level:", "seed-node"] },
+        { "node.kit = a", "seed.conf:1:1: node:", ["it belongs in a node's file"] },
         { "seed-node.listen = 7443", "seed.conf:1:20: seed-node.listen:", ["found \"7443\"", "0.0.0.0:7443"] },
         { "seed-node.listen = \"localhost:7443\"", "seed.conf:1:20: seed-node.listen:", ["an IP address"] },
         { "seed-node.advertise = \"http://seed:7443\"", "seed.conf:1:23: seed-node.advertise:", ["https://seed.example:7443"] },
@@ -37,7 +37,7 @@ public sealed class HostReaderTests
     {
         { "node.kit = a", "node.conf:1:1: node.seeds:", ["found no seed", "https://seed.example:7443"] },
         { Seeds + "\nnode.centre = -1", "node.conf:2:15: node.centre:", ["from 0"] },
-        { Seeds + "\nseed-node.kit = a", "node.conf:2:1: seed-node:", ["unknown setting"] },
+        { Seeds + "\nseed-node.kit = a", "node.conf:2:1: seed-node:", ["it belongs in a seed's file"] },
         { Seeds + "\ndata.source = declared", "node.conf:2:15: data.source:", ["for seeds without data"] },
         { Seeds + "\nnode.proxy = \"https://anna:secret@proxy\"", "node.conf:2:14: node.proxy: wanted is environment, none, or http", ["http://proxy.example:3128"] },
         { Seeds + "\nmodel.kind = linear", "node.conf:2:14: model.kind:", ["gives classes"] },
@@ -58,10 +58,11 @@ public sealed class HostReaderTests
     public void References_give_the_built_in_defaults()
     {
         SeedOptions seed = SeedReader.Read(Texts.Section("", "a/b/seed.conf")), written = SeedReader.Read(Texts.Section(ReferenceConfiguration.Seed.Text, "a/b/seed.conf"));
-        Assert.Equal(seed with { Federation = written.Federation, Seeds = written.Seeds, Upstream = written.Upstream }, written);
+        Assert.Equal(seed with { Federation = written.Federation, Seeds = written.Seeds, Upstream = written.Upstream, Ineffective = written.Ineffective }, written);
         Assert.Equal(seed.Upstream, written.Upstream);
         NodeOptions node = NodeReader.Read(Texts.Section(Seeds)), explained = NodeReader.Read(Texts.Section(ReferenceConfiguration.Node.Text + "\n" + Seeds));
-        Assert.Equal(node with { Federation = explained.Federation, Seeds = explained.Seeds }, explained);
+        Assert.Equal(node with { Federation = explained.Federation, Seeds = explained.Seeds, DataSets = explained.DataSets, Ineffective = explained.Ineffective }, explained);
+        Assert.Empty(written.Ineffective.Concat(explained.Ineffective));
     }
 
     [Fact]
