@@ -77,9 +77,9 @@ internal static class SettingType
         Read = (section, name, usual) => type.Read(section, name, usual) is var value && flaw(value) is { } found ? throw section.Error(name, found) : value,
     };
 
-    /// <summary>Whether a section sets the setting of that name to this value.</summary>
+    /// <summary>Whether a section sets the setting of that name to this value. A directory is compared as it is written.</summary>
     public static Func<ConfigSection, bool> Matcher<T>(this SettingType<T> type, string name, T value) =>
-        section => type.Text(type.Read(section, name, value)) == type.Text(value);
+        section => type.Text(type.Read(section, name, value)) == type.Text(value) || (value is string text && section.String(name, "") == text);
 
     public static string Kebab<T>(T choice)
         where T : struct, Enum =>
