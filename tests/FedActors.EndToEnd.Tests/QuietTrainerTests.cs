@@ -3,7 +3,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Hosts;
-using FedActors.Node.Hosting;
+using FedActors.Node.Exit;
 
 namespace FedActors.EndToEnd.Tests;
 

@@ -26,6 +26,9 @@ internal sealed class LoadFleet : IAsyncDisposable
 
     public IReadOnlyList<LoadNode> Nodes { get; }
 
+    /// <summary>Whether nodes that have an exit use it at this moment.</summary>
+    public bool UsesExit { get; set; } = true;
+
     public NoOpGround Ground { get; }
 
     public RoundLog Rounds { get; } = new();

@@ -19,6 +19,7 @@ internal sealed class LoadNode : IAsyncDisposable
     private readonly CentreMembership? _membership;
     private readonly PeerTransport _transport;
     private readonly NodeLink _link;
+    private readonly SwitchedExit? _exit;
     private readonly ActorInbox<ClientInput> _client;
     private readonly ProbedRef _probed;
     private readonly LoadFleet _fleet;
@@ -33,13 +34,14 @@ internal sealed class LoadNode : IAsyncDisposable
         _membership = plan.AreMembers ? new CentreMembership(kit.Identity, said => Trouble = said) : null;
         _transport = new PeerTransport(new SiteCredentials(kit)) { Cluster = _membership };
         _link = new NodeLink(new NodeLinkOptions { Seeds = plan.Seeds, Software = "bench" }, _transport, OnLink);
+        _exit = plan.HasExit ? new SwitchedExit(_link, _transport, plan, kitDirectory, () => fleet.UsesExit) : null;
         var machine = new ClientMachine(Id, LoadPlan.Examples, new ClientOptions { RetryDelay = TimeSpan.FromMilliseconds(500), RetryDelayMax = TimeSpan.FromSeconds(5) })
         {
             Secrets = SystemRandomness.Instance,
             Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
         };
         var seat = new ActorLimits(work, MailboxMax, fleet.NoteFailure);
-        _client = ActorSystems.Start<ClientInput>("client", ClientActor.Props(new ClientExecutor(machine, _link, ground, OnEffect), seat), seat);
+        _client = ActorSystems.Start<ClientInput>("client", ClientActor.Props(new ClientExecutor(machine, (IClientPort?)_exit ?? _link, ground, OnEffect), seat), seat);
         _probed = new ProbedRef(_client, (asked, answered) => _fleet.OnAnswered?.Invoke(asked, answered));
     }
 
@@ -60,7 +62,8 @@ internal sealed class LoadNode : IAsyncDisposable
     public void Start()
     {
         _client.Tell(new ClientInput.Start());
-        _link.Start(_probed);
+        Action<IInbox<ClientInput>> start = _exit is null ? _link.Start : _exit.Start;
+        start(_probed);
     }
 
     public int Unanswered => _probed.Unanswered;
@@ -75,6 +78,7 @@ internal sealed class LoadNode : IAsyncDisposable
         await _client.StopAsync(EndMax);
         await (Member?.DisposeAsync() ?? default);
         _transport.Dispose();
+        _exit?.Dispose();
     }
 
     private void OnLink(LinkEvent happened)

@@ -15,6 +15,9 @@ internal sealed record LoadPlan
     /// <summary>Whether the nodes are members of the seeds' Akka.NET cluster too.</summary>
     public bool AreMembers { get; init; }
 
+    /// <summary>Whether the nodes send through an exit with a site log, as real nodes do.</summary>
+    public bool HasExit { get; init; }
+
     /// <summary>How many nodes may be dialling at the same time.</summary>
     public int DialsMax { get; init; } = 64;
 }

@@ -46,11 +46,15 @@ internal static class RoundsBench
         var plan = new SeedPlan { Parameters = Parameters, Cohort = nodes, Store = $"sqlite:store-{receipts}", Settings = [$"run.receipts = {receipts}"] };
         using (SeedProcess seed = SeedProcess.Start("seed-1", cluster.Configure(plan)))
         {
-            var fleet = new LoadFleet(new LoadPlan { Kits = kits, Seeds = [seed.Address], AreMembers = areMembers });
+            var fleet = new LoadFleet(new LoadPlan { Kits = kits, Seeds = [seed.Address], AreMembers = areMembers, HasExit = nodes == 10 });
             try
             {
                 fleet.Connect(ConnectMax);
                 Rounds(report, seed, fleet, areMembers ? "members" : "nodes", receipts, atLeast);
+                if (nodes == 10 && !areMembers)
+                {
+                    ExitCost.Measure(report, fleet, receipts);
+                }
             }
             finally
             {

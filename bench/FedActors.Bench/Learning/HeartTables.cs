@@ -1,6 +1,7 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Federation.Agreement;
+using FedActors.Federation.Sites;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Tables;
 
@@ -48,9 +49,9 @@ internal static class HeartTables
     /// <summary>Sites tell names, kinds and words, and then add up their columns, as they do before a run.</summary>
     private static Schema Agree(Table[] tables)
     {
-        SchemaDraft draft = new SchemaMerge([.. tables.Select((table, i) => (HeartHospitals.Names[i], SiteTable.Of(table.Profile, Label, isValue: false, key: null)))]).Run();
+        SchemaDraft draft = new SchemaMerge([.. tables.Select((table, i) => (HeartHospitals.Names[i], SiteTable.Of(table.Profile, table.Options, DataSetRules.CellMinDefault)))]).Run();
         var layout = new ColumnLayout(draft);
-        SumsTrainer[] sites = [.. tables.Select(table => new SumsTrainer(layout, table.Profile))];
+        SumsTrainer[] sites = [.. tables.Select(table => new SumsTrainer(layout, new ColumnSums(layout, table.Profile, DataSetRules.CellMinDefault, isMasked: false)))];
         var sums = new float[layout.Length];
         var part = new float[layout.Length];
         for (int round = 1; round <= ColumnLayout.Rounds; round++)
@@ -63,6 +64,6 @@ internal static class HeartTables
             }
         }
 
-        return FederationStatistics.Of(layout, sums).Complete(draft.Schema);
+        return FederationStatistics.Of(layout, sums, DataSetRules.CellMinDefault).Complete(draft.Schema);
     }
 }

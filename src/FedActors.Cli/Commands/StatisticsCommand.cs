@@ -44,16 +44,25 @@ internal static class StatisticsCommand
         foreach (ColumnStatistics column in found.Columns)
         {
             string[] quantiles = [.. (column.Quantiles ?? []).Select(value => Number(value))];
+            bool mayHide = found.CellMin > 1 && column.Missing > 0;
             string At(int i) => i < quantiles.Length ? quantiles[i] : "-";
-            table.Add(column.Name, $"{column.Missing}", Number(column.Mean), Number(column.Deviation), At(0), At(1), At(2), At(3), At(4), column.Categories is { } words ? Words(words) : "-");
+            table.Add(column.Name, $"{(mayHide ? "<= " : "")}{column.Missing}", Number(column.Mean), Number(column.Deviation), At(0), At(1), At(2), At(3), At(4), column.Categories is { } words ? Words(words, column.Suppressed ?? [], mayHide) : "-");
         }
 
         table.Write(Screen.For(wantsJson: false).Out);
         Console.Out.WriteLine(Screen.Printable($"run {run}: {found.Rows} rows of {(found.Sites is { } sites ? $"{sites} site{(sites == 1 ? "" : "s")}" : "all sites")}; the last column is the one to predict, quantiles are from a histogram"));
+        if (found.CellMin > 1)
+        {
+            Console.Out.WriteLine($"Nothing rests on fewer than {found.CellMin} rows (node.policy.cell-min): withheld rows count as missing, sparse tails are moved inwards, "
+                + "and a site whose column differs from one value in fewer rows reports that value.");
+        }
     }
 
-    private static string Words(IReadOnlyList<CategoryCount> words) =>
-        string.Join(", ", words.OrderByDescending(word => word.Count).Take(WordsShown).Select(word => $"{word.Value} {word.Count}")) + (words.Count > WordsShown ? $" and {words.Count - WordsShown} more" : "");
+    private static string Words(IReadOnlyList<CategoryCount> counted, IReadOnlyList<string> withheld, bool areLowerBounds)
+    {
+        string[] all = [.. counted.OrderByDescending(word => word.Count).Select(word => $"{word.Value} {(areLowerBounds ? ">= " : "")}{word.Count}"), .. withheld.Select(word => $"{word} withheld")];
+        return string.Join(", ", all.Take(WordsShown)) + (all.Length > WordsShown ? $" and {all.Length - WordsShown} more" : "");
+    }
 
     private static string Number(double? value) => value is { } number ? Figures.Value(number) : "-";
 }

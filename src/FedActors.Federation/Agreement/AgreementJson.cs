@@ -4,9 +4,10 @@ namespace FedActors.Federation.Agreement;
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),
-        typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>)])]
+        typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>),
+        typeof(Kebab<Acceptance>)])]
 [JsonSerializable(typeof(SiteTable))]
-[JsonSerializable(typeof(TableMisfit))]
+[JsonSerializable(typeof(SiteDecision))]
 [JsonSerializable(typeof(JudgedModel))]
 [JsonSerializable(typeof(RunBrief))]
 [JsonSerializable(typeof(FederationStatistics))]

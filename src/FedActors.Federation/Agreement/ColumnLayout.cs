@@ -22,7 +22,7 @@ internal sealed class ColumnLayout
     {
         Draft = draft;
         Schema schema = draft.Schema;
-        Fields = [.. schema.Columns.Select(column => new Field(column.Name, column.HasCategories ? column.Categories : null, column.Deviation)),
+        Fields = [.. schema.Columns.Select(column => new Field(column.Name, column.HasCategories ? column.Categories : null, column.Deviation, column.OtherCategory)),
             new Field(schema.Label.Name, schema.Label.IsClass ? schema.Label.Classes : null, schema.Label.Deviation)];
         Bins = Fields.Count <= HistogramColumnsMax ? Edges.Length + 1 : 0;
         _offsets = new int[Fields.Count];
@@ -51,6 +51,8 @@ internal sealed class ColumnLayout
 
     /// <summary>So many rows are 1 in the vector.</summary>
     internal double RowsUnit => Draft.RowsUnit;
+
+    internal long RowsOf(double share) => (long)Math.Round(Math.Max(0, share) * RowsUnit);
 
     internal int OffsetOf(int field) => _offsets[field];
 
@@ -82,6 +84,7 @@ internal sealed class ColumnLayout
 
     /// <summary>A column as it is summed.</summary>
     /// <param name="Words">Its categories or classes; null for numbers.</param>
-    /// <param name="Unit">What no number exceeds.</param>
-    internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit);
+    /// <param name="Unit">What no site's root mean square exceeds.</param>
+    /// <param name="Other">The category that counts all values which are not among the words; null for none.</param>
+    internal sealed record Field(string Name, IReadOnlyList<string>? Words, double Unit, string? Other = null);
 }

@@ -1,10 +1,10 @@
 namespace FedActors.Federation.Agreement;
 
 /// <summary>One column over the rows of all sites.</summary>
-/// <param name="Missing">Rows without a value.</param>
+/// <param name="Missing">Rows without a value, and rows that are withheld to hide a small cell. If it is above 0, counts are lower bounds.</param>
 internal sealed record ColumnStatistics(string Name, long Missing)
 {
-    /// <summary>The mean; null for words.</summary>
+    /// <summary>The mean; null for words, and if too few rows have a value.</summary>
     public double? Mean { get; init; }
 
     /// <summary>The deviation, by all rows; null for words.</summary>
@@ -15,4 +15,7 @@ internal sealed record ColumnStatistics(string Name, long Missing)
 
     /// <summary>How often each word stands there; null for numbers.</summary>
     public IReadOnlyList<CategoryCount>? Categories { get; init; }
+
+    /// <summary>The categories whose counts are withheld; null if there are none.</summary>
+    public IReadOnlyList<string>? Suppressed { get; init; }
 }

@@ -1,9 +1,16 @@
 namespace FedActors.Federation.Agreement;
 
-/// <summary>One site's part in the sums of all columns, from the profile of its table.</summary>
+/// <summary>One site's part in the sums of all columns, from the profile of its table and within its disclosure threshold.</summary>
 /// <param name="layout">Where each sum stands.</param>
-internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile)
+/// <param name="isMasked">Whether the part leaves under masks. Counts are exact then, and the seed applies the threshold to their totals.</param>
+internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int cellMin, bool isMasked)
 {
+    /// <summary>
+    /// The rows that are counted. A few rows without a usable label are not: the number of training rows leaves too, and the difference would
+    /// give them away.
+    /// </summary>
+    public long Rows { get; } = profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && SmallCells.IsSmall(few, cellMin) ? few : 0);
+
     /// <summary>Adds what this site's rows bring in a round.</summary>
     /// <param name="round">1 or 2.</param>
     /// <param name="sums">The vector after the round before.</param>
@@ -11,8 +18,12 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile)
     public void Fill(int round, ReadOnlySpan<float> sums, Span<float> part)
     {
         part.Clear();
-        double weight = profile.Rows / layout.RowsUnit;
-        part[0] = round == 1 ? (float)weight : 0;
+        if (Rows < cellMin)
+        {
+            return;
+        }
+
+        part[0] = round == 1 ? (float)(Rows / layout.RowsUnit) : 0;
         for (int field = 0; field < layout.Fields.Count; field++)
         {
             ColumnLayout.Field wanted = layout.Fields[field];
@@ -21,40 +32,55 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile)
                 continue;
             }
 
-            if (wanted.Words is { } words)
+            if (wanted.Words is null)
             {
-                if (round == 1)
-                {
-                    Count(column, words, part.Slice(layout.OffsetOf(field), words.Count));
-                }
+                Measure(NumberDisclosure.Limit(column, Rows, cellMin, isMasked), round, layout.FrameOf(sums, field, round), part, field);
             }
-            else
+            else if (round == 1)
             {
-                Measure(column, round, layout.FrameOf(sums, field, round), part, field);
+                long[] counts = Limit(Count(column, wanted));
+                for (int i = 0; i < counts.Length; i++)
+                {
+                    part[layout.OffsetOf(field) + i] = (float)(counts[i] / layout.RowsUnit);
+                }
             }
         }
     }
 
-    private void Count(ColumnProfile column, IReadOnlyList<string> words, Span<float> part)
+    private static long Unusable(ColumnLayout.Field label, TableProfile profile) => profile.Find(label.Name) is not { } column ? 0
+        : profile.Rows - (label.Words is null ? column.Present : Count(column, label).Sum());
+
+    private static long[] Count(ColumnProfile column, ColumnLayout.Field wanted)
     {
-        bool isYesNo = words.Count == 2 && Wording.YesOrNo(words[0]) == false && Wording.YesOrNo(words[1]) == true;
-        if (column.Categories.Count == 0 && isYesNo)
+        IReadOnlyList<string> words = wanted.Words!;
+        if (column.Categories.Count == 0 && Wording.AreYesNo(words))
         {
             // Written as 0 and 1 here, and as words elsewhere.
-            part[0] = (float)(column.Present * (1 - column.Mean) / layout.RowsUnit);
-            part[1] = (float)(column.Present * column.Mean / layout.RowsUnit);
-            return;
+            long ones = (long)Math.Round(column.Present * column.Mean), zeros = column.Present - ones;
+            return Wording.YesOrNo(words[0]) == false ? [zeros, ones] : [ones, zeros];
         }
 
-        Dictionary<string, int> places = words.Index().ToDictionary(word => CategoryKey.Of(word.Item), word => word.Index, StringComparer.Ordinal);
+        var places = new WordPlaces(words);
+        int other = wanted.Other is { } name ? places.Of(name) : -1;
+        long[] counts = new long[words.Count];
         foreach (CategoryCount category in column.Categories)
         {
-            int place = places.TryGetValue(CategoryKey.Of(category.Value), out int known) ? known : isYesNo && Wording.YesOrNo(category.Value) is { } yes ? (yes ? 1 : 0) : -1;
-            if (place >= 0)
+            if ((places.Of(category.Value) is >= 0 and var known ? known : other) is >= 0 and var place)
             {
-                part[place] += (float)(category.Count / layout.RowsUnit);
+                counts[place] += category.Count;
             }
         }
+
+        return counts;
+    }
+
+    private long[] Limit(long[] counts)
+    {
+        // Rows that are not counted are in some category of each other column; which one is not known here.
+        int largest = Array.IndexOf(counts, counts.Max());
+        counts[largest] = Math.Max(0, counts[largest] - Math.Max(0, counts.Sum() - Rows));
+        SmallCells.Suppress(counts, Rows, isMasked ? 1 : cellMin);
+        return counts;
     }
 
     private void Measure(ColumnProfile column, int round, (double Centre, double Unit) frame, Span<float> part, int field)
@@ -63,16 +89,26 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile)
         double spread = column.Present == 0 ? 0 : column.Squares / column.Present / (frame.Unit * frame.Unit);
         Span<float> moments = part.Slice(layout.MomentsOf(field, round), ColumnLayout.Moments);
         (moments[0], moments[1], moments[2]) = ((float)share, (float)(share * distance), (float)(share * ((distance * distance) + spread)));
-        if (round == ColumnLayout.Rounds && layout.Bins > 0 && column.Quantiles.Count > 0)
+        if (round < ColumnLayout.Rounds || layout.Bins == 0 || column.Quantiles.Count == 0)
         {
-            Span<float> bins = part.Slice(layout.HistogramOf(field), layout.Bins);
-            double before = 0;
-            for (int bin = 0; bin < bins.Length; bin++)
-            {
-                double below = bin == bins.Length - 1 ? 1 : ShareBelow(column.Quantiles, frame.Centre + (ColumnLayout.Edges[bin] * frame.Unit));
-                bins[bin] = (float)(share * (below - before));
-                before = below;
-            }
+            return;
+        }
+
+        double[] bins = new double[layout.Bins];
+        double before = 0;
+        for (int bin = 0; bin < bins.Length; bin++)
+        {
+            double below = bin == bins.Length - 1 ? 1 : ShareBelow(column.Quantiles, frame.Centre + (ColumnLayout.Edges[bin] * frame.Unit));
+
+            // Whole rows: the fractions of an interpolation would tell the values between which it was made.
+            double rows = Math.Round(below * column.Present);
+            (bins[bin], before) = (rows - before, rows);
+        }
+
+        SmallCells.Merge(bins, isMasked ? 1 : cellMin);
+        for (int bin = 0; bin < bins.Length; bin++)
+        {
+            part[layout.HistogramOf(field) + bin] = (float)(bins[bin] / layout.RowsUnit);
         }
     }
 

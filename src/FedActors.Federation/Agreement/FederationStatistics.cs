@@ -1,100 +1,89 @@
 namespace FedActors.Federation.Agreement;
 
-/// <summary>What all sites' rows together are like.</summary>
+/// <summary>What all sites' rows together are like, as far as it may be published.</summary>
 /// <param name="Columns">The columns that are learnt from and, last, the one to predict.</param>
 internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStatistics> Columns)
 {
-    private static readonly double[] Shares = [0.05, 0.25, 0.5, 0.75, 0.95];
-
     /// <summary>How many sites were in time for each sum; null where that is not known.</summary>
     public int? Sites { get; init; }
+
+    /// <summary>No figure rests on fewer rows; null from seeds that have no threshold.</summary>
+    public int? CellMin { get; init; }
 
     /// <summary>Reads the sums of all sites.</summary>
     /// <param name="layout">Where each stands.</param>
     /// <param name="sums">The vector after the last round.</param>
-    public static FederationStatistics Of(ColumnLayout layout, ReadOnlySpan<float> sums)
+    public static FederationStatistics Of(ColumnLayout layout, ReadOnlySpan<float> sums, int cellMin)
     {
         var columns = new ColumnStatistics[layout.Fields.Count];
-        long rows = (long)Math.Round(sums[0] * layout.RowsUnit);
+        long rows = layout.RowsOf(sums[0]) is var all && all >= cellMin ? all : 0;
         for (int field = 0; field < columns.Length; field++)
         {
-            ColumnLayout.Field wanted = layout.Fields[field];
-            columns[field] = wanted.Words is { } words
-                ? Words(layout, wanted.Name, words, sums.Slice(layout.OffsetOf(field), words.Count), rows)
-                : Number(layout, field, sums, rows);
+            columns[field] = layout.Fields[field].Words is null ? Number(layout, field, sums, rows, cellMin) : Words(layout, field, sums, rows, cellMin);
         }
 
-        return new FederationStatistics(rows, columns);
+        return new FederationStatistics(rows, columns) { CellMin = cellMin };
     }
 
     /// <summary>The draft with the federation's scales and with what stands for missing values.</summary>
     public Schema Complete(Schema draft)
     {
         SchemaColumn[] columns = [.. draft.Columns.Zip(Columns, (column, found) => column.HasCategories
-            ? column with { FillCategory = column.FillCategory ?? found.Categories!.MaxBy(category => category.Count)!.Value }
-            : column with { Mean = found.Mean!.Value, Deviation = ScaleOf(found), Limit = TableScale.Limit, FillNumber = found.Mean })];
+            ? column with { FillCategory = column.FillCategory ?? found.Categories!.MaxBy(category => category.Count)?.Value ?? column.Categories[0] }
+            : column with { Mean = found.Mean ?? 0, Deviation = ScaleOf(found), Limit = TableScale.Limit, FillNumber = found.Mean ?? 0 })];
         ColumnStatistics label = Columns[^1];
         return draft with
         {
             Columns = columns,
-            Label = draft.Label.IsClass ? draft.Label : draft.Label with { Mean = label.Mean!.Value, Deviation = ScaleOf(label) },
+            Label = draft.Label.IsClass ? draft.Label : draft.Label with { Mean = label.Mean ?? 0, Deviation = ScaleOf(label) },
         };
     }
 
     /// <summary>A column that never changes says nothing: it becomes 0 and is not blown up.</summary>
     private static double ScaleOf(ColumnStatistics column) => column.Deviation > 0 ? column.Deviation.Value : 1;
 
-    private static ColumnStatistics Words(ColumnLayout layout, string name, IReadOnlyList<string> words, ReadOnlySpan<float> counts, long rows)
+    private static ColumnStatistics Words(ColumnLayout layout, int field, ReadOnlySpan<float> sums, long rows, int cellMin)
     {
-        var found = new CategoryCount[words.Count];
-        for (int i = 0; i < found.Length; i++)
+        IReadOnlyList<string> words = layout.Fields[field].Words!;
+        long[] counts = [.. sums.Slice(layout.OffsetOf(field), words.Count).ToArray().Select(share => layout.RowsOf(share))];
+        SmallCells.Suppress(counts, rows, cellMin);
+        long rest = Math.Max(0, rows - counts.Sum());
+
+        // A count of 0 is certain only if every row is accounted for.
+        bool mayHide = rest > 0 && cellMin > 1;
+        ILookup<bool, CategoryCount> hidden = words.Zip(counts, (word, count) => new CategoryCount(word, count)).ToLookup(each => mayHide && each.Count == 0);
+        return new ColumnStatistics(layout.Fields[field].Name, rest)
         {
-            found[i] = new CategoryCount(words[i], (long)Math.Round(Math.Max(0, counts[i]) * layout.RowsUnit));
-        }
-
-        return new ColumnStatistics(name, Math.Max(0, rows - found.Sum(category => category.Count))) { Categories = found };
-    }
-
-    private static ColumnStatistics Number(ColumnLayout layout, int field, ReadOnlySpan<float> sums, long rows)
-    {
-        (double centre, double unit) = layout.FrameOf(sums, field, ColumnLayout.Rounds);
-        (double present, double mean, double deviation) = ColumnLayout.Read(sums.Slice(layout.MomentsOf(field, ColumnLayout.Rounds), ColumnLayout.Moments));
-        long values = (long)Math.Round(present * layout.RowsUnit);
-
-        // What is left of a column without any spread is rounding.
-        double spread = deviation * unit, least = Math.Max(Math.Abs(centre), 1e-30) * 1e-6;
-        return new ColumnStatistics(layout.Fields[field].Name, Math.Max(0, rows - values))
-        {
-            Mean = centre + (mean * unit),
-            Deviation = spread > least ? spread : 0,
-            Quantiles = layout.Bins == 0 || values == 0 ? null : [.. Quantiles(sums.Slice(layout.HistogramOf(field), layout.Bins), centre, unit)],
+            Categories = [.. hidden[false]], Suppressed = hidden[true].Any() ? [.. hidden[true].Select(each => each.Value)] : null,
         };
     }
 
-    /// <summary>Where the histogram reaches each share, in proportion within a bin.</summary>
-    private static double[] Quantiles(ReadOnlySpan<float> bins, double centre, double unit)
+    private static ColumnStatistics Number(ColumnLayout layout, int field, ReadOnlySpan<float> sums, long rows, int cellMin)
     {
-        double total = 0;
-        foreach (float bin in bins)
+        (double Centre, double Unit) frame = layout.FrameOf(sums, field, ColumnLayout.Rounds);
+        (double present, double distance, double deviation) = ColumnLayout.Read(sums.Slice(layout.MomentsOf(field, ColumnLayout.Rounds), ColumnLayout.Moments));
+        long values = layout.RowsOf(present), missing = Math.Max(0, rows - values);
+        if (values < cellMin)
         {
-            total += Math.Max(0, bin);
+            return new ColumnStatistics(layout.Fields[field].Name, rows);
         }
 
-        var found = new double[Shares.Length];
-        for (int i = 0; i < found.Length; i++)
+        // What is left of a column without any spread is rounding.
+        double mean = frame.Centre + (distance * frame.Unit), spread = deviation * frame.Unit;
+        spread = spread > Math.Max(Math.Abs(frame.Centre), 1e-30) * 1e-6 ? spread : 0;
+        double[] bins = [.. sums.Slice(layout.HistogramOf(field), layout.Bins).ToArray().Select(share => (double)layout.RowsOf(share))];
+        bool isBinary = HistogramQuantiles.AreZerosAndOnes(bins, frame, mean, spread);
+        if (isBinary && Math.Round(values * Math.Min(mean, 1 - mean)) < cellMin)
         {
-            double left = Shares[i] * total;
-            int bin = 0;
-            for (; bin < bins.Length - 1 && left > bins[bin]; bin++)
-            {
-                left -= Math.Max(0, bins[bin]);
-            }
-
-            // The outermost bins have one edge: it stands for all of them.
-            double from = ColumnLayout.Edges[Math.Clamp(bin - 1, 0, ColumnLayout.Edges.Length - 1)], to = ColumnLayout.Edges[Math.Clamp(bin, 0, ColumnLayout.Edges.Length - 1)];
-            found[i] = centre + (unit * (from + (bins[bin] > 0 ? Math.Clamp(left / bins[bin], 0, 1) * (to - from) : 0)));
+            (mean, spread) = (Math.Round(mean), 0);
         }
 
-        return found;
+        return new ColumnStatistics(layout.Fields[field].Name, SmallCells.IsSmall(missing, cellMin) ? cellMin : missing)
+        {
+            Mean = mean,
+            Deviation = spread,
+            Quantiles = layout.Bins == 0 ? null : spread == 0 ? HistogramQuantiles.Constant(mean)
+                : isBinary ? HistogramQuantiles.OfZerosAndOnes(mean) : HistogramQuantiles.Of(bins, frame, mean, cellMin),
+        };
     }
 }

@@ -5,6 +5,9 @@ namespace FedActors.Federation.Agreement;
 /// <param name="Outputs">How many values it gives; 0 as above.</param>
 internal sealed record JudgedModel(int Classes, int Outputs)
 {
+    /// <summary>The site's disclosure threshold, which the seed applies to the totals; null from nodes that have none.</summary>
+    public int? CellMin { get; init; }
+
     /// <summary>Whether the node can take part.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;
 }

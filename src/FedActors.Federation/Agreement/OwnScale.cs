@@ -8,15 +8,16 @@ internal static class OwnScale
 
     private static SchemaColumn Of(SchemaColumn column, ColumnProfile? own)
     {
-        if (own is null || own.Present == 0)
-        {
-            return column;
-        }
-
+        // A column that is empty here, or whose usual value the run does not have, must not keep this site from training.
         if (column.HasCategories)
         {
-            string? usual = own.UsualCategory;
-            return column with { FillCategory = column.Categories.FirstOrDefault(value => usual is not null && Wording.Key(value) == Wording.Key(usual)) };
+            int usual = own?.UsualCategory is { } value ? new WordPlaces(column.Categories).Of(value) : -1;
+            return column with { FillCategory = usual >= 0 ? column.Categories[usual] : column.FillCategory ?? column.Categories[0] };
+        }
+
+        if (own is null || own.Present == 0)
+        {
+            return column with { FillNumber = column.FillNumber ?? column.Mean };
         }
 
         double deviation = Math.Sqrt(own.Squares / own.Present);

@@ -6,6 +6,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>Rises whenever something has changed, so that a node can wait for news.</summary>
     public int Version { get; init; }
 
+    /// <summary>What the run asks and promises; null from seeds of earlier releases.</summary>
+    public RunDescription? Description { get; init; }
+
     /// <summary>How rows become examples; null where columns are taken by position.</summary>
     public Schema? Schema { get; init; }
 

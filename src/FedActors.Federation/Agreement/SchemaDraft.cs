@@ -2,7 +2,7 @@ namespace FedActors.Federation.Agreement;
 
 /// <summary>What the sites' tables have in common, before anybody has summed a column.</summary>
 /// <param name="Schema">
-/// Columns, kinds, categories and classes. Numbers are divided by a power of two that no value exceeds, so that sums can be kept finely without telling the greatest value.
+/// Columns, kinds, categories and classes. Numbers are divided by a power of two that no site's root mean square exceeds, so that sums can be kept finely.
 /// </param>
 /// <param name="RowsUnit">A power of two that no site's rows exceed: as many rows are 1 in the sums.</param>
 internal sealed record SchemaDraft(Schema Schema, long RowsUnit)

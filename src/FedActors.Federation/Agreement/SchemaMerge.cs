@@ -16,6 +16,9 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     // Where sites say what their file calls otherwise.
     private readonly string _spellings = sites.Any(each => each.Table.Picture is not null) ? "data.pictures.spellings" : "data.csv.spellings";
 
+    /// <summary>The highest disclosure threshold of the sites.</summary>
+    public int CellMin => sites.Max(each => each.Table.CellMin ?? DataSetRules.CellMinDefault);
+
     /// <summary>The schema without scales.</summary>
     /// <exception cref="AgreementException">The tables do not go together.</exception>
     public SchemaDraft Run()
@@ -109,7 +112,10 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         NoteMissing(name, classes);
         return classes.Count >= 2
             ? new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo }
-            : throw new AgreementException($"all rows of all sites have the same class in \"{name}\": {(classes.Count == 0 ? "none" : classes[0])}. Two or more are needed to tell apart; name another column in data.csv.label, or wait for the other sites with run.members-min.");
+            : throw new AgreementException(
+                $"the sites name {(classes.Count == 0 ? "no class" : "the same class")} in \"{name}\"{(classes.Count == 0 ? "" : $": {classes[0]}")}. Two or more are needed, "
+                + $"and a site does not name a class that has fewer than {CellMin} rows there (node.policy.cell-min). Name the classes in the run's file: "
+                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Or choose another column with data.label, or wait for more sites with run.members-min.");
     }
 
     /// <summary>A site with fewer classes may have no such rows, or mean by one class what others tell apart: only people know.</summary>
@@ -174,6 +180,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private IEnumerable<Group> Groups()
     {
         var groups = new Dictionary<string, Group>(StringComparer.Ordinal);
+        bool hasLarger = sites.Any(each => !each.Table.IsSmall);
         foreach ((string site, SiteTable table) in sites)
         {
             foreach (SiteColumn column in table.Columns)
@@ -184,7 +191,8 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                     groups.Add(key, group = new Group([]));
                 }
 
-                group.Found.Add((site, column));
+                // The type of a column in a few rows is a guess, which must not contradict a larger site.
+                group.Found.Add((site, table.IsSmall && hasLarger ? new SiteColumn(column.Name, ColumnKind.Category) { Words = [] } : column));
             }
         }
 
@@ -234,7 +242,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         // Zip codes begin with 0 in some regions only.
         (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
-        return group.Filled.Length == 0 ? "no site has a value in it"
+        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has {CellMin} values in it that it may describe (node.policy.cell-min)" : "no site has a value in it"
             : codes.Length > 0 && group.Filled.Any(found => found.Column.Words is null)
                 ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and others numbers. To learn from it, name it in data.csv.categorical at all sites"
             : null;
@@ -270,7 +278,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         // Numbers that are 0 or 1 everywhere go with words that mean no and yes; other numbers go with no words.
         (string Site, SiteColumn Column)[] numbers = [.. filled.Where(found => found.Column.Words is null)], words = [.. filled.Where(found => found.Column.Words is not null)];
-        IReadOnlyList<string> categories = United(words.SelectMany(found => found.Column.Words!), out bool isYesNo);
+        IReadOnlyList<string> categories = CategoriesOf(group, [.. words.SelectMany(found => found.Column.Words!)], out bool isYesNo, out string? other);
         if (numbers.Length > 0 && !(isYesNo && numbers.All(found => found.Column.IsBinary)))
         {
             string shown = string.Join(", ", categories.Take(3).Select(word => $"\"{word}\""));
@@ -286,8 +294,32 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         return new SchemaColumn(group.Name, isYesNo && categories.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)
         {
-            Categories = categories, FillCategory = isYesNo && words.Any(found => found.Column.IsTicked) ? categories[0] : null,
+            Categories = categories, OtherCategory = other, FillCategory = isYesNo && words.Any(found => found.Column.IsTicked) ? categories[0] : null,
         };
+    }
+
+    /// <summary>The named categories of a column, and one more for the rare ones that no site names.</summary>
+    private IReadOnlyList<string> CategoriesOf(Group group, string[] named, out bool isYesNo, out string? other)
+    {
+        other = null;
+        SiteColumn[] withRare = [.. group.Found.Select(found => found.Column).Where(column => column.HasOther)];
+        if (withRare.Length == 0)
+        {
+            return United(named, out isYesNo);
+        }
+
+        // The rare value of a yes-or-no column is the other answer.
+        if (withRare.All(column => column.Kind == ColumnKind.YesNo) && named.All(word => Wording.YesOrNo(word) is not null))
+        {
+            return United(named.Concat(["no", "yes"]), out isYesNo);
+        }
+
+        isYesNo = false;
+        other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
+        _notes.Add($"column \"{group.Name}\": categories that no site has {CellMin} rows of become \"{other}\" (node.policy.cell-min)");
+        IReadOnlyList<string> all = Distinct([.. named, other]);
+        other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);
+        return all;
     }
 
     /// <summary>All words, each in its most usual spelling, in ordinal order; where all mean no or yes, these two.</summary>
@@ -298,8 +330,11 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         isYesNo = all.Length > 0 && !answers.Contains(null) && answers.Contains(true) && answers.Contains(false);
         return isYesNo
             ? [MostUsual(all.Where((_, i) => answers[i] == false)), MostUsual(all.Where((_, i) => answers[i] == true))]
-            : [.. all.GroupBy(CategoryKey.Of, StringComparer.Ordinal).Select(same => MostUsual(same)).Order(StringComparer.Ordinal)];
+            : Distinct(all);
     }
+
+    private static IReadOnlyList<string> Distinct(string[] words) =>
+        [.. words.GroupBy(CategoryKey.Of, StringComparer.Ordinal).Select(same => MostUsual(same)).Order(StringComparer.Ordinal)];
 
     private static string MostUsual(IEnumerable<string> spellings) => spellings.GroupBy(Wording.Key, StringComparer.Ordinal).OrderByDescending(same => same.Count()).First()
         .GroupBy(spelling => spelling, StringComparer.Ordinal).OrderByDescending(same => same.Count()).First().Key;

@@ -24,11 +24,11 @@ internal static class ScoresRun
     /// <param name="classes">How many classes the model tells; 0 where it gives values.</param>
     /// <param name="outputs">How many values it gives; 0 where it tells classes.</param>
     /// <param name="sites">How many sites take part.</param>
-    public static FederationOptions For(FederationOptions main, int round, Epoch epoch, int classes, int outputs, int sites)
+    public static FederationOptions For(FederationOptions main, int round, Epoch epoch, int classes, int outputs, int sites, int cellMin = DataSetRules.CellMinDefault)
     {
         int length = ScoreDigits.LengthFor(classes, outputs);
         return new AddingRun(
             $"{main.Name}{Infix}{round}-{epoch.Value}", $"Adds up how good the model of round {round} of {main.Name} is.", ScoresTrainer.Kind, length, Rounds: 1, sites,
-            ScoreDigits.ElementMax * Math.Sqrt(length)).Of(main);
+            ScoreDigits.ElementMax * Math.Sqrt(length)).Of(main) with { CellMin = cellMin };
     }
 }

@@ -5,7 +5,7 @@ namespace FedActors.Federation.Agreement;
 /// <param name="Columns">The other columns in the order of its file.</param>
 internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns)
 {
-    /// <summary>The classes that its rows have, as they are spelled there; null where it predicts a number.</summary>
+    /// <summary>The classes that enough of its rows have, as they are spelled there; null where it predicts a number.</summary>
     public IReadOnlyList<string>? Classes { get; init; }
 
     /// <summary>Where a site has pictures and no columns: channels, height and width; null for a table.</summary>
@@ -23,23 +23,45 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>Whether it also gives sums over its rows: counts, means and squares.</summary>
     public bool GivesSums { get; init; } = true;
 
-    /// <summary>What a site says that has pictures.</summary>
-    /// <param name="pictures">How it would read them by itself.</param>
-    public static SiteTable Of(Schema pictures) => new(pictures.Label.Name, []) { Classes = pictures.Label.Classes, Picture = pictures.Picture!.ToArray(), GivesSums = false };
+    /// <summary>Its disclosure threshold, which the seed applies to totals; null from nodes that have none.</summary>
+    public int? CellMin { get; init; }
 
-    /// <summary>What a table's profile lets a site say.</summary>
-    /// <param name="label">The column to predict.</param>
-    /// <param name="key">The column that names whose row it is; null where there is none.</param>
-    /// <exception cref="MalformedInputException">There is no such column.</exception>
-    public static SiteTable Of(TableProfile profile, string label, bool isValue, string? key)
+    /// <summary>Whether it has fewer rows than that, so that it says only what its columns are called and whether they hold numbers.</summary>
+    public bool IsSmall { get; init; }
+
+    /// <summary>What a site with pictures may say.</summary>
+    /// <param name="pictures">How it would read them by itself.</param>
+    /// <param name="counts">Its pictures of each class; null if the names of the classes do not come from its pictures.</param>
+    public static SiteTable Of(Schema pictures, IReadOnlyList<long>? counts, int cellMin) => new(pictures.Label.Name, [])
     {
-        ColumnProfile answer = SchemaFit.Require(profile, label);
-        return new SiteTable(answer.Name, [.. profile.Columns.Where(column => column != answer && (key is null || column != profile.Find(key))).Select(SiteColumn.Of)])
+        Classes = [.. pictures.Label.Classes.Where((_, i) => counts is null || counts[i] >= cellMin)], Picture = pictures.Picture!.ToArray(),
+        GivesSums = false, CellMin = cellMin,
+    };
+
+    /// <summary>What a site with a table may say. Columns that the site or the run excludes are not mentioned.</summary>
+    /// <exception cref="MalformedInputException">It has no column to predict.</exception>
+    public static SiteTable Of(TableProfile profile, TableOptions options, int cellMin)
+    {
+        ColumnProfile answer = SchemaFit.Require(profile, options.Label!);
+        bool isSmall = profile.Rows < cellMin;
+        SiteColumn Describe(ColumnProfile column) => isSmall && column is { Kind: ColumnKind.Number or ColumnKind.Date, Present: > 0 }
+            ? new SiteColumn(column.Name, column.Kind) : SiteColumn.Of(column, cellMin, SchemaFit.ValuesOf(options, column.Name));
+        return new SiteTable(answer.Name, [.. Offered(profile, options).Select(Describe)])
         {
-            Classes = isValue ? null : [.. answer.Categories.Select(category => category.Value)],
-            Magnitude = isValue ? SiteColumn.MagnitudeOf(answer) : 0,
+            Classes = options.IsRegression ? null : SiteColumn.Named(answer, cellMin, SchemaFit.ValuesOf(options, answer.Name)),
+            Magnitude = options.IsRegression ? SiteColumn.MagnitudeOf(answer, cellMin) : 0,
             MissingWords = profile.MissingWords.Count > 0 ? profile.MissingWords : null,
-            RowsMagnitude = (int)Math.Ceiling(Math.Log2(Math.Max(1, profile.Rows))),
+            RowsMagnitude = isSmall ? 0 : (int)Math.Ceiling(Math.Log2(profile.Rows)),
+            GivesSums = !isSmall,
+            CellMin = cellMin,
+            IsSmall = isSmall,
         };
+    }
+
+    /// <summary>The columns that a run may use as features.</summary>
+    public static IEnumerable<ColumnProfile> Offered(TableProfile profile, TableOptions options)
+    {
+        HashSet<string> excluded = [.. options.Ignored.Concat(options.Owners()).Append(options.Label!).Select(Wording.Key)];
+        return profile.Columns.Where(column => !excluded.Contains(Wording.Key(column.Name)));
     }
 }

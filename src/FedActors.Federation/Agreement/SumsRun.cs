@@ -6,7 +6,8 @@ internal static class SumsRun
     private const string Infix = ".columns-";
 
     /// <summary>What the run is called that adds up columns for another, in an epoch.</summary>
-    public static string NameFor(string run, Epoch epoch) => $"{run}{Infix}{epoch.Value}";
+    /// <param name="restarts">How often the sites have begun again in that epoch. Nodes of all releases expect only digits behind the infix.</param>
+    public static string NameFor(string run, Epoch epoch, int restarts = 0) => $"{run}{Infix}{(restarts == 0 ? "" : $"0{restarts:D6}")}{epoch.Value}";
 
     /// <summary>What all such runs are called, as a pattern of a site's policy.</summary>
     public static string NamesFor(string run) => $"{run}{Infix}*";
@@ -18,11 +19,11 @@ internal static class SumsRun
     /// <summary>The run as a configuration.</summary>
     /// <param name="draft">What is added up.</param>
     /// <param name="sites">How many sites take part.</param>
-    public static FederationOptions For(FederationOptions main, SchemaDraft draft, Epoch epoch, int sites)
+    public static FederationOptions For(FederationOptions main, SchemaDraft draft, Epoch epoch, int sites, int restarts = 0)
     {
         int length = new ColumnLayout(draft).Length;
         var adding = new AddingRun(
-            NameFor(main.Name, epoch), $"Adds up the columns of the sites' tables for {main.Name}.", SumsTrainer.Kind, length, ColumnLayout.Rounds, sites, 64 + (4 * Math.Sqrt(length)));
+            NameFor(main.Name, epoch, restarts), $"Adds up the columns of the sites' tables for {main.Name}.", SumsTrainer.Kind, length, ColumnLayout.Rounds, sites, 64 + (4 * Math.Sqrt(length)));
         FederationOptions run = adding.Of(main);
         return run with { Data = run.Data with { AgreedSchema = draft.Schema }, Run = run.Run with { ExamplesMax = draft.RowsUnit } };
     }

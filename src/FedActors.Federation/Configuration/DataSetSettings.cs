@@ -76,7 +76,7 @@ internal static class DataSetSettings
                 : throw section.Error("source", "a named data set is this site's own, undivided data; wanted is csv, sql, pictures, text or idx, with centres = 1."));
         }
 
-        return options with { DataSets = sets };
+        return sets.Count == 0 ? options : options with { DataSets = sets };
     }
 
     /// <summary>Setting only the threshold or the approval must not turn on an allow list that is empty.</summary>

@@ -126,7 +126,7 @@ internal sealed class SiteRows : IDisposable
             {
                 throw new DataRequestException(
                     table.Profile.Source, string.Join("; ", [$"no row meets data.where = \"{filter}\"", .. selector.Notes]) + ". Correct the filter.",
-                    $"the site cannot offer rows for data.where = \"{filter}\". Widen the filter.");
+                    $"the site cannot offer rows for data.where = \"{filter}\". Widen the filter.") { SelectsNoRow = true };
             }
         }
 

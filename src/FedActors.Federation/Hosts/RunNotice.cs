@@ -5,6 +5,10 @@ internal abstract record RunNotice
 {
     private const string WhoIsAway = "`fedactors members` says who is away, and why";
 
+    /// <summary>What to do about sites that have not accepted the run.</summary>
+    public const string AskTheSites = "ask the sites that are named: `fedactors site pending` shows them the request, and `fedactors site log` why they decline it. "
+        + "`fedactors stop` ends the run";
+
     private RunNotice()
     {
     }
@@ -18,7 +22,7 @@ internal abstract record RunNotice
     /// <summary>The cause as every site may know it, without names, counts or words of other sites; null where there is nothing to tell.</summary>
     public string? CauseForSites => this switch
     {
-        NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing => "it waits until enough sites can take part",
+        NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending => "it waits until enough sites can take part",
         TablesDiffer or ColumnsNotAdded or AgreementFailed => "the sites have not agreed on their columns; the operators see why",
         NothingAbove => "it waits for the run above",
         AttemptFailed failed => $"round {failed.Round} is tried again",
@@ -99,6 +103,14 @@ internal abstract record RunNotice
         public override string Next => Misfits.Count > 0 ? "mend those tables and start their nodes again" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
+    /// <summary>The run could begin, and further sites have yet to decide on it.</summary>
+    public sealed record DecisionsPending(int Here) : RunNotice
+    {
+        public override string Cause => "it waits for sites to decide on it";
+
+        public override string Next => $"ask them to decide with `fedactors site pending`; `fedactors resume --members-min {Here}` begins without them";
+    }
+
     public sealed record TablesDiffer(string Reason) : RunNotice
     {
         public override string Cause => $"the sites' tables do not go together: {Reason}";
@@ -117,7 +129,8 @@ internal abstract record RunNotice
     {
         public override string Cause => $"adding up the sites' columns has failed: {Reason.TrimEnd('.')}";
 
-        public override string Next => "mend that at the site; `policy: runs` says that its node.policy.runs lacks this run's name. It is tried again for two minutes, then each site scales numbers by its own rows";
+        public override string Next => "fix that at the site; `policy: runs` says that its node.policy.runs lacks this run's name. It is tried again for two minutes. "
+            + "Then the sites agree again if one has refused, and otherwise each scales numbers by its own rows";
     }
 
     public sealed record AgreementFailed(string Reason) : RunNotice

@@ -10,6 +10,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public string? Purpose { get; init; }
 
     /// <summary>The schema that the run's file states, whole or in part; null if it states none.</summary>
+    [JsonConverter(typeof(PartialSchemaConverter))]
     public Schema? Schema { get; init; }
 
     /// <summary>Whether sites describe their columns and add up column statistics before the first round.</summary>

@@ -7,7 +7,8 @@ internal static class OnnxFeatures
     public static string Add(OnnxGraph graph, Schema schema)
     {
         IReadOnlyList<SchemaColumn> columns = schema.Columns;
-        double[] missing = new Cells(schema.MissingWords).Numbers;
+        var cells = new Cells(schema.MissingWords);
+        double[] missing = cells.Numbers;
         List<string> parts = [], present = [];
         for (int start = 0, end; start < columns.Count; start = end)
         {
@@ -16,7 +17,7 @@ internal static class OnnxFeatures
             {
             }
 
-            parts.Add(columns[start].HasCategories ? Category(graph, columns[start], present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
+            parts.Add(columns[start].HasCategories ? Category(graph, columns[start], cells, present) : Numbers(graph, [.. columns.Skip(start).Take(end - start)], missing, present));
         }
 
         // In a table of ticks alone, an empty row says no to each.
@@ -61,11 +62,18 @@ internal static class OnnxFeatures
         return graph.Node("Cast", [scaled], ("to", (long)OnnxType.Float));
     }
 
-    private static string Category(OnnxGraph graph, SchemaColumn column, List<string> present)
+    private static string Category(OnnxGraph graph, SchemaColumn column, Cells cells, List<string> present)
     {
         string text = graph.Input(column.Name, OnnxType.Text, 1);
         string[] matches = [.. column.Categories.Select(value =>
             graph.Node("RegexFullMatch", [text], ("pattern", WordPattern.Of(value, column.Kind == ColumnKind.YesNo))))];
+        if (column.OtherCategory is { } other)
+        {
+            int place = column.Categories.ToList().IndexOf(other);
+            string isListed = Any(graph, Joined(graph, [.. matches, graph.Node("RegexFullMatch", [text], ("pattern", cells.MissingPattern()))]));
+            matches[place] = graph.Node("Or", [matches[place], graph.Node("Not", [isListed])]);
+        }
+
         string flags = Joined(graph, matches), known = graph.Node("Cast", [flags], ("to", (long)OnnxType.Float)), isKnown = Any(graph, flags);
         present.Add(isKnown);
         float[] missing = [.. column.Categories.Select(value => column.FillCategory is null ? float.NaN : value == column.FillCategory ? 1f : 0f)];

@@ -29,6 +29,19 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
         return SchemaOf(folder.Shape, folder.Classes);
     }
 
+    /// <summary>How many pictures each class of <see cref="Look"/> has; null if settings or a public data set name the classes.</summary>
+    public static IReadOnlyList<long>? CountByClass(string directory, PictureOptions options)
+    {
+        if (options.Classes.Count > 0 || CifarFiles.Find(directory) is not null)
+        {
+            return null;
+        }
+
+        PictureFolder folder = PictureFolder.Open(directory, options);
+        ILookup<int, string> files = folder.Train.Concat(folder.Test).ToLookup(file => file.Class, file => file.Path);
+        return [.. folder.Classes.Select((_, i) => files[i].LongCount())];
+    }
+
     /// <summary>Reads folders by class, or the files of CIFAR.</summary>
     /// <param name="threadsMax">The most threads; they change nothing in what is read.</param>
     /// <exception cref="MalformedInputException">There are none, or they do not fit into memory.</exception>

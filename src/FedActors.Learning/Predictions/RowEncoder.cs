@@ -47,7 +47,7 @@ internal sealed class RowEncoder
     {
         get
         {
-            List<string> notes = [.. _encoder.Notes, .. _columns.Select(FarFromTraining).OfType<string>()];
+            List<string> notes = [.. _encoder.Notes, .. _encoder.OtherNotes, .. _columns.Select(FarFromTraining).OfType<string>()];
             if (_emptyRows > 0)
             {
                 notes.Add($"{Count(_emptyRows, "empty row")} skipped");

@@ -37,6 +37,14 @@ internal sealed class Cells(IReadOnlyList<string>? stated)
     public bool IsMissingNumber(ReadOnlySpan<char> cell) => IsMissing(cell) || _numberWords.GetAlternateLookup<ReadOnlySpan<char>>().Contains(cell)
         || (_areUsual && (IsStrokes(cell) || (cell.Length >= DateLengthMin && !cell.ContainsAnyExcept(Zeros)) || IsSpecial(cell)));
 
+    /// <summary>A regular expression in the syntax of RE2 for the cells of which <see cref="IsMissingNumber"/> is true.</summary>
+    public string MissingPattern()
+    {
+        static string Literal(string word) => string.Concat(word.Select(letter => char.IsAscii(letter) && !char.IsAsciiLetterOrDigit(letter) ? $@"\x{{{(int)letter:X}}}" : $"{letter}"));
+        string[] usual = _areUsual ? [@"[?*._/ \x{2013}\x{2014}-]*", $"[0./: -]{{{DateLengthMin},}}", "#.+[!?]"] : [];
+        return $@"(?i)\s*(?:|{string.Join('|', _words.Union(_numberWords).Order(StringComparer.Ordinal).Select(Literal).Concat(usual))})\s*";
+    }
+
     /// <summary>Whether a person has named numbers that stand for a missing value.</summary>
     public bool HaveNumbers => _withPoint.Length > 0;
 

@@ -46,6 +46,9 @@ internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReadin
     /// <summary>The category that stands for a missing one; -1 for none.</summary>
     public int FillRank { get; } = column.FillCategory is { } fill ? column.Categories.Index().First(category => category.Item == fill).Index : -1;
 
+    /// <summary>The category of values that the schema does not list; -1 for none.</summary>
+    public int OtherRank { get; } = column.OtherCategory is { } other ? column.Categories.ToList().IndexOf(other) : -1;
+
     /// <summary>Reads a cell of any kind: <see cref="Rank"/> for categories, <see cref="Read"/> for numbers and dates.</summary>
     public int Decode(ReadOnlySpan<char> cell, out double number)
     {

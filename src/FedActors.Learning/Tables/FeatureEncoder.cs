@@ -21,12 +21,14 @@ internal sealed class FeatureEncoder
     private readonly Table _table;
     private readonly bool _isRaw;
     private readonly GapRule _mayFill;
+    private readonly long[] _others;
 
     /// <param name="missingColumn">The error for a column of the schema that the table lacks.</param>
     /// <param name="isRaw">Whether numbers stay as written, with NaN for missing ones.</param>
     public FeatureEncoder(Table table, Schema schema, Func<string, Exception> missingColumn, GapRule mayFill, bool isRaw = false)
     {
         (_table, _isRaw, _mayFill) = (table, isRaw, mayFill);
+        _others = new long[schema.Columns.Count];
         var cells = new Cells(table.Options.MissingWords);
         ILookup<string, ColumnProfile> profiles = table.Profile.Columns.ToLookup(column => column.Name, StringComparer.Ordinal);
         ColumnEncoder EncoderOf(SchemaColumn column, int place) => new(place, column, table.Readings[place], cells, table.Options)
@@ -50,6 +52,11 @@ internal sealed class FeatureEncoder
     /// <summary>The columns whose numbers are read as Excel's date serials, or the reverse, as sentences.</summary>
     public IEnumerable<string> Notes => Columns.Select(encoder => encoder.Serials?.Note).OfType<string>();
 
+    /// <summary>How many values of the rows so far went into the catch-all category of their column, as sentences.</summary>
+    public IEnumerable<string> OtherNotes => Columns.Zip(_others).Where(each => each.Second > 0).Select(each =>
+        $"column \"{each.First.Column.Name}\": {each.Second} {(each.Second == 1 ? "value is none of its categories and counts" : "values are none of its categories and count")} "
+        + $"as \"{each.First.Column.OtherCategory}\"");
+
     /// <summary>Encodes the features of a row; false if the rule has given it up.</summary>
     public bool Encode(CellRows row, Span<float> features)
     {
@@ -58,6 +65,12 @@ internal sealed class FeatureEncoder
         {
             ColumnEncoder encoder = Columns[i];
             int found = encoder.Decode(row[encoder.Place], out double number);
+            if (found == ColumnEncoder.Unknown && encoder.OtherRank >= 0)
+            {
+                found = encoder.OtherRank;
+                _others[i]++;
+            }
+
             float value = encoder.Column.HasCategories ? 1 : _isRaw ? (float)number : encoder.Scale(number);
             if (found >= 0 && float.IsFinite(value))
             {

@@ -76,6 +76,7 @@ internal sealed record Schema
             : column.Kind == ColumnKind.YesNo && column.Categories.Count != 2 ? $"column \"{column.Name}\" is yes or no and has {column.Categories.Count} values."
             : Twice(column.Categories) is { } value ? $"column \"{column.Name}\" has the value \"{value}\" twice."
             : column.FillCategory is { } fill && !column.Categories.Contains(fill) ? $"column \"{column.Name}\" is filled with \"{fill}\", which is none of its values."
+            : column.OtherCategory is { } other && !column.Categories.Contains(other) ? $"column \"{column.Name}\" has other = \"{other}\", which is none of its values."
             : column.FillNumber is { } number && !double.IsFinite(number) ? $"column \"{column.Name}\" is filled with {number}."
             : null;
     }

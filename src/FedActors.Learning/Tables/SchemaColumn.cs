@@ -30,6 +30,12 @@ internal sealed record SchemaColumn(string Name, ColumnKind Kind)
     /// <summary>The category that stands for a missing one; null as above.</summary>
     public string? FillCategory { get; init; }
 
+    /// <summary>The usual name of <see cref="OtherCategory"/>.</summary>
+    public const string Other = "other";
+
+    /// <summary>The category of every value that is not among the others; null if such a value counts as missing.</summary>
+    public string? OtherCategory { get; init; }
+
     /// <summary>How many features the column becomes.</summary>
     public int Width => HasCategories ? Categories.Count : 1;
 

@@ -91,7 +91,8 @@ internal static class SchemaFit
             : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}");
     }
 
-    private static IReadOnlyList<string>? ValuesOf(TableOptions options, string name) =>
+    /// <summary>The values that the settings declare for a column; null if they declare none.</summary>
+    public static IReadOnlyList<string>? ValuesOf(TableOptions options, string name) =>
         options.Categories.FirstOrDefault(declared => Wording.Key(declared.Key) == Wording.Key(name)).Value;
 
     private static SchemaColumn ColumnOf(ColumnProfile column, string source, IReadOnlyList<string>? declared)

@@ -16,6 +16,9 @@ internal sealed record SchemaLabel(string Name)
     /// <summary>What it is then divided by, positive and finite.</summary>
     public double Deviation { get; init; } = 1;
 
+    /// <summary>Classes of one site that the run does not have because they are too rare to name. Their rows are left out. It stays at that site.</summary>
+    public IReadOnlyList<string> RareClasses { get; init; } = [];
+
     /// <summary>Whether a class is predicted and no number.</summary>
     public bool IsClass => Classes.Count > 0;
 

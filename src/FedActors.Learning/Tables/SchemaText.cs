@@ -65,6 +65,9 @@ internal sealed record SchemaColumnText(string Name, string Kind)
     /// <summary>A number or a category; null for none.</summary>
     public JsonElement? Missing { get; init; }
 
+    /// <summary>The category of all values that are not listed; null for none.</summary>
+    public string? Other { get; init; }
+
     public static SchemaColumnText Of(SchemaColumn column) => new(column.Name, NameOf(column.Kind))
     {
         Values = column.HasCategories ? column.Categories : null,
@@ -72,6 +75,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Deviation = column.Deviation == 1 ? null : column.Deviation,
         Limit = column.Limit,
         Unit = column.Unit,
+        Other = column.OtherCategory,
         Missing = column.FillCategory is { } word ? JsonSerializer.SerializeToElement(word, SchemaJsonContext.Default.String)
             : column.FillNumber is { } number ? JsonSerializer.SerializeToElement(number, SchemaJsonContext.Default.Double) : null,
     };
@@ -82,6 +86,7 @@ internal sealed record SchemaColumnText(string Name, string Kind)
         Mean = Mean,
         Deviation = Deviation ?? 1,
         Unit = Unit,
+        OtherCategory = Other,
         Limit = Limit is null or > 0 ? Limit : throw new JsonException($"the limit of column \"{Name}\" is {Limit}; wanted is a number above 0."),
         FillCategory = Missing is { ValueKind: JsonValueKind.String } word ? word.GetString() : null,
         FillNumber = Missing is { ValueKind: JsonValueKind.Number } number ? number.GetDouble() : null,

@@ -15,7 +15,7 @@ internal sealed class TableReader
     private readonly List<string>? _keys;
     private readonly GroupColumn? _groups;
     private readonly SortedSet<string> _strange = new(StringComparer.Ordinal);
-    private long _unlabelled, _dropped;
+    private long _unlabelled, _dropped, _rare;
 
     public TableReader(Table table, Schema schema, bool needsLabel, bool isRaw)
     {
@@ -158,7 +158,9 @@ internal sealed class TableReader
         int found = _label.Decode(cell, out double number);
         if (found == ColumnEncoder.Unknown)
         {
-            throw Unknown(rows, _label, cell);
+            string key = CategoryKey.Of(_options.SpelledValue(cell.ToString(), _label.Column.Name));
+            _rare += _schema.Label.RareClasses.Any(rare => CategoryKey.Of(rare) == key) ? 1 : throw Unknown(rows, _label, cell);
+            return false;
         }
 
         if (found == ColumnEncoder.Missing)
@@ -235,10 +237,16 @@ internal sealed class TableReader
 
     private List<string> Notes()
     {
-        List<string> notes = [.. _encoder.Notes];
-        if (_unlabelled > 0)
+        List<string> notes = [.. _encoder.Notes, .. _encoder.OtherNotes];
+        if (_rare > 0)
         {
-            notes.Add($"{Count(_unlabelled, "row")} without \"{_schema.Label.Name}\" left out");
+            notes.Add($"{Count(_rare, "row")} left out: their class in \"{_schema.Label.Name}\" is too rare here to be named (node.policy.cell-min), "
+                + "and neither the run nor another site names it. The run can name it in data.schema");
+        }
+
+        if (_unlabelled > _rare)
+        {
+            notes.Add($"{Count(_unlabelled - _rare, "row")} without \"{_schema.Label.Name}\" left out");
         }
 
         if (_dropped > 0)

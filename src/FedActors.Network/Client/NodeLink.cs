@@ -109,6 +109,25 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
     }
 
+    /// <summary>Says goodbye and ends the present session and its transfers; the link then dials again.</summary>
+    /// <returns>False if there is no session.</returns>
+    public bool Interrupt()
+    {
+        if (Interlocked.Exchange(ref _session, null) is not { } session)
+        {
+            return false;
+        }
+
+        foreach (TaskKey key in _transfers.Keys)
+        {
+            Cancel(key);
+        }
+
+        session.Send(new WireMessage.FromNode(new AggregatorMessage.Goodbye()));
+        _ = session.LeaveAsync(FarewellMax);
+        return true;
+    }
+
     /// <summary>Sends what is queued, says farewell, ends transfers and dialling.</summary>
     public async ValueTask DisposeAsync()
     {
@@ -187,6 +206,14 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             return new Refusal(Reasons.RunEnded, $"run {session.Terms.RunId} is led, and {wanted} no more.", Retryable: false);
         }
 
+        if (_options.Gate is { } gate && !await gate.AdmitsAsync(seed, session.Terms, _stopping.Token))
+        {
+            await session.RejectAsync("the site has not accepted this run", FarewellMax, WebSocketCloseStatus.NormalClosure);
+            _transport.Contact.Answered();
+            await gate.WaitAsync(_stopping.Token);
+            return null;
+        }
+
         string? ofTensors = WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape);
         if ((ofTensors ?? WelcomeShape.ValidateDesign(session.Terms, _options.Design)) is { } flaw)
         {
@@ -203,6 +230,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         long began = Environment.TickCount64;
         Refusal? refusal = null;
         string reason;
+        bool isInterrupted;
         _session = session;
         try
         {
@@ -217,11 +245,11 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         }
         finally
         {
-            _session = null;
+            isInterrupted = Interlocked.Exchange(ref _session, null) is null;
         }
 
         _route.Lost(seed, TimeSpan.FromMilliseconds(Environment.TickCount64 - began), isFarewell: refusal?.Reason == Reasons.ShuttingDown, isSilent: session.IsSilent);
-        if (!_isLeaving)
+        if (!_isLeaving && !isInterrupted)
         {
             _observe(new LinkEvent.Lost(seed, reason, refusal));
         }

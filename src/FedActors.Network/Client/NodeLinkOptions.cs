@@ -29,6 +29,9 @@ internal sealed record NodeLinkOptions
     /// <summary>What this node's model computes, as <see cref="WelcomeTerms.Design"/> has it; null to take any.</summary>
     public string? Design { get; init; }
 
+    /// <summary>Decides on each welcome; null takes part in any run.</summary>
+    public ISessionGate? Gate { get; init; }
+
     /// <summary>How often the seed is asked for a sign of life.</summary>
     public TimeSpan PingInterval { get; init; } = TimeSpan.FromSeconds(1);
 

@@ -8,6 +8,9 @@ internal sealed record LeaderTerms
     /// <summary>What nodes are told; version, client, incarnation and heartbeat are filled in for each, the heartbeat given being the least.</summary>
     public required WelcomeTerms Welcome { get; init; }
 
+    /// <summary>Gives <see cref="WelcomeTerms.Description"/>, which an operator can change while the run goes on.</summary>
+    public Func<Sha256Digest?>? Description { get; init; }
+
     public required ModelShape Shape { get; init; }
 
     /// <summary>In how few bytes updates travel; as they were trained they are taken too.</summary>

@@ -204,6 +204,7 @@ internal sealed partial class SessionHub
             Client = session.Client,
             Incarnation = session.Incarnation,
             Channel = channel,
+            Description = terms.Description?.Invoke(),
             HeartbeatMilliseconds = Math.Max(terms.Welcome.HeartbeatMilliseconds, (int)(1000 * Crowd / _limits.GreetingsPerSecond)),
         }));
         NodeSession? older;

@@ -55,6 +55,9 @@ internal sealed record WelcomeTerms
 
     /// <summary>What the tensors do not show of a built-in model, such as its activation; null for other models.</summary>
     public string? Design { get; init; }
+
+    /// <summary>The digest of the run's description, which a site decides on; null from seeds of earlier releases.</summary>
+    public Sha256Digest? Description { get; init; }
 }
 
 /// <summary>One tensor of the model.</summary>

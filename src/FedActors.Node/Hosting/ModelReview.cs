@@ -4,8 +4,7 @@ namespace FedActors.Node.Hosting;
 /// Has a run's models judged at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.
 /// No round waits for it. What is found is told to the seeds as far as the site's policy allows.
 /// </summary>
-/// <param name="metrics">What may leave.</param>
-internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTransport transport, MetricsPolicy metrics, HostLog log, TimeProvider time) : IDisposable
+internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog log, TimeProvider time) : IDisposable
 {
     // While the run goes on, rounds have this machine for nine tenths of the time at least.
     private const int PauseOverWork = 9;
@@ -65,7 +64,7 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
         string run = last.Asked.Terms!.RunId;
         try
         {
-            ModelPlace place = await Seeds().ModelAsync(run, cancellation: _stopping.Token);
+            ModelPlace place = await link.PlaceAsync(run, _stopping.Token);
             if (place.Round > 0)
             {
                 var digest = Sha256Digest.Parse(place.Digest);
@@ -91,13 +90,9 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
         try
         {
             CentreReport found = models.Judge(run, round, digest, model, last.Task, _stopping.Token);
-            Scores = isExported ? found.Scores?.Open() : null;
+            Scores = isExported && link.Metrics.Allows(SiteMetrics.TestScores) ? found.Scores?.Open() : null;
             Say(run, found);
-            CentreReport told = metrics.Within(asked.MayBeTold).Release(found, SystemRandomness.Instance);
-            if (!told.IsEmpty)
-            {
-                await Seeds().ReportAsync(run, told, _stopping.Token);
-            }
+            await link.ReportAsync(asked, found, _stopping.Token);
         }
         catch (Exception error)
         {
@@ -132,8 +127,6 @@ internal sealed class ModelReview(SiteModels models, NodeLink link, PeerTranspor
             ("examples", found.Rows), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision), ("f1", metrics?.F1),
             ("meanAbsoluteError", metrics?.MeanAbsoluteError), ("r2", metrics?.R2));
     }
-
-    private SeedClient Seeds() => new(transport, [.. link.Seeds.Select(seed => seed.ToString())]);
 
     /// <summary>The last training that this site agreed to.</summary>
     private sealed record Trained(ClientMessage.TrainTask Asked, TrainingTask Task)

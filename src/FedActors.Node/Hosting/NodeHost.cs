@@ -20,8 +20,8 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly FileCentreMemory _memory;
     private readonly FileFinishedUpdates _finished;
     private readonly TrainingPool _ground;
-    private readonly PeerTransport _transport;
-    private readonly NodeLink _link;
+    private readonly SiteExit _exit;
+    private readonly ExitSession _link;
     private readonly ModelReview _review;
     private readonly ActorInbox<ClientInput> _client;
     private readonly ManualResetEventSlim _hasLeft = new();
@@ -30,9 +30,11 @@ internal sealed class NodeHost : IAsyncDisposable
     private volatile bool _isOver;
     private readonly TaskCompletionSource _runEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private NodeHost(NodeOptions options, NodeTask task, SiteKit kit, HostLog log, StopRequest stop, PeerTransport transport, string? run = null, Func<Task>? judged = null, bool hasServed = false)
+    private NodeHost(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
     {
-        (_options, _log, _stop, _transport, _run, _judged) = (options, log, stop, transport, run, judged);
+        (NodeOptions options, SiteKit kit, HostLog log, _stop, _exit) = node;
+        (_options, _log, _run, _judged) = (options, log, run.Name, run.Judged);
+        DataSetRules rules = options.Rules;
         foreach (string line in task.DataLines)
         {
             log.Say(LogLevel.Info, "data", line);
@@ -47,13 +49,14 @@ internal sealed class NodeHost : IAsyncDisposable
 
         ClientId number = kit.Identity.Client!.Value;
         var charged = new ChargedTrainer(
-            new QuietTrainer(task.Trainer, log, options.Rules.Metrics.Allows(SiteMetrics.TrainLoss)), new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), options.Rules.ExampleBudget,
+            new QuietTrainer(task.Trainer, log, tellsReasons: rules.CellMin == 1 && rules.Metrics.Allows(SiteMetrics.TrainLoss)),
+            new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), rules.ExampleBudget,
             said => log.Say(LogLevel.Info, "example-privacy", said))
         {
             AddsNoise = task.AddsNoise,
         };
-        var trainer = new TimedTrainer(charged, log, TimeProvider.System);
-        bool addsUp = options.Federation.TrainerKind is SumsTrainer.Kind or ScoresTrainer.Kind;
+        var trainer = new TimedTrainer(charged, log, TimeProvider.System, rules.Metrics);
+        bool addsUp = run.Sum is not null;
         (_lines, _trace) = (new NodeLines(log, trainer, TimeProvider.System, addsUp), trainer.Trace);
 
         _memory = new FileCentreMemory(Path.Combine(options.State, "memory"), trouble => log.Say(LogLevel.Warning, "memory", trouble));
@@ -62,13 +65,17 @@ internal sealed class NodeHost : IAsyncDisposable
         var centre = new LocalCentre(trainer)
         {
             ClipNorm = task.ClipNorm,
-            Tests = task.Evaluator,
+            Tests = task.Evaluator is { } tests && rules.CellMin > 1 ? new TestRowGuard(tests, rules.CellMin) : task.Evaluator,
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,
         };
         _ground = new TrainingPool(_ => centre, threads: 2, waitingMax: 4);
-        _link = new NodeLink(
-            new NodeLinkOptions { Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Part?.RestDigest(), Design = task.Design, RunId = run, HasServed = hasServed, Downloads = Path.Combine(options.State, "downloads") }, _transport, OnLink);
+        var link = new NodeLinkOptions
+        {
+            Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Part?.RestDigest(), Design = task.Design, RunId = run.Name,
+            HasServed = run.HasServed, Downloads = Path.Combine(options.State, "downloads"),
+        };
+        _link = _exit.Open(link, gate, rules, trainer.Examples, run.Sum, OnLink);
         _finished = new FileFinishedUpdates(
             Path.Combine(options.State, "finished"), Setting(options, trainer.Examples, number), trouble => log.Say(LogLevel.Warning, "finished-update", trouble));
         _receipts = options.ReceiptsMax > 0 ? new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax) : null;
@@ -76,12 +83,13 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             Secrets = SystemRandomness.Instance,
             Trust = TrustOf(kit),
-            Policy = options.Rules.Policy,
-            Memory = FileSiteMemory.Open(options.State, Today, trouble => log.Say(LogLevel.Warning, "memory", trouble)),
+            Policy = rules.Policy,
+            Metrics = _link.Metrics,
+            Memory = OpenMemory(options, log),
             Dimension = task.Shape.Dimension,
         };
         var models = new SiteModels(centre with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models")) { Card = task.Card, Part = task.Part };
-        _review = new ModelReview(models, _link, _transport, options.Rules.Metrics, log, TimeProvider.System);
+        _review = new ModelReview(models, _link, log, TimeProvider.System);
 
         // Sums are added up again sooner than they are written down.
         FileFinishedUpdates? kept = addsUp ? null : _finished;
@@ -91,31 +99,20 @@ internal sealed class NodeHost : IAsyncDisposable
         _client.Tell(new ClientInput.Start(Load(_finished)));
     }
 
-    /// <summary>Takes part until it is asked to stop, the run ends, or it is refused for good.</summary>
-    public static HostExit Run(NodeOptions options, NodeTask task, SiteKit kit, HostLog log, StopRequest stop, PeerTransport transport)
-    {
-        var host = new NodeHost(options, task, kit, log, stop, transport);
-        host.SayStart(task, kit);
-        host._link.Start(host._client);
-        (string reason, HostExit exit) = stop.Wait();
-        host.Leave(reason, exit);
-        return exit;
-    }
-
-    /// <summary>Takes part in one run until it is over for this node; the process goes on.</summary>
-    /// <param name="over">Completes when the run is over, where somebody else may find that out first.</param>
-    /// <param name="hasServed">Whether this process has taken part in a run before.</param>
+    /// <summary>Takes part until the run is over for this node, its gate closes, or it is asked to stop.</summary>
     /// <returns>The exit code where a stop was asked for, null where the next run may come; and what the last model answers here to the examples for testing.</returns>
-    public static (HostExit? Exit, ScoreCounts? Scores) RunOnce(NodeOptions options, NodeTask task, SiteKit kit, HostLog log, StopRequest stop, PeerTransport transport, string run, Task? over = null, Func<Task>? judged = null, bool hasServed = false)
+    public static (HostExit? Exit, ScoreCounts? Scores) RunOnce(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
     {
-        var host = new NodeHost(options, task, kit, log, stop, transport, run, judged, hasServed);
-        if (over is null)
+        StopRequest stop = node.Stop;
+        var host = new NodeHost(node, task, gate, run);
+        if (run is { Sum: null, Over: null })
         {
-            host.SayStart(task, kit);
+            host.SayStart(task, node.Kit);
         }
 
         host._link.Start(host._client);
-        if (Task.WaitAny(stop.Requested, host._runEnded.Task, over ?? host._runEnded.Task) == 0)
+        Task ended = run.Name is null ? gate.Closed : host._runEnded.Task;
+        if (Task.WaitAny(stop.Requested, ended, gate.Closed, run.Over ?? ended) == 0)
         {
             (string reason, HostExit exit) = stop.Wait();
             host.Leave(reason, exit);
@@ -132,6 +129,10 @@ internal sealed class NodeHost : IAsyncDisposable
         return (null, host._review.Scores);
     }
 
+    /// <summary>What the site remembers of the runs on one data set.</summary>
+    public static SiteMemory OpenMemory(NodeOptions options, HostLog log) =>
+        FileSiteMemory.Open(options.State, Today, trouble => log.Say(LogLevel.Warning, "memory", trouble));
+
     private void SayStart(NodeTask task, SiteKit kit)
     {
         _log.Say(LogLevel.Info, "started",
@@ -146,7 +147,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
         // A stop of all actors would overtake the goodbye.
         _hasLeft.Wait(EndMax);
-        _transport.Cluster?.Leave(EndMax);
+        _exit.LeaveCluster(EndMax);
         DisposeAsync().AsTask().GetAwaiter().GetResult();
         _log.Say(LogLevel.Info, "stopped", "stopped");
     }
@@ -279,12 +280,11 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         return new Capabilities(
-            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && options.Rules.Metrics.Allows(SiteMetrics.Examples) && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null);
+            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null);
     }
 
     private static string Setting(NodeOptions options, long examples, ClientId number) =>
         $"{options.Federation.Configuration} part {options.Centre ?? number.Value} with {examples} examples{(options.Rules.Policy is { } policy ? $", telling {policy.Metrics}" : "")}";
 
     private static DateOnly Today() => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
-
 }

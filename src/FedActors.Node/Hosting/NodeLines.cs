@@ -50,7 +50,8 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
 }
 
 /// <summary>A trainer that remembers how its last training went, for the log, and notes each when debugging: none should happen twice.</summary>
-internal sealed class TimedTrainer(ITrainer trainer, HostLog log, TimeProvider time) : ITrainer
+/// <param name="metrics">What a telemetry collector may be told.</param>
+internal sealed class TimedTrainer(ITrainer trainer, HostLog log, TimeProvider time, MetricsPolicy metrics) : ITrainer
 {
     private volatile LastTraining? _last;
 
@@ -74,7 +75,7 @@ internal sealed class TimedTrainer(ITrainer trainer, HostLog log, TimeProvider t
         if (outcome is TrainingOutcome.Trained trained)
         {
             _last = new LastTraining(round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began));
-            activity?.SetTag("fedactors.examples", trained.Examples);
+            activity?.SetTag("fedactors.examples", metrics.Release(trained.Examples));
             log.Say(LogLevel.Debug, "trained", $"round {round}: training has ended", ("round", round));
         }
 

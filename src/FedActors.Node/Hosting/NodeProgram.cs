@@ -1,5 +1,3 @@
-using FedActors.Learning.Pictures;
-
 namespace FedActors.Node.Hosting;
 
 /// <summary><c>fedactors node</c>: from the command line to the exit code.</summary>
@@ -48,7 +46,8 @@ internal static class NodeProgram
             }
 
             using var log = new HostLog(options.Log, Console.Out, TimeProvider.System);
-            using IDisposable? telemetry = Telemetry.Start("fedactors-node", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, log);
+            using HostLog exported = ExportedLines.Of(log);
+            using IDisposable? telemetry = Telemetry.Start("fedactors-node", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, exported);
             _ = StartMemory.GiveBackAsync();
             return ServiceProcess.Run(() => TakePart(options, log, stop), reason => stop.Ask(reason, HostExit.Done));
         }
@@ -88,12 +87,15 @@ internal static class NodeProgram
             }
         }
 
-        // Data that are divided among nodes are read alike by all of them; a table or pictures of this node's own are read as the run says.
-        DataOptions data = options.Federation.Data;
-        bool isOwn = data.Centres == 1 && options.Centre is null && trainer is null;
-        Table? table = isOwn && data.Source == DataSource.Csv ? Table.Open(data.Csv.PathIn(null), data.Csv.Table) : null;
-        Schema? pictures = isOwn && data.Source == DataSource.Pictures ? LabelledPictures.Look(PictureLoader.DirectoryOf(data), PictureLoader.OptionsOf(data)) : null;
-        NodeTask? task = trainer is not null ? NodeTask.Of(options, trainer) : table is null && pictures is null ? NodeTask.Create(options, number) : null;
+        bool followsSchema = options.DataSets.Count > 0 || (trainer is null && RunData.FollowsSchema(options));
+        NodeTask? task = followsSchema ? null : trainer is not null ? NodeTask.Of(options, trainer) : NodeTask.Create(options, number);
+        if (followsSchema)
+        {
+            CheckData(options, log, hasTrainer: trainer is not null);
+        }
+
+        using SiteLog record = OpenSiteLog(options.State);
+        using var admission = new RunAdmission(options, kit.Identity.Federation, record, log, TimeProvider.System, hasTrainer: trainer is not null);
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)
@@ -107,12 +109,45 @@ internal static class NodeProgram
         try
         {
             link?.Begin(transport);
-            return task is null ? new RunFollower(options, kit, log, stop, transport, table, pictures).Run() : NodeHost.Run(options, task, kit, log, stop, transport);
+            var node = new NodeContext(options, kit, log, stop, new SiteExit(transport, options.Seeds, record, log, TimeProvider.System));
+            return task is null ? new RunFollower(node, admission, trainer).Run() : SessionFollower.Run(node, admission, trainer, task);
         }
         finally
         {
             link?.DisposeAsync().AsTask().GetAwaiter().GetResult();
             cluster?.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>Each run reads its data again. A default file that cannot be read ends the start; a database or a further data set may be there later.</summary>
+    private static void CheckData(NodeOptions options, HostLog log, bool hasTrainer)
+    {
+        foreach (NamedDataSet set in options.DataSets.Where(set => set.Data.Source == DataSource.Csv && !Path.Exists(set.Data.Csv.PathIn(null))))
+        {
+            log.Say(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that choose it are declined until there is");
+        }
+
+        DataOptions data = options.Federation.Data;
+        if (options.HasDefaultDataSet && !hasTrainer && RunData.FollowsSchema(options))
+        {
+            _ = data.Source switch
+            {
+                DataSource.Csv => Table.Open(data.Csv.PathIn(null), data.Csv.Table),
+                DataSource.Pictures => (object)RunData.Open(options, DataRequest.None, label: null, hasTrainer: false),
+                _ => null,
+            };
+        }
+    }
+
+    private static SiteLog OpenSiteLog(string state)
+    {
+        try
+        {
+            return SiteLog.Open(state);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new MalformedInputException(SiteLog.PathIn(state), $"{error.Message.TrimEnd('.')}. A node records there what leaves its site, and does not start without it.");
         }
     }
 }

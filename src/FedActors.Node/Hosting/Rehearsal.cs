@@ -7,7 +7,7 @@ namespace FedActors.Node.Hosting;
 /// are there; on a machine that they share they would otherwise all compile at that moment. It changes nothing, and a failure costs only time.
 /// </summary>
 /// <param name="isMasked">Whether the run masks updates.</param>
-internal sealed class Rehearsal(NodeOptions node, SiteKit kit, HostLog log, StopRequest stop, PeerTransport transport, Table table, bool isMasked)
+internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
 {
     // A run of this name is never led, so that no seed takes the node in for it.
     private const string Name = "rehearsal";
@@ -55,7 +55,7 @@ internal sealed class Rehearsal(NodeOptions node, SiteKit kit, HostLog log, Stop
         }
         catch (Exception error)
         {
-            log.Say(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}", ("reason", error.Message));
+            node.Log.Say(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}", ("reason", error.Message));
         }
     }
 
@@ -66,8 +66,9 @@ internal sealed class Rehearsal(NodeOptions node, SiteKit kit, HostLog log, Stop
 
         // Nothing of the site's: a seed that took the node in all the same would learn nothing from it.
         var task = new NodeTask(new SyntheticTrainer(1), ModelShape.Flat(1));
-        NodeOptions own = node with { State = Path.Combine(node.State, Name), ExitWhenRunEnds = false };
-        NodeHost.RunOnce(own, task, kit, silent, stop, transport, Name, over: Task.Delay(DialMax, _ending.Token));
+        NodeOptions own = node.Options with { State = Path.Combine(node.Options.State, Name), ExitWhenRunEnds = false };
+        var run = new HostedRun(Name) { Over = Task.Delay(DialMax, _ending.Token) };
+        NodeHost.RunOnce(node with { Options = own, Log = silent }, task, new SingleRunGate(null), run);
         Directory.Delete(own.State, recursive: true);
     }
 
@@ -79,10 +80,10 @@ internal sealed class Rehearsal(NodeOptions node, SiteKit kit, HostLog log, Stop
             table.Read(schema);
         }
 
-        byte[] brief = JsonSerializer.SerializeToUtf8Bytes(new RunBrief(Name, RunStage.Train) { Schema = schema, Model = ModelTerms.Of(node.Federation.Model) }, AgreementJson.Default.RunBrief);
+        byte[] brief = JsonSerializer.SerializeToUtf8Bytes(new RunBrief(Name, RunStage.Train) { Schema = schema, Model = ModelTerms.Of(node.Options.Federation.Model) }, AgreementJson.Default.RunBrief);
         JsonSerializer.Deserialize(brief, AgreementJson.Default.RunBrief);
 
-        string directory = Path.Combine(node.State, Name);
+        string directory = Path.Combine(node.Options.State, Name);
         var updates = new FileFinishedUpdates(Path.Combine(directory, "finished"), Name, _ => { });
         float[] values = [0, 1];
         updates.Save(new FinishedUpdate(new RoundNumber(1), default, 1, new LocalTraining(), new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), 1, 1, 1, null, null))));
@@ -94,8 +95,8 @@ internal sealed class Rehearsal(NodeOptions node, SiteKit kit, HostLog log, Stop
 
         FederationOptions run = FederationReader.ReadText(isMasked ? $"{Play}\n{Masked}" : Play, Name);
         InProcessFederation.Run(run, FederatedTaskFactory.Create(run), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), _ending.Token);
-        log.Say(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
+        node.Log.Say(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
     }
 
-    private Schema OwnSchema() => SchemaFit.Of(table.Profile, node.Federation.Data.Csv.Table);
+    private Schema OwnSchema() => SchemaFit.Of(table.Profile, table.Options);
 }

@@ -1,226 +1,276 @@
 namespace FedActors.Node.Hosting;
 
 /// <summary>
-/// A node with a table or pictures of its own, from run to run: it says what they are like, takes part in adding up columns, and trains on rows that are read as the run's schema
-/// says. Seeds of earlier releases know none of this: there it trains on its columns by position, as it always did.
+/// A node with tables or pictures of its own, from run to run: it decides on the run, describes its data, takes part in adding up columns, and trains
+/// on rows that are read as the run's schema says. Seeds of the first release know none of this: there it trains on its columns by position.
 /// </summary>
-/// <param name="table">Its table; null where it has pictures.</param>
-/// <param name="pictures">How it would read its pictures by itself; null where it has a table.</param>
-internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log, StopRequest stop, PeerTransport transport, Table? table, Schema? pictures)
+internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITrainer? trainer)
 {
-    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), SayAgain = TimeSpan.FromSeconds(30), TryAgain = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10), MisfitPatience = TimeSpan.FromSeconds(3);
 
-    private readonly ClientId _number = kit.Identity.Client!.Value;
-    private string? _said;
-    private bool _hasSummed, _hasServed;
-    private (string Run, long At)? _passedOver;
-    private (string Run, ScoreCounts? Scores) _judged = ("", null);
+    // A site that reads for longer says so, or a run that has enough other sites would begin without it.
+    private static readonly TimeSpan ReadQuietly = TimeSpan.FromMilliseconds(40);
+
+    private readonly SiteExit _exit = node.Exit;
+    private readonly HostLog _log = node.Log;
+    private readonly StopRequest _stop = node.Stop;
+    private SiteRun? _described, _withoutSums;
+    private Rehearsal? _rehearsal;
+    private bool _hasSummed, _hasServed, _hasDeclined;
+    private (SiteRun Part, string Flaw, long At)? _misfit;
+    private (SiteRun? Part, ScoreCounts? Scores) _judged;
     private int _judgedIn;
-    private long _saidAt;
+    private HostExit? _end;
 
     public HostExit Run()
     {
-        var seeds = new SeedClient(transport, options.Seeds);
-        int known = -1;
-        byte[]? telling = null;
-        string? toldIn = null;
-        Rehearsal? rehearsal = null;
-        while (!stop.IsRequested)
+        try
         {
-            RunBrief? brief;
-            try
+            for (RunBrief? brief = null; !_stop.IsRequested && _end is null;)
             {
-                brief = Ask(seeds, telling, known);
-            }
-            catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
-            {
-                log.Say(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
-                return NodeHost.Run(options, NodeTask.Create(options, _number), kit, log, stop, transport);
-            }
-
-            telling = null;
-            if (brief is null)
-            {
-                stop.Wait(AskAgain);
-                known = -1;
-                continue;
-            }
-
-            known = brief.Version;
-            if (_passedOver is { } passed && passed.Run == brief.Run && brief.Stage != RunStage.Ended && TimeProvider.System.GetElapsedTime(passed.At) < TryAgain)
-            {
-                continue;
-            }
-
-            SayDetail(brief);
-            HostExit? exit = null;
-            if (brief.Stage is RunStage.Sum or RunStage.Train)
-            {
-                rehearsal?.End();
-            }
-
-            try
-            {
-                switch (brief.Stage)
+                brief = brief is null ? Await(token => _exit.AskAsync(-1, token)) : Follow(brief);
+                if (brief is null && _end is null)
                 {
-                    // Seeds of earlier releases may know only what an earlier process of this node has said.
-                    case RunStage.Describe or RunStage.Wait when toldIn != brief.Run || brief.Stage == RunStage.Describe:
-                        (telling, toldIn) = (Described(), brief.Run);
-                        break;
-                    case RunStage.Wait when rehearsal is null && table is not null:
-                        rehearsal = new Rehearsal(options, kit, log, stop, transport, table, brief.IsMasked);
-                        rehearsal.Begin();
-                        break;
-                    case RunStage.Sum when MayGiveSums && table is not null: exit = Sum(seeds, brief, table); break;
-                    case RunStage.Train: exit = Train(seeds, brief); break;
-                    default: (exit, telling) = End(brief); break;
+                    _stop.Wait(AskAgain);
                 }
-            }
-            catch (MalformedInputException error)
-            {
-                MisfitReport.Tell(seeds, table?.Profile, options.Federation.Data.Csv.Table.Label!, brief.Schema, options.Rules.Metrics.Allows(SiteMetrics.Columns));
-                if (!_hasServed)
-                {
-                    throw;
-                }
-
-                // The run has changed, and not this node's settings: the next one may fit again.
-                _passedOver = (brief.Run, TimeProvider.System.GetTimestamp());
-                Say("passed-over", $"run {brief.Run} is passed over: {error.Message}");
-            }
-
-            if (exit is { } code)
-            {
-                return code;
             }
         }
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound && node.Options.HasDefaultDataSet)
+        {
+            _log.Say(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
+            return SessionFollower.Run(node, admission, trainer, TaskOf(node.Options));
+        }
 
-        return Stopped();
+        return _end ?? Stopped();
     }
 
-    private bool MayGiveSums => options.Rules.Metrics.Allows(SiteMetrics.Columns) && options.Rules.Metrics.Allows(SiteMetrics.ColumnSums) && options.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None;
-
-    /// <summary>What this site's policy lets out of its table; null says that nothing is told.</summary>
-    private byte[] Described()
+    /// <summary>Does what a brief asks, and gives the next one; null if no seed answers.</summary>
+    private RunBrief? Follow(RunBrief brief)
     {
-        TableOptions said = options.Federation.Data.Csv.Table;
-        if (table is not null && !said.IsRegression)
+        // That the run has ended, the session has said.
+        if (brief is { Detail: { } detail, Stage: not RunStage.Ended })
+        {
+            _exit.Warn("columns", brief.IsRefused ? $"nothing is trained yet: {detail}" : detail);
+        }
+
+        if (brief.Stage is RunStage.Ended or RunStage.Judge or RunStage.AddScores)
+        {
+            return Finish(brief);
+        }
+
+        if (brief.Stage is RunStage.Sum or RunStage.Train)
+        {
+            _rehearsal?.End();
+        }
+
+        SiteRun part = Consider(brief);
+        if (Objection(part) is { } objection)
+        {
+            // Seeds of earlier releases would take a decision for a description of the table.
+            (_described, _hasDeclined) = (null, part.Description is not null);
+            RunBrief? next = _hasDeclined ? Await(token => _exit.TellAsync(objection, part, token)) : Next(brief);
+            _stop.Wait(next?.Version == brief.Version ? AskAgain : TimeSpan.Zero);
+            return next;
+        }
+
+        if (_hasDeclined)
+        {
+            _hasDeclined = false;
+            return Await(token => _exit.TellAsync(part.Decision(), part, token));
+        }
+
+        try
+        {
+            return TakePart(brief, part);
+        }
+        catch (MalformedInputException error)
+        {
+            Misfit(brief, part, error);
+            return brief;
+        }
+    }
+
+    private SiteRun Consider(RunBrief brief)
+    {
+        RunDescription? description = brief.Description is { } said && said.Covers(brief.Run) ? said : null;
+        Task<SiteRun> reading = Task.Run(() => admission.Consider(description?.Run ?? SumsRun.RunOf(brief.Run) ?? brief.Run, description));
+        for (TimeSpan wait = ReadQuietly; description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0; wait = AskAgain)
+        {
+            _hasDeclined = true;
+            Await(token => _exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, token));
+        }
+
+        return reading.GetAwaiter().GetResult();
+    }
+
+    /// <summary>Why the site does not take part at present; null if it does.</summary>
+    private SiteDecision? Objection(SiteRun part)
+    {
+        if (_misfit is var (failed, flaw, at) && failed == part)
+        {
+            if (TimeProvider.System.GetElapsedTime(at) >= TryAgain)
+            {
+                // The file may have been corrected.
+                admission.Dispose();
+            }
+
+            return new SiteDecision { Decision = Acceptance.Declined, Flaw = flaw };
+        }
+
+        return part.Decision() is { Decision: not Acceptance.Accepted } decision ? decision : null;
+    }
+
+    private RunBrief? TakePart(RunBrief brief, SiteRun part)
+    {
+        switch (brief.Stage)
+        {
+            // Seeds of earlier releases may know only what an earlier process of this node has said.
+            case RunStage.Describe:
+            case RunStage.Wait when _described != part:
+                return Describe(part);
+            case RunStage.Wait when _rehearsal is null && part.Data?.Rows is { } rows:
+                _rehearsal = new Rehearsal(node, rows.Table, brief.IsMasked);
+                _rehearsal.Begin();
+                break;
+            case RunStage.Sum when SiteExit.GivesSums(part) && _withoutSums != part:
+                Sum(brief, part);
+                if (_withoutSums == part)
+                {
+                    return Describe(part);
+                }
+
+                return Now();
+            case RunStage.Train:
+                Train(brief, part);
+                return part.IsAccepted ? Next(brief) : Now();
+        }
+
+        return Next(brief);
+    }
+
+    private RunBrief? Describe(SiteRun part)
+    {
+        if (part.Data?.Rows?.Table is { Options: { IsRegression: false } said } table)
         {
             SchemaFit.RequireClasses(table.Profile, SchemaFit.Require(table.Profile, said.Label!), said);
         }
 
-        SiteTable? told = !options.Rules.Metrics.Allows(SiteMetrics.Columns) ? null
-            : pictures is not null ? SiteTable.Of(pictures) : SiteTable.Of(table!.Profile, said.Label!, said.IsRegression, said.Key) with { GivesSums = MayGiveSums };
-        if (told is null)
+        if (!part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
-            log.Say(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads its table by what the other sites agree on. Add columns, and column-sums for its part in means and deviations.");
+            _log.Say(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads its table by what the other sites agree on. Add columns, and column-sums for its part in means and deviations.");
         }
 
-        return JsonSerializer.SerializeToUtf8Bytes(told, AgreementJson.Default.SiteTable!);
+        _described = part;
+        return Await(token => _exit.DescribeAsync(part, withSums: _withoutSums != part, token));
     }
 
-    private (HostExit? Exit, byte[]? Telling) End(RunBrief brief)
+    private RunBrief? Finish(RunBrief brief)
     {
-        if (brief.Stage == RunStage.Ended && options.ExitWhenRunEnds)
+        (SiteRun? part, ScoreCounts? scores) = _judged.Part?.Run == (ScoresRun.Of(brief.Run)?.Run ?? brief.Run) ? _judged : default;
+        switch (brief.Stage)
         {
-            stop.Ask(brief.Detail ?? "the run has ended", HostExit.Done);
+            case RunStage.Judge when _judgedIn != brief.Version:
+                _judgedIn = brief.Version;
+                return Await(token => _exit.TellJudgedAsync(part, scores, token));
+            case RunStage.AddScores when scores is not null && part!.IsAccepted:
+                (NodeTask task, SumRelease release) = SiteExit.TestScores(part, scores);
+                NodeOptions own = ForSums(part, ScoresTrainer.Kind, ScoresRun.NamesFor) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
+                _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Sum = release }).Exit;
+                break;
+            case RunStage.Ended:
+                admission.End();
+                if (node.Options.ExitWhenRunEnds)
+                {
+                    _stop.Ask(brief.Detail ?? "the run has ended", HostExit.Done);
+                }
+
+                break;
         }
 
-        return brief.Stage == RunStage.AddScores && _judged.Scores is { } scores ? (AddScores(brief, scores), null)
-            : (null, brief.Stage == RunStage.Judge && _judgedIn != brief.Version ? Judged(brief) : null);
-    }
-
-    /// <summary>What of the last model's answers here can be added up; nothing of how good they are.</summary>
-    private byte[] Judged(RunBrief brief)
-    {
-        ScoreCounts? scores = options.Rules.Metrics.Allows(SiteMetrics.TestScores) && _judged.Run == brief.Run ? _judged.Scores : null;
-        (_judged, _judgedIn) = ((brief.Run, scores), brief.Version);
-        return JsonSerializer.SerializeToUtf8Bytes(new JudgedModel(scores?.Classes ?? 0, scores?.Outputs ?? 0), AgreementJson.Default.JudgedModel);
-    }
-
-    /// <summary>Takes part in adding up how good a run's last model is; the end of the run is the end of this.</summary>
-    private HostExit? AddScores(RunBrief brief, ScoreCounts scores)
-    {
-        var task = new NodeTask(new ScoresTrainer(scores, options.Rules.Metrics.Allows(SiteMetrics.TestAccuracy)), ModelShape.Flat(ScoreDigits.LengthFor(scores.Classes, scores.Outputs)));
-        NodeOptions own = ForSums(ScoresTrainer.Kind, ScoresRun.NamesFor) with { ExitWhenRunEnds = options.ExitWhenRunEnds };
-        return NodeHost.RunOnce(own, task, kit, log, stop, transport, brief.Run, over: new TaskCompletionSource().Task).Exit;
+        return Next(brief);
     }
 
     /// <summary>This node where it adds up and does not train. Its policy speaks of runs that train; what stands beside them is added up under the same rules.</summary>
-    private NodeOptions ForSums(string trainerKind, Func<string, string> namesFor) => options with
+    private static NodeOptions ForSums(SiteRun part, string trainerKind, Func<string, string> namesFor)
     {
-        Federation = options.Federation with { TrainerKind = trainerKind },
-        State = Path.Combine(options.State, trainerKind),
-        ExitWhenRunEnds = false,
-        Rules = options.Rules with { Policy = options.Rules.Policy is { } policy
-            ? policy with { Runs = [.. policy.Runs, .. policy.Runs.Select(namesFor)], Models = [], Dimensions = [], RoundsPerDay = null, ClipMax = null } : null },
-    };
+        NodeOptions options = part.Options;
+        SitePolicy? policy = options.Rules.Policy is { } own
+            ? own with { Runs = [.. own.Runs, .. own.Runs.Select(namesFor)], Models = [], Dimensions = [], RoundsPerDay = null, ClipMax = null } : null;
+        return options with
+        {
+            Federation = options.Federation with { TrainerKind = trainerKind },
+            State = Path.Combine(options.State, trainerKind),
+            ExitWhenRunEnds = false,
+            Rules = options.Rules with { Policy = policy },
+        };
+    }
 
     /// <summary>Takes part in adding up columns until the seed wants something else.</summary>
-    private HostExit? Sum(SeedClient seeds, RunBrief brief, Table table)
+    private void Sum(RunBrief brief, SiteRun part)
     {
-        var layout = new ColumnLayout(new SchemaDraft(AsHere(brief.Schema!), brief.RowsUnit));
-        var task = new NodeTask(new SumsTrainer(layout, table.ProfileBy(brief.Schema!)), ModelShape.Flat(layout.Length));
-        NodeOptions own = ForSums(SumsTrainer.Kind, SumsRun.NamesFor);
+        (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit));
         using var watching = new CancellationTokenSource();
         Task over = Task.Run(async () =>
         {
-            while (!watching.IsCancellationRequested && await AskAsync(seeds, null, brief.Version, watching.Token) is not { Stage: not RunStage.Sum })
+            while (!watching.IsCancellationRequested
+                && (await _exit.AskAsync(brief.Version, watching.Token) is not { } next || (next.Stage == RunStage.Sum && next.Run == brief.Run)))
             {
                 await Task.Delay(10, watching.Token);
             }
         });
-        HostExit? exit = NodeHost.RunOnce(own, task, kit, log, stop, transport, brief.Run, over).Exit;
+        var run = new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) };
+        _end = NodeHost.RunOnce(node with { Options = ForSums(part, SumsTrainer.Kind, SumsRun.NamesFor) }, task, new SingleRunGate(part), run).Exit;
         watching.Cancel();
-        _hasSummed = exit is null;
-        return exit;
+        (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
     }
 
-    private HostExit? Train(SeedClient seeds, RunBrief brief)
+    private void Train(RunBrief brief, SiteRun part)
     {
-        FederationOptions federation = options.Federation;
-        Schema? agreed = table is null || brief.Schema is null ? brief.Schema : AsHere(brief.Schema);
-        Schema? schema = brief.IsUnscaled && agreed is not null ? OwnScale.Of(agreed, table!.ProfileBy(agreed)) : agreed;
         if (_hasSummed)
         {
             _hasSummed = false;
-            log.Say(LogLevel.Info, "columns", brief.IsUnscaled ? "the columns could not be added up: numbers are scaled by this node's own rows" : "the columns of all sites are added up; the run begins");
+            _log.Say(LogLevel.Info, "columns", brief.IsUnscaled ? "the columns could not be added up: numbers are scaled by this node's own rows" : "the columns of all sites are added up; the run begins");
         }
 
-        if (schema is null && table is not null)
-        {
-            log.Say(LogLevel.Info, "columns", "the run has no schema: columns are taken by position, and scaled by this node's own rows");
-        }
-
-        foreach (string doubt in schema is null || table is null || brief.IsUnscaled ? [] : UnitDoubt.Of(schema, table.ProfileBy(schema)).Take(5))
-        {
-            log.Say(LogLevel.Warning, "columns", doubt);
-        }
-
-        NodeOptions own = options with
-        {
-            Federation = federation with
-            {
-                Data = federation.Data with { AgreedSchema = schema },
-                Model = schema is not null && brief.Model is { } model ? model.Over(federation.Model) : federation.Model,
-            },
-        };
-        (HostExit? exit, ScoreCounts? scores) = NodeHost.RunOnce(
-            own, NodeTask.Create(own, _number), kit, log, stop, transport, brief.Run,
-            judged: () => seeds.BriefAsync(JsonSerializer.SerializeToUtf8Bytes(new JudgedModel(0, 0), AgreementJson.Default.JudgedModel), -1, AgreementJson.Default.RunBrief, CancellationToken.None),
-            hasServed: _hasServed);
-        (_judged, _hasServed) = ((brief.Run, scores), true);
-        return exit;
+        NodeOptions own = LocalSchema.ForTraining(brief, part, _log);
+        var run = new HostedRun(brief.Run) { HasServed = _hasServed, Judged = () => _exit.TellJudgedAsync(null, null, CancellationToken.None) };
+        (_end, ScoreCounts? scores) = NodeHost.RunOnce(node with { Options = own }, TaskOf(own), new SingleRunGate(part), run);
+        (_judged, _hasServed) = ((part, scores), true);
     }
 
-    /// <summary>What is predicted may have another name here than at most sites.</summary>
-    private Schema AsHere(Schema agreed) => agreed with { Label = agreed.Label with { Name = options.Federation.Data.Csv.Table.Label! } };
+    /// <summary>A node whose own file fits no run ends. One that has served, or whose data the run has chosen, stays for the next run.</summary>
+    private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
+    {
+        string flaw = LocalSchema.WhyMisfit(brief.Schema, part, error);
+        if (!_hasServed && node.Options.DataSets.Count == 0 && part.Description?.Data.IsEmpty != false && part.Approval is null)
+        {
+            using var patience = new CancellationTokenSource(MisfitPatience);
+            string fix = part.Data?.Pictures is null ? "the file or data.csv" : "them or data.pictures";
+            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{flaw}. Correct {fix} there, and start the node again" }, part, patience.Token);
 
-    private RunBrief? Ask(SeedClient seeds, byte[]? telling, int known)
+            // The node's own log has the error in any case.
+            told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
+            throw error;
+        }
+
+        _misfit = (part, flaw, TimeProvider.System.GetTimestamp());
+        _exit.Warn("passed-over", $"run {part.Run} is passed over: {error.Message}");
+    }
+
+    private NodeTask TaskOf(NodeOptions options) =>
+        trainer is not null && options.State == node.Options.State ? NodeTask.Of(options, trainer) : NodeTask.Create(options, node.Kit.Identity.Client!.Value);
+
+    /// <summary>Waits a moment for a brief that differs from that one.</summary>
+    private RunBrief? Next(RunBrief brief) => _end is null ? Await(token => _exit.AskAsync(brief.Version, token)) : null;
+
+    /// <summary>The present brief. No brief has version 0, and -1 would say that this process has just started.</summary>
+    private RunBrief? Now() => _end is null ? Await(token => _exit.AskAsync(0, token)) : null;
+
+    private RunBrief? Await(Func<CancellationToken, Task<RunBrief?>> ask)
     {
         using var cancellation = new CancellationTokenSource();
-        Task<RunBrief?> asking = AskAsync(seeds, telling, telling is null ? known : -1, cancellation.Token);
-        if (Task.WaitAny(stop.Requested, asking) == 0)
+        Task<RunBrief?> asking = ask(cancellation.Token);
+        if (Task.WaitAny(_stop.Requested, asking) == 0)
         {
             cancellation.Cancel();
             return null;
@@ -229,56 +279,12 @@ internal sealed class RunFollower(NodeOptions options, SiteKit kit, HostLog log,
         return asking.GetAwaiter().GetResult();
     }
 
-    /// <summary>What the leading seed wants; null where none can be asked now.</summary>
-    private async Task<RunBrief?> AskAsync(SeedClient seeds, byte[]? telling, int known, CancellationToken cancellation)
-    {
-        try
-        {
-            RunBrief brief = await seeds.BriefAsync(telling, known, AgreementJson.Default.RunBrief, cancellation);
-            transport.Contact.Answered();
-            return brief;
-        }
-        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound)
-        {
-            throw;
-        }
-        catch (Exception) when (cancellation.IsCancellationRequested)
-        {
-            return null;
-        }
-        catch (Exception error) when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
-        {
-            transport.Contact.Missed(null, error.Message);
-            Say("not-connected", error.Message);
-            return null;
-        }
-    }
-
-    private void SayDetail(RunBrief brief)
-    {
-        // That the run has ended, the session has said.
-        if (brief is { Detail: { } detail, Stage: not RunStage.Ended })
-        {
-            Say("columns", brief.IsRefused ? $"nothing is trained yet: {detail}" : detail);
-        }
-    }
-
-    /// <summary>The same trouble is told again only after a while.</summary>
-    private void Say(string word, string what)
-    {
-        if (what != _said || TimeProvider.System.GetElapsedTime(_saidAt) >= SayAgain)
-        {
-            (_said, _saidAt) = (what, TimeProvider.System.GetTimestamp());
-            log.Say(LogLevel.Warning, word, what, ("reason", what));
-        }
-    }
-
     private HostExit Stopped()
     {
-        (string reason, HostExit exit) = stop.Wait();
-        log.Say(exit == HostExit.Done ? LogLevel.Info : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
-        transport.Cluster?.Leave(TimeSpan.FromSeconds(1));
-        log.Say(LogLevel.Info, "stopped", "stopped");
+        (string reason, HostExit exit) = _stop.Wait();
+        _log.Say(exit == HostExit.Done ? LogLevel.Info : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
+        _exit.LeaveCluster(TimeSpan.FromSeconds(1));
+        _log.Say(LogLevel.Info, "stopped", "stopped");
         return exit;
     }
 }

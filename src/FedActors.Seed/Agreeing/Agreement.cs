@@ -12,6 +12,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     private readonly CancellationTokenSource _stopping = new();
 
     private readonly SemaphoreSlim _heard = new(0);
+    private int _restarts;
 
     /// <summary>Begins; what is to be done is told to the ports.</summary>
     public void Begin() => _ = Task.Run(async () =>
@@ -44,6 +45,15 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         }
 
         desk.Heard = () => _heard.Release();
+        while (!await AgreeAsync())
+        {
+            _restarts++;
+        }
+    }
+
+    /// <returns>False if a site has pulled out of the sums. The others then begin again, so that it has no part in their schema or scales.</returns>
+    private async Task<bool> AgreeAsync()
+    {
         ports.Gather();
         (IReadOnlyList<ReportedTable> sites, SchemaDraft? draft) = await GatherAsync();
         if (draft is null ? !sites.Any(site => site.ReadsSchema) : draft.Schema.Picture is not null)
@@ -59,7 +69,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
                     + "Add columns and column-sums to node.policy.metrics, or write data.schema into the run's file"
                 : "no site has a table; data are taken by position, as data.declared describes them");
             Train(null, isUnscaled: false);
-            return;
+            return true;
         }
 
         SayDraft(sites, draft);
@@ -67,14 +77,17 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         {
             // There is nothing to add up.
             Train(draft.Schema, isUnscaled: false);
-            return;
+            return true;
         }
 
-        if (!sites.Any(site => site.Table is { GivesSums: true }))
+        int giving = sites.Count(site => site.Table is { GivesSums: true });
+        if (giving < Math.Max(1, QuorumChange.MaskedMin(run.Run)))
         {
-            log.Say(LogLevel.Warning, "columns", "no site gives sums over its rows: each scales numbers by its own, and the model is worse where sites differ. Allow column-sums in node.policy.metrics, or write data.schema.");
+            log.Say(LogLevel.Warning, "columns", $"{(giving == 0 ? "no site gives sums over its rows" : "too few sites give sums over their rows to mask them")}: each scales numbers "
+                + "by its own, and the model is worse where sites differ. A site gives them if it has node.policy.cell-min rows and allows column-sums in "
+                + "node.policy.metrics. Otherwise write data.schema with means and deviations.");
             Train(draft.Schema, isUnscaled: true);
-            return;
+            return true;
         }
 
         Schema complete;
@@ -82,14 +95,20 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         {
             complete = await SumAsync(sites, draft);
         }
+        catch (SiteDeclinedException error)
+        {
+            log.Say(LogLevel.Warning, "columns", $"the sites agree on their columns again: {error.Message}", ("reason", error.Message));
+            return false;
+        }
         catch (Exception error) when (!_stopping.IsCancellationRequested)
         {
             log.Say(LogLevel.Error, "columns", $"columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.", ("reason", error.Message));
             Train(draft.Schema, isUnscaled: true);
-            return;
+            return true;
         }
 
         Train(complete, isUnscaled: false);
+        return true;
     }
 
     /// <summary>Waits for the sites, and until what they have goes together.</summary>
@@ -110,6 +129,11 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
             {
                 ports.Wait(new RunNotice.TablesMissing(sites.Count, needed, uploadsMin > membersMin, [.. desk.Misfits.Take(5)]));
             }
+            else if (desk.Decisions.Any(Acceptance.Considering) || (desk.Decisions.Any(Acceptance.Waiting) && needed == 1 && ports.IsQuorumGiven?.Invoke() != true))
+            {
+                // A run that does not say how many sites it needs begins with all that are there, and a site that has yet to decide is there.
+                ports.Wait(new RunNotice.DecisionsPending(sites.Count));
+            }
             else if (quiet <= TimeSpan.Zero)
             {
                 try
@@ -121,7 +145,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
                 }
                 catch (AgreementException error) when (error.Message == said)
                 {
-                    // Known, and not mended yet.
+                    ports.Wait(new RunNotice.TablesDiffer(said));
                 }
                 catch (AgreementException error)
                 {
@@ -138,15 +162,16 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
 
     private async Task<Schema> SumAsync(IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
     {
-        int wanted = sites.Count(site => site.Table is { GivesSums: true });
-        FederationOptions sums = SumsRun.For(run, draft, epoch, wanted);
+        ReportedTable[] giving = [.. sites.Where(site => site.Table is { GivesSums: true })];
+        int wanted = giving.Length, cellMin = giving.Max(site => site.Table!.CellMin ?? DataSetRules.CellMinDefault);
+        FederationOptions sums = SumsRun.For(run, draft, epoch, wanted, _restarts) with { CellMin = cellMin };
         ports.Wait(new RunNotice.ColumnsAreAdded());
 
         // Sites open masked sums that start from the same model only twice: what the second round finds of tables that have not changed is known.
         bool isRepeated = sums.Run.Encryption is not null && ports.IsRepeated(sums);
-        ModelVector? vector = isRepeated && await SumAsync(sums with { Run = sums.Run with { RoundsMax = 1 } }, draft) is var first ? ports.SumsBefore(sums, first) : null;
-        vector ??= ports.Read(sums, AddingRun.TaskOf(sums).Shape, await SumAsync(sums, draft)) ?? throw new IOException("the sums are not in the store");
-        FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), vector.Values);
+        ModelVector? vector = isRepeated && await SumAsync(sums with { Run = sums.Run with { RoundsMax = 1 } }, draft, giving) is var first ? ports.SumsBefore(sums, first) : null;
+        vector ??= ports.Read(sums, AddingRun.TaskOf(sums).Shape, await SumAsync(sums, draft, giving)) ?? throw new IOException("the sums are not in the store");
+        FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), vector.Values, cellMin);
         int counted = ports.Counted(sums);
         log.Say(counted < wanted ? LogLevel.Warning : LogLevel.Info, "columns", $"{found.Rows} rows of {(counted < wanted ? $"{counted} of {wanted}" : "all")} sites are counted{(counted < wanted ? ", because others were not in time" : "")}; "
             + "numbers are scaled by their means and deviations", ("rows", found.Rows), ("run", sums.Name));
@@ -154,11 +179,25 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     }
 
     /// <summary>Leads the run that adds up columns, and gives the model that it ends with.</summary>
-    private async Task<Sha256Digest> SumAsync(FederationOptions sums, SchemaDraft draft)
+    /// <exception cref="SiteDeclinedException">One of the sites does not take part any longer.</exception>
+    private async Task<Sha256Digest> SumAsync(FederationOptions sums, SchemaDraft draft, ReportedTable[] giving)
     {
-        Task<RunEnd> ending = ports.Sum(sums, AddingRun.TaskOf(sums));
+        string? byPolicy = null;
+        Task<RunEnd> ending = ports.Sum(sums, AddingRun.TaskOf(sums), reason => byPolicy = reason.Contains("policy: ", StringComparison.Ordinal) ? reason : byPolicy);
         desk.Tell(new RunBrief(sums.Name, RunStage.Sum) { Schema = draft.Schema, RowsUnit = draft.RowsUnit });
-        RunEnd end = await ending.WaitAsync(SumMax, time, _stopping.Token);
+        for (long began = time.GetTimestamp(); !ending.IsCompleted && time.GetElapsedTime(began) < SumMax && desk.AllGiveSums(giving);)
+        {
+            await Task.WhenAny(ending, Task.Delay(QuietOfSeveral, time, _stopping.Token));
+            _stopping.Token.ThrowIfCancellationRequested();
+        }
+
+        // Nodes of earlier releases say that they refuse a run only when they are given a task.
+        if (ending is not { IsCompletedSuccessfully: true, Result.Reason: RunEndReason.RoundsDone } && (byPolicy is not null || !desk.AllGiveSums(giving)))
+        {
+            throw new SiteDeclinedException(byPolicy ?? "a site has withdrawn while they were added up");
+        }
+
+        RunEnd end = await ending.WaitAsync(TimeSpan.Zero, time, _stopping.Token);
         return end.Reason == RunEndReason.RoundsDone ? end.Model : throw new IOException($"adding up columns has ended early: {end.Detail}");
     }
 
@@ -198,6 +237,9 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     }
 }
 
+/// <summary>A site has pulled out while columns were added up.</summary>
+internal sealed class SiteDeclinedException(string message) : Exception(message);
+
 internal sealed record AgreementPorts
 {
     /// <summary>A run as the store knows it, and how many rounds of it are committed; null where it is new.</summary>
@@ -206,8 +248,8 @@ internal sealed record AgreementPorts
     /// <summary>Sends nodes that want to train away until the sites have said what their tables are like.</summary>
     public required Action Gather { get; init; }
 
-    /// <summary>Leads the run that adds up columns; completes with its end.</summary>
-    public required Func<FederationOptions, SeedTask, Task<RunEnd>> Sum { get; init; }
+    /// <summary>Leads the run that adds up columns; completes with its end. The last argument is told why each attempt has failed.</summary>
+    public required Func<FederationOptions, SeedTask, Action<string>?, Task<RunEnd>> Sum { get; init; }
 
     public required Func<FederationOptions, ModelShape, Sha256Digest, ModelVector?> Read { get; init; }
 
@@ -230,4 +272,7 @@ internal sealed record AgreementPorts
 
     /// <summary>How many sites the run waits for now, which an operator can change; null takes the run's own numbers.</summary>
     public Func<(int MembersMin, int UploadsMin)>? Quorum { get; init; }
+
+    /// <summary>Whether an operator has said with how many sites the run continues.</summary>
+    public Func<bool>? IsQuorumGiven { get; init; }
 }

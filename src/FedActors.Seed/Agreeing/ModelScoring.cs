@@ -30,7 +30,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
                 return;
             }
 
-            string? flaw = judged.Distinct().Count() > 1 ? "the sites' models do not tell the same classes"
+            string? flaw = judged.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1 ? "the sites' models do not tell the same classes"
                 : judged.Count < run.Run.UploadsMin ? $"only {Figures.Count(judged.Count, "site")} can say it, and run.uploads-min is {run.Run.UploadsMin}"
                 : judged.Count > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites can say it" : null;
             if (flaw is not null)
@@ -75,9 +75,10 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
 
     private async Task<PublishedScores> AddAsync(IReadOnlyList<JudgedModel> judged, CancellationToken cancellation)
     {
-        FederationOptions scores = ScoresRun.For(run, round, epoch, judged[0].Classes, judged[0].Outputs, judged.Count);
+        FederationOptions scores = ScoresRun.For(run, round, epoch, judged[0].Classes, judged[0].Outputs, judged.Count,
+            judged.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
         SeedTask task = AddingRun.TaskOf(scores);
-        Task<RunEnd> ending = ports.Sum(scores, task);
+        Task<RunEnd> ending = ports.Sum(scores, task, null);
         desk.Tell(new RunBrief(scores.Name, RunStage.AddScores));
         RunEnd end = await ending.WaitAsync(AddMax, time, cancellation);
         return end.Reason == RunEndReason.RoundsDone && ports.Read(scores, task.Shape, end.Model) is { } sums && ScoreDigits.Read(sums.Values) is { } found

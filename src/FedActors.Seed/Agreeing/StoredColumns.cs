@@ -14,7 +14,7 @@ internal static class StoredColumns
             if (OptionsOf(sums) is { Data.AgreedSchema: { } draft } options && RecordOf(store, sums.RunId, 1) is { } first
                 && (SumsOf(store, sums) ?? SumsBefore(options, first.NextModel, known, store)) is { } vector)
             {
-                return FederationStatistics.Of(new ColumnLayout(new SchemaDraft(draft, options.Run.ExamplesMax)), vector.Values) with { Sites = SitesOf(store, sums.RunId) };
+                return FederationStatistics.Of(new ColumnLayout(new SchemaDraft(draft, options.Run.ExamplesMax)), vector.Values, options.CellMin) with { Sites = SitesOf(store, sums.RunId) };
             }
         }
 

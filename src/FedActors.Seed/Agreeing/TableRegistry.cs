@@ -20,6 +20,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RunBrief? _brief;
     private int _version;
+    private (RunDescription Description, Sha256Digest Digest)? _described;
+
+    public SiteDecisions Decisions { get; } = new(time);
+
+    /// <summary>The digest of the description that briefs carry; null before the first run.</summary>
+    public Sha256Digest? DescriptionDigest => _gate.Read(() => _described?.Digest);
 
     public Action? Heard { get; set; }
 
@@ -65,6 +71,30 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
     }
 
+    /// <summary>From now on the briefs of that run carry this description, on which sites decide.</summary>
+    public void Describe(RunDescription description)
+    {
+        Sha256Digest digest = description.Digest();
+        lock (_gate)
+        {
+            if (digest == _described?.Digest)
+            {
+                return;
+            }
+
+            _described = (description, digest);
+            Decisions.Clear();
+            if (_brief is { } brief && description.Covers(brief.Run))
+            {
+                Tell(brief);
+            }
+        }
+    }
+
+    /// <summary>Whether all of these sites still offer their column sums.</summary>
+    public bool AllGiveSums(IEnumerable<ReportedTable> sites) =>
+        _gate.Read(() => _told.Values.Where(told => told.Table is { GivesSums: true }).Select(told => told.Site).ToHashSet()).IsSupersetOf(sites.Select(site => site.Site));
+
     /// <summary>Whether no run has begun with what sites have said.</summary>
     private bool IsOpen => _brief is null or { Stage: RunStage.Wait or RunStage.Ended };
 
@@ -74,7 +104,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         TaskCompletionSource news;
         lock (_gate)
         {
-            _brief = brief is null ? null : brief with { Version = ++_version };
+            RunDescription? description = _described?.Description is { } known && brief is not null && known.Covers(brief.Run) ? known : null;
+            _brief = brief is null ? null : brief with { Version = ++_version, Description = description };
             news = _news;
             _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
@@ -110,7 +141,22 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public async Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation)
     {
         ClientId client = node.Client!.Value;
-        if (said is not null && JudgedModelOf(said) is { } judged)
+        if (said is not null && Read(said, AgreementJson.Default.SiteDecision) is { Decision: { } decision } position)
+        {
+            Decisions.Hear(node, decision, position.Flaw);
+            if (decision is Acceptance.Waiting or Acceptance.Declined)
+            {
+                // What the site has described no longer counts.
+                _gate.Read(() => _told.Remove(client));
+            }
+
+            Heard?.Invoke();
+
+            // Nodes without a table decide too, and are not waited for at the end of a run.
+            return Answer(_gate.Read(() => _brief));
+        }
+
+        if (said is not null && Read(said, AgreementJson.Default.JudgedModel) is { } judged)
         {
             lock (_gate)
             {
@@ -125,7 +171,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             string? flaw;
             try
             {
-                flaw = JsonSerializer.Deserialize(said, AgreementJson.Default.TableMisfit)?.Flaw;
+                flaw = JsonSerializer.Deserialize(said, AgreementJson.Default.SiteDecision)?.Flaw;
                 table = flaw is null ? JsonSerializer.Deserialize(said, AgreementJson.Default.SiteTable) : null;
             }
             catch (JsonException error)
@@ -153,20 +199,22 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             Forget(client);
         }
 
-        return await BriefAsync(client, node.Name, after, cancellation) is { } brief
-            ? (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null)
-            : (null, NotLeading());
+        return Answer(await BriefAsync(client, node.Name, after, cancellation));
     }
 
-    private static JudgedModel? JudgedModelOf(byte[] said)
+    private (byte[]? Answer, Problem? Problem) Answer(RunBrief? brief) =>
+        brief is null ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
+
+    /// <summary>Null if the node has said something of another kind.</summary>
+    private static T? Read<T>(byte[] said, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type)
+        where T : class
     {
         try
         {
-            return JsonSerializer.Deserialize(said, AgreementJson.Default.JudgedModel);
+            return JsonSerializer.Deserialize(said, type);
         }
         catch (JsonException)
         {
-            // A table, then.
             return null;
         }
     }

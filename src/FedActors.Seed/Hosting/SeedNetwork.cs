@@ -20,6 +20,7 @@ internal sealed partial class SeedNetwork : IDisposable
         {
             MisfitReport = (node, flaw) => log.Say(LogLevel.Warning, "columns", $"{node} has ended: {flaw}", ("node", node), ("reason", flaw)),
         };
+        Tables.Decisions.Changed = (node, sentence) => log.Say(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
         ServerLimits limits = options.Limits;
         _metrics = new NetworkMetrics();
         _blobs = new BlobEndpoint(store, _metrics);
@@ -89,6 +90,7 @@ internal sealed partial class SeedNetwork : IDisposable
             Receipts = led.Receipts,
             MembersMin = run.MembersMin,
             Refusal = ScoresRun.Of(run.RunId) is not null ? Tables.RefusalOfScores : SumsRun.RunOf(run.RunId) is null ? null : Tables.RefusalOf,
+            Description = () => Tables.DescriptionDigest,
             Shape = shape,
             Compression = run.Local.Compression,
             IsMasked = run.Encryption is not null,

@@ -48,6 +48,12 @@ internal sealed class SeedStanding
     /// <summary>The present run.</summary>
     public string RunId => _runId;
 
+    /// <summary>Whether an operator has set how many sites the present run waits for.</summary>
+    public bool IsQuorumGiven { get; private set; }
+
+    /// <summary>Gives a sentence for each site that has not accepted the present run.</summary>
+    public Func<IReadOnlyList<string>>? Undecided { get; set; }
+
     /// <summary>How many sites the present run waits for, with operators' changes.</summary>
     public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_run.MembersMin, _run.UploadsMin));
 
@@ -63,7 +69,7 @@ internal sealed class SeedStanding
         {
             (_runId, _roundsMax, _run, _privacy, _needed) = (run.RunId, run.RoundsMax, run, run.Privacy, null);
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
-            _members = _members is null ? null : 0;
+            (_members, IsQuorumGiven) = (_members is null ? null : 0, false);
             (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
             Spending = run.Local.ExamplePrivacy is { } noise ? new Page.ExampleSpending(run.Local, noise) : null;
             SitesHidden = run.Encryption is not null ? "masked" : run.WithholdsLosses ? "private" : null;
@@ -118,6 +124,7 @@ internal sealed class SeedStanding
         {
             RunOptions before = _run;
             _run = runId == _runId ? quorum.ApplyTo(_run) : _run;
+            IsQuorumGiven |= runId == _runId && quorum.MembersMin is not null;
             return _run != before;
         }
     }
@@ -248,6 +255,7 @@ internal sealed class SeedStanding
     public SeedStatus Status(
         string seed, string software, DateTimeOffset startedAt, int sessions, string storeKind, IEnumerable<Alarm> alarms, IReadOnlyList<NodeObjection>? objections = null, Func<ClientId, string?>? nameOf = null)
     {
+        IReadOnlyList<string> undecided = Undecided?.Invoke() ?? [];
         lock (_gate)
         {
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
@@ -256,8 +264,14 @@ internal sealed class SeedStanding
             bool lacksNodes = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing or RunNotice.MasksNeedMore;
             RunNotice? notice = lacksNodes ? WhyMissing(_notice!, objections ?? [], nameOf) : _notice;
             string? cause = lacksNodes ? $"{notice!.Cause}{WhoHasLeft(nameOf)}" : notice?.Cause;
-            string? next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice
-                ? $"{notice!.Next}. If they stay away: {advice}" : notice?.Next;
+            string? next = notice?.Next;
+            if (undecided.Count > 0 && _end is null)
+            {
+                cause = string.Join(". ", undecided.Prepend(cause).OfType<string>());
+                next = _notice?.SitesPresent is null ? next : RunNotice.AskTheSites;
+            }
+
+            next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ? $"{next}. If they stay away: {advice}" : next;
 
             // Between taking the lead and reading the journal it is not known how far the run is, and nothing is told rather than something wrong.
             RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, cause, _metrics?.MeasuredOn)

@@ -131,6 +131,15 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
             return null;
         }
 
+        if (SumsRun.RunOf(run) is not null || ScoresRun.Of(run) is not null)
+        {
+            problem = new Problem(
+                409, Reasons.BadSettings,
+                $"Run {run} holds raw totals, which may have small cells. `fedactors data statistics` and `fedactors centres` show what may be published.",
+                Retryable: false);
+            return null;
+        }
+
         IRoundJournal journal = Journal();
         RoundRecord? last = round is null ? journal.Last(run) : null;
         if (last?.Best is { } best)

@@ -43,6 +43,7 @@ internal sealed class RunSequence
     {
         (_options, _network, _standing, _exports, _log, _stop, _above, _run) = (options, network, standing, exports, log, stop, above, options.Federation);
         _lines = LinesOf(_run);
+        standing.Undecided = network.Tables.Decisions.Sentences;
         _aggregators = aggregators with
         {
             QuorumOf = QuorumOf,
@@ -129,6 +130,7 @@ internal sealed class RunSequence
     private void Begin(FederationOptions run, SeedTask? task, RunBrief? brief = null)
     {
         Present(run);
+        Describe(run);
         _agreement?.Dispose();
         (_agreement, _ledRun) = (null, null);
         if (brief is null && run.SitesAgreeOnColumns)
@@ -144,6 +146,10 @@ internal sealed class RunSequence
         Start(_aggregators with { Federation = run, Task = task ?? FederatedTaskFactory.CreateForSeed(run) });
         _network.Tables.Tell(brief ?? new RunBrief(run.Name, RunStage.Train) { Schema = run.Data.Schema, Model = ModelTerms.Of(run.Model), Rounds = run.Run.RoundsMax, Settings = ChangedSettings.ForRegions(run) });
     }
+
+    /// <summary>Tells the sites what the run asks and promises, with the quorum that is in force.</summary>
+    private void Describe(FederationOptions run) =>
+        _network.Tables.Describe(RunDescription.Of(_above is null ? run : run with { Run = RegionCentres.Asking(_options, run.Run) }));
 
     /// <summary>Makes a run the one that status, log and exporters describe, under the lock.</summary>
     private void Present(FederationOptions run)
@@ -203,6 +209,10 @@ internal sealed class RunSequence
             _log.Say(LogLevel.Warning, "quorum",
                 $"run {run.RunId} continues with {change}, as an operator has set; it began with {new QuorumChange(run.MembersMin, run.UploadsMin)}",
                 ("run", run.RunId), ("membersMin", change.MembersMin), ("uploadsMin", change.UploadsMin));
+            if (change.UploadsMin is not null)
+            {
+                Describe(_run with { Run = change.ApplyTo(_run.Run) });
+            }
         }
 
         return change;
@@ -370,6 +380,7 @@ internal sealed class RunSequence
     {
         Wait = _standing.Wait,
         Quorum = () => _standing.Quorum,
+        IsQuorumGiven = () => _standing.IsQuorumGiven,
         Known = run => _aggregators.Store.Runs.All().FirstOrDefault(known => known.RunId == run) is { } known
             ? (known, _aggregators.Store.LastEntry(run)?.Round.Value ?? 0) : null,
         Gather = () =>
@@ -378,11 +389,16 @@ internal sealed class RunSequence
             {
                 if (_leading is not null && _epoch == epoch)
                 {
+                    if (_ledRun is { } led && SumsRun.RunOf(led) is not null)
+                    {
+                        _led?.StepDown("the sites agree on their columns again");
+                    }
+
                     _network.Sessions.StepDown(new Refusal(Reasons.ColumnsFirst, "the sites agree on the columns of their tables first; connect again.", Retryable: true, RetryAfterMilliseconds: 300));
                 }
             }
         },
-        Sum = (sums, task) =>
+        Sum = (sums, task, hearFailure) =>
         {
             var ended = new TaskCompletionSource<RunEnd>(TaskCreationOptions.RunContinuationsAsynchronously);
             StartIn(epoch, _aggregators with
@@ -396,6 +412,7 @@ internal sealed class RunSequence
                     {
                         var notice = new RunNotice.ColumnsNotAdded(_network.WithNames(failed.Reason));
                         _standing.Wait(notice);
+                        hearFailure?.Invoke(notice.Reason);
                         _log.Say(failed.Attempt == 1 ? LogLevel.Warning : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
                     }
                 },

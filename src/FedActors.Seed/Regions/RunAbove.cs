@@ -181,7 +181,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
             Name = brief.Run,
             Run = RegionOptions.Of(own.Run) with { RunId = brief.Run, RoundsMax = brief.Rounds ?? own.Run.RoundsMax },
             Model = brief.Model?.Over(own.Model) ?? own.Model,
-            Data = own.Data with { AgreedSchema = brief.Schema },
+            Data = own.Data with { AgreedSchema = brief.Schema, Request = brief.Description?.Data ?? own.Data.Request },
         };
     }
 

@@ -1,5 +1,3 @@
-using FedActors.Core.Clients;
-using FedActors.Core.Identity;
 using FedActors.Federation.Agreement;
 using FedActors.Learning.Tables;
 
@@ -54,28 +52,9 @@ public sealed class ColumnSumsTests
 
     private static FederationStatistics AddUp(TableProfile[] sites, out Schema draft)
     {
-        SchemaDraft agreed = new SchemaMerge([.. sites.Index().Select(site => ($"site-{site.Index}", SiteTable.Of(site.Item, "y", isValue: false, key: null)))]).Run();
-        draft = agreed.Schema;
-        var layout = new ColumnLayout(agreed);
-        var sums = new float[layout.Length];
-        for (int round = 1; round <= ColumnLayout.Rounds; round++)
-        {
-            var next = (float[])sums.Clone();
-            foreach (TableProfile site in sites)
-            {
-                var update = new float[layout.Length];
-                Assert.IsType<TrainingOutcome.Trained>(new SumsTrainer(layout, site).Train(
-                    new TrainingTask(1, new RoundNumber(round), new ClientId(0), new LocalTraining()), sums, update, TestContext.Current.CancellationToken));
-                for (int i = 0; i < next.Length; i++)
-                {
-                    next[i] -= update[i];
-                }
-            }
-
-            sums = next;
-        }
-
-        return FederationStatistics.Of(layout, sums);
+        var agreed = new AgreedColumns(sites, cellMin: 1, isMasked: false);
+        draft = agreed.Draft.Schema;
+        return agreed.Statistics;
     }
 
     private static TableProfile Profile(double[] years, double[] incomes)

@@ -231,7 +231,7 @@ public sealed class SchemaMergeTests
     {
         using var directory = new TemporaryDirectory();
         File.WriteAllText(directory["a.csv"], text);
-        return SiteTable.Of(Learning.Tables.Table.Open(directory["a.csv"], new TableOptions { Label = "y" }).Profile, "y", isValue: false, key: null);
+        return SiteTable.Of(Learning.Tables.Table.Open(directory["a.csv"], new TableOptions { Label = "y" }).Profile, new TableOptions { Label = "y" }, cellMin: 1);
     }
 
     private static SiteColumn Words(string name, params string[] words) => new(name, ColumnKind.Category) { Words = words };

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Core.Identity;
 using FedActors.Federation.Agreement;
+using FedActors.Federation.Sites;
 using FedActors.Learning.Tables;
 using FedActors.Network.Identity;
 using FedActors.Seed.Agreeing;
@@ -68,7 +69,7 @@ public sealed class TableDeskTests
         var said = new List<string>();
         _desk.MisfitReport = (node, flaw) => said.Add($"{node}: {flaw}");
         _desk.Gather(new RunBrief("run", RunStage.Wait));
-        await Tell(Ben, JsonSerializer.SerializeToUtf8Bytes(new TableMisfit { Flaw = "its file has no column \"outcome\"" }, AgreementJson.Default.TableMisfit));
+        await Tell(Ben, JsonSerializer.SerializeToUtf8Bytes(new SiteDecision { Flaw = "its file has no column \"outcome\"" }, AgreementJson.Default.SiteDecision));
         Assert.Equal(["ben: its file has no column \"outcome\""], said);
         Assert.Equal(said, _desk.Misfits);
         Assert.Empty(_desk.Present);

@@ -1,7 +1,7 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Exit;
 
-/// <summary>Keeps in the node's own log why training has failed: the message of an exception may quote a row.</summary>
-/// <param name="tellsReasons">Whether the reasons that the trainer gives by itself may leave the site; they may name a loss.</param>
+/// <summary>Keeps in the node's own log why training has failed: a trainer's reason may quote a row.</summary>
+/// <param name="tellsReasons">Whether the reasons that the trainer gives by itself may leave the site. Its exceptions never do.</param>
 internal sealed class QuietTrainer(ITrainer trainer, HostLog log, bool tellsReasons) : ITrainer
 {
     public long Examples => trainer.Examples;
@@ -24,6 +24,11 @@ internal sealed class QuietTrainer(ITrainer trainer, HostLog log, bool tellsReas
     private TrainingOutcome.Failed Withhold(TrainingTask task, string reason)
     {
         log.Say(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
-        return new TrainingOutcome.Failed($"Training of {task.Client} in round {task.Round} failed; the node's own log says why.");
+
+        // Only the operator can fix this one.
+        string what = $"Training of {task.Client} in round {task.Round}";
+        return new TrainingOutcome.Failed(reason.StartsWith($"{what} diverged", StringComparison.Ordinal)
+            ? $"{what} diverged. Lower the learning rate ({task.Local.LearningRate} now); the node's own log says more."
+            : $"{what} failed; the node's own log says why.");
     }
 }

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Exit;
 
 /// <summary>Where a run trains only some tensors, each node needs the others: one that lacks the file in <c>model.from</c> takes it from the seeds.</summary>
 internal static class FirstModelFetch

@@ -1,0 +1,91 @@
+namespace FedActors.Federation.DataSets;
+
+/// <summary>
+/// Remembers which rows of a data set each run has used, as files of fingerprints. Two answers over nearly the same rows would reveal the few rows
+/// in which they differ.
+/// </summary>
+internal sealed class RowHistory(string directory, int cellMin)
+{
+    private const string Extension = ".rows";
+
+    /// <summary>
+    /// The rows that a run may use; null if its filter must be refused. If only the data have changed since an earlier run with the same filter, a
+    /// few rows are left out instead: new ones until there are enough, or further ones beside those that were removed or edited.
+    /// </summary>
+    /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
+    public ulong[]? Usable(ulong[] fingerprints, string? filter)
+    {
+        ulong[] rows = [.. fingerprints.Order()];
+        if (rows.Length < cellMin)
+        {
+            // Without a filter this is a small site, which trains and reports nothing.
+            return filter is null ? rows : null;
+        }
+
+        Answer[] earlier = Answers();
+        Answer[] sameFilter = [.. earlier.Where(answer => answer.Filter == DigestOf(filter))];
+        while (!IsAmong(rows, earlier) && Near(rows, sameFilter).Select(answer => answer.Read()).FirstOrDefault(other => HasDrifted(rows, other)) is { } before)
+        {
+            int removed = CountMissing(before, rows);
+            rows = removed == 0 ? before : [.. rows.Except(rows.Intersect(before).Take(cellMin - removed))];
+        }
+
+        return IsAmong(rows, earlier) || (rows.Length < cellMin ? filter is null : !IsolatesFew(rows, earlier)) ? rows : null;
+    }
+
+    /// <summary>Notes durably that a run uses these rows.</summary>
+    public void Add(ulong[] fingerprints, string? filter)
+    {
+        ulong[] rows = [.. fingerprints.Order()];
+        string path = Path.Combine(directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{Extension}");
+        if (rows.Length >= cellMin && !File.Exists(path))
+        {
+            Directory.CreateDirectory(directory);
+            DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(rows.AsSpan())));
+        }
+    }
+
+    private bool HasDrifted(ulong[] rows, ulong[] before) => SmallCells.IsSmall(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
+
+    private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
+
+    /// <summary>Whether the rows differ in a few from an earlier answer, or from the sum or difference of two.</summary>
+    private bool IsolatesFew(ulong[] rows, Answer[] earlier)
+    {
+        // A row counts twice at most in what is left, so that the sizes rule out nearly all pairs without reading them.
+        bool IsClose(long size) => Math.Abs(size) < 2L * cellMin;
+        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => SmallCells.IsSmall(CountLeft(whole, part, otherPart), cellMin);
+        Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows)];
+        return Near(rows, distinct).Any(answer => LeavesFew(rows, answer.Read(), []))
+            || distinct.Any(one => distinct.Where(other => other != one).Any(other =>
+                (IsClose((long)rows.Length - one.Count - other.Count) && LeavesFew(rows, one.Read(), other.Read()))
+                || (IsClose((long)one.Count - rows.Length - other.Count) && LeavesFew(one.Read(), rows, other.Read()))));
+    }
+
+    /// <summary>How many rows do not cancel when two parts are subtracted from a whole. All are sorted.</summary>
+    private static int CountLeft(ulong[] whole, ulong[] part, ulong[] otherPart)
+    {
+        static int Has(ulong[] rows, ulong row) => Array.BinarySearch(rows, row) >= 0 ? 1 : 0;
+        return whole.Count(row => Has(part, row) + Has(otherPart, row) != 1) + CountMissing(part, whole)
+            + otherPart.Count(row => Has(whole, row) + Has(part, row) == 0);
+    }
+
+    private static int CountMissing(ulong[] rows, ulong[] sorted) => rows.Count(row => Array.BinarySearch(sorted, row) < 0);
+
+    private static bool IsAmong(ulong[] rows, Answer[] answers) => DigestOf(rows) is var digest && answers.Any(answer => answer.Rows == digest);
+
+    private static string DigestOf(ulong[] rows) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(rows.AsSpan())), 0, 16);
+
+    private static string DigestOf(string? filter) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(filter ?? "")), 0, 8);
+
+    private Answer[] Answers() => !Directory.Exists(directory) ? [] : [.. Directory.GetFiles(directory, $"*{Extension}").Order(StringComparer.Ordinal).Select(path =>
+        Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
+        && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
+            ? new Answer(path, count, rows, filter)
+            : throw new MalformedInputException(path, "this record of the rows that a run has used is damaged. Restore it, or delete it to forget that run."))];
+
+    private sealed record Answer(string Path, int Count, string Rows, string Filter)
+    {
+        public ulong[] Read() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(Path).AsSpan()).ToArray();
+    }
+}

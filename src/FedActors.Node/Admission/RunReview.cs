@@ -1,0 +1,134 @@
+namespace FedActors.Node.Admission;
+
+/// <summary>Examines a run for a site, in this order: data set, policy, data, approval, and earlier answers over nearly the same rows.</summary>
+/// <param name="hasTrainer">Whether a program's own trainer has the default data.</param>
+internal sealed class RunReview(NodeOptions node, string federation, Approvals approvals, HostLog log, bool hasTrainer)
+{
+    // Too few rows, none, and too small a difference share one sentence: telling them apart would answer a question about a few rows.
+    private const string FilterRefused = "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
+
+    public SiteRun Examine(string run, RunDescription? description)
+    {
+        string? name = description?.Data.Set;
+        if (node.WithDataSet(name) is not { } options)
+        {
+            string lacks = name is null ? "no default data set, and the run names none in data.set" : $"no data set named {name}";
+            return new(run, description, node) { Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets") };
+        }
+
+        if (JudgePolicy(options, run, description) is { } broken)
+        {
+            return new(run, description, options) { Refusal = new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}") };
+        }
+
+        (RunData? data, RunRefusal? ofRows) = (null, null);
+        try
+        {
+            data = Read(options, description, out ofRows);
+            return Decide(run, description, options, data, ofRows);
+        }
+        catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+        {
+            data?.Dispose();
+            return new(run, description, options) { Refusal = RefusalOf(error, options) };
+        }
+    }
+
+    private PolicyRefusal? JudgePolicy(NodeOptions options, string run, RunDescription? description)
+    {
+        DataSetRules rules = options.Rules;
+        if (description is null)
+        {
+            return rules.Approval == ApprovalMode.Manual
+                ? new PolicyRefusal("approval", $"run {run}: the seeds do not describe it, so nobody can approve it. They must be upgraded")
+                : rules.Policy?.JudgeName(run);
+        }
+
+        return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
+            ? new PolicyRefusal("example-privacy", $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max demands")
+            : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, NodeHost.OpenMemory(options, log));
+    }
+
+    /// <param name="ofRows">Why the filter fails. It depends on rows, so a site that approves by hand says it only after the approval.</param>
+    private RunData Read(NodeOptions options, RunDescription? description, out RunRefusal? ofRows)
+    {
+        DataRequest request = description?.Data ?? DataRequest.None with { Shuffled = true };
+        RunData Open(DataRequest asked) => RunData.Open(options, asked, description?.Schema?.Label, hasTrainer && options.State == node.State);
+        try
+        {
+            ofRows = null;
+            return Open(request);
+        }
+        catch (DataRequestException error) when (request.Where is not null && RunData.FollowsSchema(options) && options.Federation.Data.IsTable)
+        {
+            ofRows = error.SelectsNoRow ? new RunRefusal(FilterRefused, error.Message) { MayPass = true } : RefusalOf(error, options);
+            return Open(request with { Where = null });
+        }
+    }
+
+    private SiteRun Decide(string run, RunDescription? description, NodeOptions options, RunData data, RunRefusal? ofRows)
+    {
+        DataSetRules rules = options.Rules;
+        SiteRequest? request = description is null ? null : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
+        Func<Verdict?>? approval = null;
+        if (rules.Approval == ApprovalMode.Manual)
+        {
+            approvals.Submit(request!);
+            Sha256Digest digest = request!.Digest();
+            approval = () => approvals.DecisionOn(digest)?.Verdict;
+            if (approval() != Verdict.Approved)
+            {
+                data.Dispose();
+                return new(run, description, options) { Request = request, Approval = approval };
+            }
+        }
+
+        Action? remember = null;
+        RunRefusal? refusal = ofRows ?? (data.Rows is null || rules.CellMin == 1 ? null : GuardDifferences(options, description?.Data.Where, data, out remember));
+        return new(run, description, options)
+        {
+            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, BeforeFirstUpdate = remember,
+        };
+    }
+
+    private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out Action? remember)
+    {
+        (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
+        var history = new RowHistory(Path.Combine(options.State, "answered-rows"), cellMin);
+        ulong[] selected = data.Rows!.Fingerprints;
+        if (history.Usable(selected, filter) is not { } usable)
+        {
+            remember = null;
+            string why = selected.Length < cellMin ? $"are fewer than {cellMin}" : $"differ by fewer than {cellMin} from those that earlier runs have used";
+            return new RunRefusal(FilterRefused, $"its {Figures.Count(selected.Length, "row")} {why} (node.policy.cell-min), so its results would reveal single rows")
+            {
+                MayPass = true,
+            };
+        }
+
+        if (usable.Length < selected.Length)
+        {
+            log.Say(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: since an earlier run fewer than {cellMin} rows "
+                + "have changed (node.policy.cell-min), and the difference between the two runs would reveal them. They are used once more rows have changed");
+        }
+
+        data.Keep(usable);
+        remember = () => history.Add(usable, filter);
+        return null;
+    }
+
+    private SiteRequest RequestOf(RunDescription description, DataSetRules rules, Table? table, bool hasRows) => new(
+        federation, description, description.Data.Set ?? SiteRequest.DefaultDataSet, rules.CellMin, rules.Metrics.Allowed)
+    {
+        Label = table?.Options.Label,
+        Columns = table is null ? null : [.. SiteTable.Offered(table.Profile, table.Options).Select(column => column.Name)
+            .Where(name => description.Schema is not { IsPart: false } written || written.Columns.Any(column => Wording.Key(column.Name) == Wording.Key(name)))
+            .Order(StringComparer.Ordinal)],
+        Rows = hasRows ? table?.Profile.Rows : null,
+    };
+
+    private static RunRefusal RefusalOf(Exception error, NodeOptions options) => new(
+        error is DataRequestException misfit && options.Rules.Metrics.Allows(SiteMetrics.Columns) ? misfit.ForOperator.TrimEnd('.')
+            : "its data cannot be read for this run, and its own log says why",
+        error.Message.TrimEnd('.')) { MayPass = true };
+}

@@ -1,0 +1,65 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>The gate of a node that needs no schema: it dials at once, and examines whichever run the seed welcomes it to.</summary>
+/// <param name="rereads">Whether the gate closes when the next run comes, so that the node reads its data again.</param>
+internal sealed class EveryRunGate(RunAdmission admission, SiteExit exit, bool rereads) : RunGate
+{
+    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), DialAgain = TimeSpan.FromSeconds(5);
+
+    private SiteRun? _examined;
+
+    public override async Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation)
+    {
+        exit.Welcomer = seed;
+        if (rereads && Part is { } served && served.Run != terms.RunId)
+        {
+            Close();
+            return false;
+        }
+
+        RunDescription? description = terms.Description is null ? null
+            : _examined?.DescriptionDigest == terms.Description ? _examined.Description
+            : (await exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, cancellation))?.Description;
+        if (description?.Digest() != terms.Description || (description is not null && description.Run != terms.RunId))
+        {
+            // The run has changed since the welcome, or no seed answers.
+            _examined = null;
+            return false;
+        }
+
+        _examined = admission.Consider(terms.RunId, description);
+        if (!_examined.IsAccepted)
+        {
+            return false;
+        }
+
+        Part = _examined;
+        return true;
+    }
+
+    public override async Task WaitAsync(CancellationToken cancellation)
+    {
+        if (Closed.IsCompleted || _examined is not { Description: { } description } part)
+        {
+            await Task.Delay(Closed.IsCompleted ? Timeout.InfiniteTimeSpan : _examined is null ? AskAgain : DialAgain, cancellation);
+            return;
+        }
+
+        for (bool isAccepted = false; !isAccepted; await Task.Delay(AskAgain, cancellation))
+        {
+            part = _examined = admission.Consider(part.Run, description);
+            SiteDecision decision = part.Decision();
+            isAccepted = decision.Decision == Acceptance.Accepted;
+            RunBrief? brief = await exit.TellAsync(decision, part, cancellation);
+            if (brief is { Stage: RunStage.Ended })
+            {
+                admission.End();
+            }
+
+            if (brief is null or { Stage: RunStage.Ended } || brief.Description?.Digest() != part.DescriptionDigest)
+            {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,190 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>
+/// The part of the <see cref="SiteExit"/> that stands between a client and its session. It checks each task against what the site has accepted,
+/// filters each message, and logs both.
+/// </summary>
+internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
+    : IClientPort, IInbox<ClientInput>, IAsyncDisposable
+{
+    private volatile ClientMessage.TrainTask? _task;
+
+    // What was logged last of each kind: the client repeats itself until it is answered.
+    private (SiteRun? Part, TaskKey Key, string? Reason) _answered;
+    private (SiteRun? Part, TaskKey Key, Sha256Digest Body) _uploaded;
+    private (SiteRun? Part, TaskKey Key, SecAggStage Stage) _secured;
+    private (SiteRun? Part, long Examples) _greeted;
+
+    /// <summary>What the site allows beside updates, for as many rows as it has.</summary>
+    public MetricsPolicy Metrics => metrics;
+
+    /// <summary>Gets what passes from the seed.</summary>
+    public IInbox<ClientInput>? Client { get; set; }
+
+    public void Start(IInbox<ClientInput> client)
+    {
+        Client = client;
+        link.Start(this);
+    }
+
+    /// <summary>Takes what comes from the seed.</summary>
+    public TellResult Tell(ClientInput message)
+    {
+        if (message is ClientInput.FromAggregator { Message: ClientMessage.TrainTask task })
+        {
+            if (Admitted() is not { } part)
+            {
+                return TellResult.Accepted;
+            }
+
+            if (Violation(part, task) is { } violation)
+            {
+                Refuse(part, task, violation);
+                return TellResult.Accepted;
+            }
+
+            _task = task;
+        }
+
+        return Client!.Tell(message);
+    }
+
+    public void Send(AggregatorMessage message)
+    {
+        AggregatorMessage filtered = Outbound.Of(message, metrics);
+        if (link.Terms is not null && Admitted() is { } part && Record(part, filtered))
+        {
+            link.Send(filtered);
+        }
+    }
+
+    public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
+    {
+        if (Admitted() is { } part && (update.IsHidden || sum is not { NeedsMasks: true }) && Record(part, key, Outbound.Of(update.Note, metrics), update))
+        {
+            link.Upload(key, update, replyTo);
+        }
+        else
+        {
+            replyTo.Tell(new ClientInput.UploadFailed(key, "the site does not release the update"));
+        }
+    }
+
+    public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo) => link.Fetch(key, model, replyTo);
+
+    public void Cancel(TaskKey key) => link.Cancel(key);
+
+    /// <summary>A model that is still here from the last task; null if it is not.</summary>
+    public ModelVector? Held(Sha256Digest model) => link.Held(model);
+
+    public Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) => link.ModelAsync(model, cancellation);
+
+    /// <summary>Asks which model a run exports.</summary>
+    public Task<ModelPlace> PlaceAsync(string run, CancellationToken cancellation) => exit.ModelAsync(run, link.Seeds, cancellation);
+
+    /// <summary>Reports how good a model of the run of that task is here.</summary>
+    public Task ReportAsync(ClientMessage.TrainTask asked, CentreReport found, CancellationToken cancellation) =>
+        gate.Part is { } part && part.Run == asked.Terms?.RunId
+            ? exit.ReportAsync(part, metrics.Within(asked.MayBeTold), found, link.Seeds, cancellation) : Task.CompletedTask;
+
+    public async ValueTask DisposeAsync()
+    {
+        await link.DisposeAsync();
+        exit.Record(null);
+    }
+
+    /// <summary>The session's run while the site accepts it. Once it does not, the session ends.</summary>
+    private SiteRun? Admitted()
+    {
+        if (gate.Part is { IsAccepted: true } part)
+        {
+            return part;
+        }
+
+        if (link.Interrupt())
+        {
+            Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from it")));
+        }
+
+        return null;
+    }
+
+    /// <summary>The policy judges each task in any case; a description is binding where a person has approved it.</summary>
+    private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
+        sum is { NeedsMasks: true } && task.Masked is null ? "it asks for an unmasked sum"
+        : part.Approval is null ? null : part.Description!.Violation(task);
+
+    private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
+    {
+        const string Reason = "policy: approval";
+        exit.Warn("trouble", $"policy, rule approval: the task of round {task.Key.Round} is refused, because {violation}, which the site has not accepted.");
+        exit.Record(Request(part, task.Key, "declined", $"the task is outside what the site has accepted: {violation}"));
+        link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
+
+        // If the run's description has changed, the next welcome says so.
+        if (link.Interrupt())
+        {
+            Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("its tasks are not what this site has accepted")));
+        }
+    }
+
+    /// <returns>Whether the message may leave.</returns>
+    private bool Record(SiteRun part, AggregatorMessage message)
+    {
+        switch (message)
+        {
+            case AggregatorMessage.TaskAccepted accepted when _answered != (part, accepted.Key, null):
+                _answered = (part, accepted.Key, null);
+                exit.Note(Request(part, accepted.Key, "accepted", sum is null ? "train" : "add up"));
+                return true;
+            case AggregatorMessage.TaskDeclined declined when _answered != (part, declined.Key, declined.Reason):
+                _answered = (part, declined.Key, declined.Reason);
+                if (declined.Reason.StartsWith("policy: ", StringComparison.Ordinal))
+                {
+                    sum?.Decline();
+                }
+
+                return exit.Record(Request(part, declined.Key, "declined", $"told the seed: {declined.Reason}"));
+            case AggregatorMessage.Hello hello when _greeted != (part, hello.Examples):
+                bool isWritten = exit.Record(exit.Release(part, "presence", ReleaseText.Of(hello)));
+                _greeted = isWritten ? (part, hello.Examples) : default;
+                return isWritten;
+            case AggregatorMessage.Hello:
+                return exit.Record(null);
+            case AggregatorMessage.Secured secured when _secured != (part, secured.Key, secured.Reply.Stage):
+                _secured = (part, secured.Key, secured.Reply.Stage);
+                exit.Note(exit.Release(part, "key-exchange", ReleaseText.Of(secured.Reply)) with { Round = secured.Key.Round.Value });
+                return true;
+            case AggregatorMessage.UpdateReady ready:
+                return Record(part, ready.Key, ready.Note, update: null);
+            default:
+                return true;
+        }
+    }
+
+    /// <param name="update">Null for an offer, whose body has left before or stays at the site for now.</param>
+    private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update)
+    {
+        if (_uploaded == (part, key, note.Body))
+        {
+            return true;
+        }
+
+        SiteLogEntry entry = exit.Release(part, sum?.Kind ?? "update", sum?.Summary ?? ReleaseText.Of(note)) with
+        {
+            Round = key.Round.Value,
+            Bytes = update?.BodyBytes,
+            Digest = update is null ? null : note.Body.ToString(),
+            Masked = update?.IsHidden,
+            Values = sum?.Values is { } values ? SiteExit.ElementOf(values) : null,
+        };
+        bool isWritten = exit.Record(entry, first: part.PrepareUpdate);
+        _uploaded = isWritten ? (part, key, note.Body) : default;
+        return isWritten;
+    }
+
+    private SiteLogEntry Request(SiteRun part, TaskKey key, string decision, string summary) => new(time.GetUtcNow(), SiteLogEvent.Request, "task", summary)
+    {
+        Run = part.Run, DataSet = part.DataSet, Round = key.Round.Value, Decision = decision, Digest = _task is { } task && task.Key == key ? task.Model.ToString() : null,
+    };
+}

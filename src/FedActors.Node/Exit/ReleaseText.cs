@@ -1,0 +1,26 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>The figures of session messages in words, for the site's log.</summary>
+internal static class ReleaseText
+{
+    public static string Of(AggregatorMessage.Hello hello) => $"joined with weight {hello.Examples}"
+        + (hello.Capabilities?.ExamplesPerClass is { } counts ? $", rows by class {string.Join(", ", counts)}" : "")
+        + "; heartbeats repeat this, with the machine's cores, memory and link speed";
+
+    public static string Of(UpdateNote note) => string.Concat(
+        $"weight {note.Examples}",
+        note.Steps > 0 ? $", {note.Steps} steps" : null,
+        note.TrainLoss is { } loss ? $", training loss {loss}" : null,
+        note.GlobalLoss is { } before ? $", loss of the received model {before}" : null,
+        note.GlobalAccuracy is { } accuracy ? $", accuracy of the received model {accuracy}" : null,
+        note.WithinClip is { } isWithin ? (isWithin ? ", within the clip bound" : ", clipped") : null,
+        note.Score is { } score ? $", test {score.By.Name()} {score.Value}" : null);
+
+    public static string Of(SecAggReply reply) => reply switch
+    {
+        SecAggReply.Keys => "public keys for this round's masks",
+        SecAggReply.Shares => "encrypted shares of the mask secrets, for other sites",
+        SecAggReply.Signature => "a signature of the list of sites in the sum",
+        _ => "shares that unmask the sum",
+    };
+}

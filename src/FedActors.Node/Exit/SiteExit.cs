@@ -1,0 +1,211 @@
+using System.Text.Json.Nodes;
+using System.Text.Json.Serialization.Metadata;
+
+namespace FedActors.Node.Exit;
+
+/// <summary>
+/// The one way from a node to the seeds. It lets nothing about the site's data out before the site has accepted the run, applies the policy and the
+/// disclosure threshold, and writes what leaves into the site's log first. Sessions go through its <see cref="ExitSession"/>s.
+/// </summary>
+internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, HostLog log, TimeProvider time)
+{
+    private static readonly TimeSpan SayAgain = TimeSpan.FromSeconds(30);
+
+    private readonly SeedClient _seeds = new(transport, seeds);
+    private (string? Text, long At) _trouble;
+    private (string Run, SiteDecision Decision)? _told;
+
+    /// <param name="sum">What the session's updates are if they are sums; null if it trains.</param>
+    /// <param name="examples">How many rows the site trains on.</param>
+    public ExitSession Open(NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) => new(
+        new NodeLink(options with { Gate = gate }, transport, observe), gate, sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
+
+    /// <summary>Asks what the leading seed wants; null if none answers now.</summary>
+    /// <param name="known">The version of the last answer; -1 for none.</param>
+    /// <exception cref="ProblemException">The seeds refuse this node, or are of a release that has no such question.</exception>
+    public Task<RunBrief?> AskAsync(int known, CancellationToken cancellation) => BriefAsync(null, known, cancellation);
+
+    /// <summary>Says where the site stands on a run that it does not take part in yet, and asks again.</summary>
+    public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
+    {
+        var told = new SiteDecision { Decision = decision.Decision, Flaw = decision.Flaw };
+        if (part is not null && told.Flaw is not null && _told != (part.Run, told))
+        {
+            _told = (part.Run, told);
+            Record(Release(part, "message", $"told the seed why the site does not take part: {told.Flaw}"));
+        }
+
+        return BriefAsync(JsonSerializer.SerializeToUtf8Bytes(told, AgreementJson.Default.SiteDecision), -1, cancellation);
+    }
+
+    /// <summary>Says which columns, categories and classes the site has, or that it does not say so, and asks again.</summary>
+    /// <param name="withSums">False if the site has declined to add up columns for this run.</param>
+    public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
+    {
+        SiteTable? table = DescriptionOf(part, withSums);
+        bool mayLeave = part.IsAccepted && (table is null || Record(Release(part, "columns", "names and types of columns, categories and classes") with
+        {
+            Values = JsonSerializer.SerializeToElement(table, AgreementJson.Default.SiteTable),
+        }, isDurable: true));
+        return mayLeave ? SendAsync(table!, AgreementJson.Default.SiteTable, cancellation) : Task.FromResult<RunBrief?>(null);
+    }
+
+    /// <summary>What a site may say of its data before a run; null for nothing.</summary>
+    public static SiteTable? DescriptionOf(SiteRun part, bool withSums = true)
+    {
+        DataSetRules rules = part.Rules;
+        if (!rules.Metrics.Allows(SiteMetrics.Columns) || part.Description is { AgreesOnColumns: false })
+        {
+            return null;
+        }
+
+        return part.Data is { Pictures: { } pictures } data ? SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin)
+            : part.Data?.Rows?.Table is not { } table ? null
+            : SiteTable.Of(table.Profile, table.Options, rules.CellMin) with { GivesSums = withSums && GivesSums(part) };
+    }
+
+    public static bool GivesSums(SiteRun part) => part.Data?.Rows?.Table.Profile.Rows >= part.Rules.CellMin
+        && part.Description is not { AgreesOnColumns: false } && part.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None
+        && part.Rules.Metrics.Allows(SiteMetrics.Columns | SiteMetrics.ColumnSums);
+
+    /// <summary>The site's part in the column statistics.</summary>
+    public static (NodeTask Task, SumRelease Release) ColumnSums(SiteRun part, SchemaDraft draft)
+    {
+        bool isMasked = part.Description?.Protection.IsMasked == true;
+        var layout = new ColumnLayout(draft);
+        var sums = new ColumnSums(layout, part.Data!.Rows!.Table.ProfileBy(draft.Schema), part.Rules.CellMin, isMasked);
+        var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
+        return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values }, ModelShape.Flat(layout.Length)), release);
+    }
+
+    /// <summary>The site's part in the masked sum of a run's test scores.</summary>
+    public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, ScoreCounts scores)
+    {
+        bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && scores.Examples >= part.Rules.CellMin;
+        var release = new SumRelease(ScoresKind, "counts of the model's answers on the test rows", needsMasks: true) { Values = Readable(scores) };
+        return (new NodeTask(new ScoresTrainer(scores, tellsStep), ModelShape.Flat(ScoreDigits.LengthFor(scores.Classes, scores.Outputs))), release);
+    }
+
+    /// <summary>Says that the run's model is evaluated here, and whether the site has scores to add up; nothing of how good they are.</summary>
+    public Task<RunBrief?> TellJudgedAsync(SiteRun? part, ScoreCounts? scores, CancellationToken cancellation)
+    {
+        bool hasScores = scores is not null && part is { IsAccepted: true }
+            && Record(Release(part, "message", "told the seed that the site has test scores for the masked sum"));
+        JudgedModel judged = hasScores ? new JudgedModel(scores!.Classes, scores.Outputs) { CellMin = part!.Rules.CellMin } : new JudgedModel(0, 0);
+        return SendAsync(judged, AgreementJson.Default.JudgedModel, cancellation);
+    }
+
+    /// <summary>Reports how good a model is on the site's test rows, as far as that may leave.</summary>
+    /// <param name="metrics">What the site and the run allow.</param>
+    public async Task ReportAsync(SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
+    {
+        CentreReport told = metrics.Release(ScoreDisclosure.Limit(found, metrics.CellMin), SystemRandomness.Instance);
+        JsonNode values = JsonSerializer.SerializeToNode(told, AdminJson.Default.CentreReport)!;
+        values["scores"] = told.Scores?.Open() is { } scores ? Readable(scores) : null;
+        SiteLogEntry entry = Release(part, "test-figures", $"how the model of round {told.Round} does on the test rows") with
+        {
+            Round = told.Round, Values = ElementOf(values),
+        };
+        if (!told.IsEmpty && part.IsAccepted && Record(entry))
+        {
+            await SeedsAt(known).ReportAsync(part.Run, told, cancellation);
+        }
+    }
+
+    /// <summary>Asks which model a run exports.</summary>
+    public Task<ModelPlace> ModelAsync(string run, IReadOnlyList<Uri> known, CancellationToken cancellation) =>
+        SeedsAt(known).ModelAsync(run, cancellation: cancellation);
+
+    public void LeaveCluster(TimeSpan patience) => transport.Cluster?.Leave(patience);
+
+    internal const string ScoresKind = "test-scores";
+
+    internal SiteLogEntry Release(SiteRun part, string kind, string summary) =>
+        new(time.GetUtcNow(), SiteLogEvent.Release, kind, summary) { Run = part.Run, DataSet = part.DataSet };
+
+    /// <summary>Writes an entry, or only those that wait; false if the log cannot be written, and nothing may leave.</summary>
+    internal bool Record(SiteLogEntry? entry, bool isDurable = false, Action? first = null)
+    {
+        try
+        {
+            first?.Invoke();
+            if (entry is null)
+            {
+                record.Flush();
+            }
+            else
+            {
+                record.Write(entry, isDurable);
+            }
+
+            return true;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            Warn("site-log", $"nothing leaves this site while its log cannot be written: {error.Message}");
+            return false;
+        }
+    }
+
+    /// <summary>Adds an entry that releases nothing; it is written with the next one.</summary>
+    internal void Note(SiteLogEntry entry) => record.Add(entry);
+
+    /// <summary>The same trouble is logged again only after a while.</summary>
+    internal void Warn(string happened, string text)
+    {
+        lock (_seeds)
+        {
+            if (text != _trouble.Text || time.GetElapsedTime(_trouble.At) >= SayAgain)
+            {
+                _trouble = (text, time.GetTimestamp());
+                log.Say(LogLevel.Warning, happened, text, ("reason", text));
+            }
+        }
+    }
+
+    internal static JsonElement ElementOf(JsonNode values) => JsonElement.Parse(values.ToJsonString());
+
+    /// <summary>The counts that are not 0: first the confusion matrix by true class, then the histograms of the model's confidence.</summary>
+    private static JsonObject Readable(ScoreCounts scores)
+    {
+        long[] sums = scores.Sums.ToArray();
+        int cells = scores.Classes * scores.Classes;
+        return new JsonObject
+        {
+            ["rows"] = scores.Examples,
+            ["confusion"] = cells == 0 ? null : new JsonArray([.. sums[..cells].Chunk(scores.Classes).Select(row => new JsonArray([.. row.Select(count => (JsonNode)count)]))]),
+            ["furtherSums"] = new JsonObject(sums.Index().Skip(cells).Where(each => each.Item != 0)
+                .Select(each => KeyValuePair.Create($"{each.Index - cells}", (JsonNode?)each.Item))),
+        };
+    }
+
+    private SeedClient SeedsAt(IReadOnlyList<Uri> known) => new(transport, [.. known.Select(seed => seed.ToString())]);
+
+    private Task<RunBrief?> SendAsync<T>(T value, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        BriefAsync(JsonSerializer.SerializeToUtf8Bytes(value, type), -1, cancellation);
+
+    private async Task<RunBrief?> BriefAsync(byte[]? body, int known, CancellationToken cancellation)
+    {
+        try
+        {
+            RunBrief brief = await Leader().BriefAsync(body, known, AgreementJson.Default.RunBrief, cancellation);
+            transport.Contact.Answered();
+            return brief;
+        }
+        catch (Exception error) when (cancellation.IsCancellationRequested && error is not ProblemException { Problem.Reason: Reasons.NotFound })
+        {
+            return null;
+        }
+        catch (Exception error) when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
+        {
+            transport.Contact.Missed(null, error.Message);
+            Warn("not-connected", error.Message);
+            return null;
+        }
+    }
+
+    /// <summary>The seed that welcomed the node last, which its own settings need not name; null before that.</summary>
+    internal Uri? Welcomer { get; set; }
+
+    private SeedClient Leader() => Welcomer is { } seed && !_seeds.Seeds.Contains(seed) ? SeedsAt([seed, .. _seeds.Seeds]) : _seeds;
+}

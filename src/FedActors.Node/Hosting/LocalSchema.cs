@@ -1,0 +1,95 @@
+namespace FedActors.Node.Hosting;
+
+/// <summary>Applies the schema and model of a run's brief to this site's data.</summary>
+internal static class LocalSchema
+{
+    private const int NamedMax = 5;
+
+    /// <summary>The run's schema with this site's name for the label, and with the classes that are too rare here to have been named.</summary>
+    /// <exception cref="DataRequestException">It uses a column that the site has not offered to the run.</exception>
+    public static Schema Of(Schema agreed, SiteRun part)
+    {
+        if (part.Data?.Rows is not { Table: var table } rows)
+        {
+            return agreed;
+        }
+
+        var classes = new WordPlaces(agreed.Label.Classes);
+        string[] rare = [.. (table.Profile.Find(table.Options.Label!)?.Categories ?? [])
+            .Where(own => own.Count < part.Rules.CellMin && classes.Of(own.Value) < 0).Select(own => own.Value)];
+        Schema schema = agreed with { Label = agreed.Label with { Name = table.Options.Label!, RareClasses = rare } };
+        rows.RequireOffered(schema, isOfRun: true);
+        if (part is { Approval: not null, Request.Columns: { } approved } && schema.Columns.FirstOrDefault(
+            column => table.Profile.Find(column.Name) is not null && !DataRequest.Names(approved, column.Name)) is { } extra)
+        {
+            throw Unapproved($"the column \"{extra.Name}\"");
+        }
+
+        return schema;
+    }
+
+    /// <summary>The node's options for training in that run.</summary>
+    /// <exception cref="DataRequestException">The brief goes beyond what a person has approved.</exception>
+    public static NodeOptions ForTraining(RunBrief brief, SiteRun part, HostLog log)
+    {
+        if (part.Approval is not null && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
+        {
+            throw Unapproved("another model");
+        }
+
+        Table? table = part.Data?.Rows?.Table;
+        Schema? schema = brief.Schema is null || (table is null && part.Data?.Pictures is null) ? null : Of(brief.Schema, part);
+        foreach (string note in part.Data?.Rows?.Notes ?? [])
+        {
+            log.Say(LogLevel.Info, "data", note);
+        }
+
+        if (table is not null && schema is null)
+        {
+            log.Say(LogLevel.Info, "columns", "the run has no schema: columns are taken by position, and scaled by this node's own rows");
+        }
+        else if (table is not null && brief.IsUnscaled)
+        {
+            schema = OwnScale.Of(schema!, table.ProfileBy(schema!));
+        }
+        else if (table is not null)
+        {
+            foreach (string doubt in UnitDoubt.Of(schema!, table.ProfileBy(schema!)).Take(NamedMax))
+            {
+                log.Say(LogLevel.Warning, "columns", doubt);
+            }
+        }
+
+        NodeOptions options = part.Options;
+        FederationOptions federation = options.Federation;
+        return options with
+        {
+            Federation = federation with
+            {
+                Data = federation.Data with { AgreedSchema = schema },
+                Model = schema is not null && brief.Model is { } model ? model.Over(federation.Model) : federation.Model,
+            },
+        };
+    }
+
+    /// <summary>Why the site's data do not fit a run, as a clause for the seed. What the data hold stays at the site.</summary>
+    /// <param name="agreed">What the run asks for; null if that is not known yet.</param>
+    public static string WhyMisfit(Schema? agreed, SiteRun part, MalformedInputException error)
+    {
+        Table? table = part.Data?.Rows?.Table;
+        string[] missing = table is null ? [] : [.. (agreed?.Columns.Select(column => column.Name) ?? []).Append(table.Options.Label!)
+            .Where(name => table.Profile.Find(name) is null).Take(NamedMax).Select(name => $"\"{name}\"")];
+        bool namesColumns = part.Rules.Metrics.Allows(SiteMetrics.Columns);
+        return namesColumns && error is DataRequestException refused ? refused.ForOperator.TrimEnd('.')
+            : namesColumns && missing.Length > 0 ? $"its file has no column {string.Join(", ", missing)}"
+            : $"{(part.Data?.Pictures is null ? "its file does" : "its pictures do")} not fit the run, and its own log says why";
+    }
+
+    private static string TextOf(ModelTerms model) => JsonSerializer.Serialize(model, AgreementJson.Default.ModelTerms);
+
+    private static DataRequestException Unapproved(string what)
+    {
+        string problem = $"the run asks for {what}, which is not in the approved description";
+        return new DataRequestException("node.policy.approval", $"{problem}.", problem);
+    }
+}

@@ -1,0 +1,21 @@
+namespace FedActors.Node.Hosting;
+
+/// <summary>What all parts of a running node share.</summary>
+internal sealed record NodeContext(NodeOptions Options, SiteKit Kit, HostLog Log, StopRequest Stop, SiteExit Exit);
+
+/// <summary>The run that a <see cref="NodeHost"/> takes part in.</summary>
+/// <param name="Name">Null for whichever runs are led, one after the other.</param>
+internal sealed record HostedRun(string? Name)
+{
+    /// <summary>What its updates are if it adds up statistics; null if it trains.</summary>
+    public SumRelease? Sum { get; init; }
+
+    /// <summary>Completes when the run is over, if somebody else may find that out first.</summary>
+    public Task? Over { get; init; }
+
+    /// <summary>Tells the seeds that the run's model has been evaluated here.</summary>
+    public Func<Task>? Judged { get; init; }
+
+    /// <summary>Whether this process has taken part in a run before.</summary>
+    public bool HasServed { get; init; }
+}

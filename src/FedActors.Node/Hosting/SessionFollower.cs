@@ -1,0 +1,22 @@
+namespace FedActors.Node.Hosting;
+
+/// <summary>A node whose data need no schema, from run to run: it stays in whichever run the site accepts.</summary>
+internal static class SessionFollower
+{
+    /// <param name="trainer">The program's own trainer; null for what the node's file describes.</param>
+    /// <param name="first">The work for the first run.</param>
+    public static HostExit Run(NodeContext node, RunAdmission admission, ITrainer? trainer, NodeTask first)
+    {
+        // Generated data do not change, and a program's own trainer reads when it likes.
+        FederationOptions own = node.Options.Federation;
+        bool rereads = trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
+        for (NodeTask task = first; ; task = NodeTask.Create(node.Options, node.Kit.Identity.Client!.Value))
+        {
+            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first) };
+            if (NodeHost.RunOnce(node, task, new EveryRunGate(admission, node.Exit, rereads), run).Exit is { } exit)
+            {
+                return exit;
+            }
+        }
+    }
+}

@@ -1,0 +1,66 @@
+namespace FedActors.Seed.Agreeing;
+
+/// <summary>The sites that do not take part in the present run yet, as they keep saying. Safe for many threads.</summary>
+internal sealed class SiteDecisions(TimeProvider time)
+{
+    private const int NamedMax = 5, ReasonLengthMax = 400;
+
+    // Nodes repeat their decision twice a second.
+    private static readonly TimeSpan GoneAfter = TimeSpan.FromSeconds(3);
+
+    private readonly Lock _gate = new();
+    private readonly SortedDictionary<ClientId, Said> _said = [];
+
+    /// <summary>Told a sentence when a site begins to wait or declines.</summary>
+    public Action<string, string>? Changed { get; set; }
+
+    public void Hear(PeerIdentity node, Acceptance decision, string? reason)
+    {
+        var said = new Said(node.Name, decision, ShownText.OneLine(reason ?? "", ReasonLengthMax, '?').Replace('`', '\''), time.GetTimestamp());
+        bool isNews;
+        lock (_gate)
+        {
+            // A site that reads its data again has not changed its mind yet.
+            Said? before = _said.GetValueOrDefault(node.Client!.Value);
+            said = decision == Acceptance.Considering && before is { Decision: Acceptance.Declined } ? before with { At = said.At } : said;
+            isNews = said.Sentence != before?.Sentence && decision is Acceptance.Waiting or Acceptance.Declined;
+            _said[node.Client.Value] = said;
+        }
+
+        if (isNews)
+        {
+            Changed?.Invoke(node.Name, said.Sentence);
+        }
+    }
+
+    /// <summary>Another run or description has come, on which sites decide again.</summary>
+    public void Clear()
+    {
+        lock (_gate)
+        {
+            _said.Clear();
+        }
+    }
+
+    public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
+
+    /// <summary>A sentence for each site that waits, declines or still reads its data; those that wait come first.</summary>
+    public IReadOnlyList<string> Sentences()
+    {
+        Said[] all = [.. Current().OrderBy(said => said.Decision != Acceptance.Waiting)];
+        return [.. all.Take(NamedMax).Select(said => said.Sentence), .. all.Length > NamedMax ? [$"{all.Length - NamedMax} more sites do not take part yet"] : Array.Empty<string>()];
+    }
+
+    private Said[] Current() =>
+        _gate.Read<Said[]>(() => [.. _said.Values.Where(said => said.Decision != Acceptance.Accepted && time.GetElapsedTime(said.At) < GoneAfter)]);
+
+    private sealed record Said(string Site, Acceptance Decision, string Reason, long At)
+    {
+        public string Sentence => Decision switch
+        {
+            Acceptance.Waiting => $"{Site} has not approved the run yet",
+            Acceptance.Declined => $"{Site} declines the run: {Reason}",
+            _ => $"{Site} is preparing for the run",
+        };
+    }
+}

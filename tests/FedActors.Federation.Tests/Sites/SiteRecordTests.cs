@@ -1,0 +1,76 @@
+using Contracts;
+using FedActors.Core.Policy;
+using FedActors.Federation.Configuration;
+using FedActors.Federation.Sites;
+
+namespace FedActors.Federation.Tests.Sites;
+
+public sealed class SiteRecordTests : IDisposable
+{
+    private static readonly DateTimeOffset Noon = new(2030, 1, 1, 12, 0, 0, TimeSpan.Zero);
+
+    private readonly TemporaryDirectory _directory = new();
+
+    public SiteRecordTests() => Directory.CreateDirectory(State);
+
+    private string State => _directory["state"];
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public void The_log_only_grows_and_a_line_that_a_crash_cut_off_spoils_no_other()
+    {
+        Write("first", Noon);
+        File.AppendAllText(SiteLog.PathIn(State), """{"time":"2030-""");
+        string before = File.ReadAllText(SiteLog.PathIn(State));
+        Write("second", Noon.AddHours(2));
+        new Approvals(State).Decide(Request(), Verdict.Approved, "dana", "ethics vote 12", Noon.AddHours(1));
+
+        Assert.StartsWith(before, File.ReadAllText(SiteLog.PathIn(State)), StringComparison.Ordinal);
+        Assert.Equal(["first", "this line of the log cannot be read", "approved by dana: ethics vote 12", "second"], SiteLog.Read(State).Select(entry => entry.Summary));
+    }
+
+    [Theory]
+    [InlineData("data.where = \"age > 18\"")]
+    [InlineData("data.label = died")]
+    [InlineData("data.ignored = [age]")]
+    [InlineData("data.test-share = 0.3")]
+    [InlineData("run.rounds = 11")]
+    [InlineData("run.uploads-min = 1")]
+    [InlineData("model.kind = mlp")]
+    [InlineData("strategy.name = fedprox")]
+    [InlineData("training.epochs = 2")]
+    [InlineData("description = marketing")]
+    [InlineData("name = another")]
+    public void An_approval_does_not_cover_a_changed_description(string change)
+    {
+        new Approvals(State).Decide(Request(), Verdict.Approved, "dana", null, Noon);
+        var afterRestart = new Approvals(State);
+        Assert.Equal(Verdict.Approved, afterRestart.DecisionOn((Request() with { Rows = 99 }).Digest())?.Verdict);
+        Assert.Null(afterRestart.DecisionOn(Request(change).Digest()));
+        Assert.Null(afterRestart.DecisionOn((Request() with { Columns = ["age", "hiv"] }).Digest()));
+    }
+
+    [Fact]
+    public void A_node_sees_the_decision_of_another_process_and_a_stored_request_keeps_its_digest()
+    {
+        var node = new Approvals(State);
+        SiteRequest request = Request("training.example-privacy { clip-norm = 1, noise-multiplier = 1.1 }, data.schema { label = y, classes = [no, yes] }");
+        node.Submit(request);
+        Assert.Null(node.DecisionOn(request.Digest()));
+        var command = new Approvals(State);
+        command.Decide(command.Current!, Verdict.Approved, "dana", null, Noon);
+        command.Decide(command.Current!, Verdict.Withdrawn, "dana", null, Noon);
+        Assert.Equal(Verdict.Withdrawn, node.DecisionOn(request.Digest())?.Verdict);
+    }
+
+    private static SiteRequest Request(string change = "") => new("trial", RunDescription.Of(FederationReader.ReadText(
+        $"name = study, data.source = declared, model.kind = softmax, run {{ rounds = 10, cohort = 3, uploads-min = 2 }}\n{change}", "run.conf")),
+        SiteRequest.DefaultDataSet, 5, SiteMetrics.All) { Label = "y", Columns = ["age"], Rows = 40 };
+
+    private void Write(string summary, DateTimeOffset time)
+    {
+        using SiteLog log = SiteLog.Open(State);
+        log.Write(new SiteLogEntry(time, SiteLogEvent.Release, "message", summary));
+    }
+}
