@@ -28,19 +28,19 @@ public sealed class PolicyClusterTests
         Site strict = cluster.Node(0, "node.exit-when-run-ends=true", "node.policy.runs=[\"*\"]", "node.policy.cohort-min=4");
         Site[] others = [.. Enumerable.Range(1, Nodes - 1).Select(node => cluster.Node(
             node, "node.exit-when-run-ends=true", "node.policy.runs=[allowed]", "node.policy.cohort-min=3", "node.policy.metrics=[examples]", "node.policy.receipts-required=true"))];
-        string trouble = strict.Await("trouble").Sentence;
+        string trouble = strict.Await("decision").Sentence;
         seed.Until("run-ended");
         Assert.Equal((0, ""), seed.End());
         Assert.All(others.Append(strict), node => Assert.Equal((0, ""), node.End()));
 
-        Assert.Contains("rule cohort-min: the task of round 1 is refused. run allowed: a sum of 3 updates may be released", trouble, StringComparison.Ordinal);
+        Assert.Contains("rule cohort-min: run allowed: a sum of 3 updates may be released", trouble, StringComparison.Ordinal);
         Assert.Empty(cluster.Log.All(line => line.Who == seed && line.Sentence.Contains("a sum of", StringComparison.Ordinal)));
         using FederationStore store = cluster.OpenStore();
         AuditReport report = StoreAudit.Check(store, "allowed");
         Assert.True(report.IsSound, string.Join('\n', report.Findings));
         Assert.Equal((Rounds, Rounds * (Nodes - 1)), (report.Rounds, report.Receipts));
         RoundRecord[] records = [.. store.ReadEntries("allowed").Select(entry => entry.Open(store.Name))];
-        Assert.All(records, record => Assert.Equal([0], record.Dropouts.Select(slot => record.Cohort[slot].Value)));
+        Assert.All(records, record => Assert.DoesNotContain(0, record.Cohort.Select(client => client.Value)));
         Assert.All(records, record => Assert.Null(record.Metrics.TrainLoss));
         AssertReceipts(cluster, records);
         Assert.False(OperatorCommand.Ask("verify", "--store", cluster.Store).GetProperty("signersChecked").GetBoolean());

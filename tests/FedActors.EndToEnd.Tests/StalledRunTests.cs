@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using FedActors.Federation.Sites;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -60,7 +61,7 @@ public sealed class StalledRunTests
     }
 
     [Fact]
-    public void A_site_that_declines_to_add_up_columns_is_named_at_once()
+    public void A_site_whose_policy_refuses_the_run_is_named_at_once_and_says_nothing_of_its_data()
     {
         using var cluster = new Cluster($"{PatientTables.Run("none", sites: 2)}\nrun.uploads-min = 2");
         string table = Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, "rows.csv");
@@ -69,10 +70,10 @@ public sealed class StalledRunTests
         cluster.Node(0, PatientTables.Data(table));
         cluster.Node(1, [.. PatientTables.Data(table), "node.policy.runs=[another]", "node.policy.metrics=[examples, columns, column-sums]"]);
 
-        seed.Until("columns", line => line.TryGetProperty("reason", out _));
-        JsonElement run = RunOf(cluster.Operator());
-        Assert.EndsWith("by node-1: policy: runs", run.GetProperty("detail").GetString(), StringComparison.Ordinal);
-        Assert.True(run.GetProperty("isFailing").GetBoolean());
+        seed.Until("decision");
+        seed.Until("columns", line => line.TryGetProperty("rows", out JsonElement rows) && rows.GetInt32() == 60);
+        Assert.Contains("node-1 declines the run: policy: runs", RunOf(cluster.Operator()).GetProperty("detail").GetString(), StringComparison.Ordinal);
+        Assert.Equal(["message"], SiteLog.Read(Path.Combine(cluster.KitOf("node-1"), "state")).Where(entry => entry.Event == SiteLogEvent.Release).Select(entry => entry.Kind).Distinct());
     }
 
     private static JsonElement RunOf(string kit) => OperatorCommand.Ask("status", "--kit", kit).GetProperty("run");

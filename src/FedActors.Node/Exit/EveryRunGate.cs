@@ -2,7 +2,8 @@ namespace FedActors.Node.Exit;
 
 /// <summary>The gate of a node that needs no schema: it dials at once, and examines whichever run the seed welcomes it to.</summary>
 /// <param name="rereads">Whether the gate closes when the next run comes, so that the node reads its data again.</param>
-internal sealed class EveryRunGate(RunAdmission admission, SiteExit exit, bool rereads) : RunGate
+/// <param name="ended">Told if a run ends while the site stays out of it.</param>
+internal sealed class EveryRunGate(RunAdmission admission, SiteExit exit, bool rereads, Action<RunBrief> ended) : RunGate
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), DialAgain = TimeSpan.FromSeconds(5);
 
@@ -54,6 +55,7 @@ internal sealed class EveryRunGate(RunAdmission admission, SiteExit exit, bool r
             if (brief is { Stage: RunStage.Ended })
             {
                 admission.End();
+                ended(brief);
             }
 
             if (brief is null or { Stage: RunStage.Ended } || brief.Description?.Digest() != part.DescriptionDigest)

@@ -1,7 +1,17 @@
 namespace FedActors.Node.Hosting;
 
 /// <summary>What all parts of a running node share.</summary>
-internal sealed record NodeContext(NodeOptions Options, SiteKit Kit, HostLog Log, StopRequest Stop, SiteExit Exit);
+internal sealed record NodeContext(NodeOptions Options, SiteKit Kit, HostLog Log, StopRequest Stop, SiteExit Exit)
+{
+    /// <summary>Ends the process if its settings want that at the end of a run.</summary>
+    public void StopIfWanted(RunBrief ended)
+    {
+        if (Options.ExitWhenRunEnds)
+        {
+            Stop.Ask(ended.Detail ?? "the run has ended", HostExit.Done);
+        }
+    }
+}
 
 /// <summary>The run that a <see cref="NodeHost"/> takes part in.</summary>
 /// <param name="Name">Null for whichever runs are led, one after the other.</param>

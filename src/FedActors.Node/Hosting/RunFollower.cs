@@ -179,11 +179,7 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
                 break;
             case RunStage.Ended:
                 admission.End();
-                if (node.Options.ExitWhenRunEnds)
-                {
-                    _stop.Ask(brief.Detail ?? "the run has ended", HostExit.Done);
-                }
-
+                node.StopIfWanted(brief);
                 break;
         }
 

@@ -13,7 +13,7 @@ internal static class SessionFollower
         for (NodeTask task = first; ; task = NodeTask.Create(node.Options, node.Kit.Identity.Client!.Value))
         {
             var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first) };
-            if (NodeHost.RunOnce(node, task, new EveryRunGate(admission, node.Exit, rereads), run).Exit is { } exit)
+            if (NodeHost.RunOnce(node, task, new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted), run).Exit is { } exit)
             {
                 return exit;
             }

@@ -125,7 +125,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
             IReadOnlyList<ReportedTable> sites = desk.Present;
             (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
             TimeSpan quiet = (needed > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
-            if (sites.Count < needed)
+            if (sites.Count == 0 || sites.Count + desk.Decisions.RefusedByPolicy < needed)
             {
                 ports.Wait(new RunNotice.TablesMissing(sites.Count, needed, uploadsMin > membersMin, [.. desk.Misfits.Take(5)]));
             }
@@ -156,7 +156,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
                 }
             }
 
-            await _heard.WaitAsync(quiet > TimeSpan.Zero && sites.Count >= needed ? quiet : LookEvery, _stopping.Token);
+            await _heard.WaitAsync(quiet > TimeSpan.Zero ? quiet : LookEvery, _stopping.Token);
         }
     }
 

@@ -143,7 +143,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         ClientId client = node.Client!.Value;
         if (said is not null && Read(said, AgreementJson.Default.SiteDecision) is { Decision: { } decision } position)
         {
-            Decisions.Hear(node, decision, position.Flaw);
+            // A site that is told of the run's end has nothing left to decide.
+            RunBrief? present = _gate.Read(() => _brief);
+            Decisions.Hear(node, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, position.Flaw);
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
                 // What the site has described no longer counts.
@@ -153,7 +155,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             Heard?.Invoke();
 
             // Nodes without a table decide too, and are not waited for at the end of a run.
-            return Answer(_gate.Read(() => _brief));
+            return Answer(present);
         }
 
         if (said is not null && Read(said, AgreementJson.Default.JudgedModel) is { } judged)

@@ -32,7 +32,7 @@ internal sealed class RunSequence
     private RegionLink? _link;
     private CancellationTokenSource? _leading;
     private Epoch _epoch;
-    private volatile bool _hasEndedRun;
+    private volatile bool _hasEndedRun, _hasSeenRefusals;
 
     // What aggregators of earlier runs still ask of the store.
     private Task _work = Task.CompletedTask;
@@ -46,7 +46,7 @@ internal sealed class RunSequence
         standing.Undecided = network.Tables.Decisions.Sentences;
         _aggregators = aggregators with
         {
-            QuorumOf = QuorumOf,
+            QuorumOf = run => WithoutRefusals(run, QuorumOf(run)),
             Observe = (now, happened) =>
             {
                 happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = network.WithNames(failed.Reason) } : happened;
@@ -196,6 +196,14 @@ internal sealed class RunSequence
                 // The lease reports a store that does not answer.
             }
         }
+    }
+
+    /// <summary>A site that refuses the run by its policy is there, although it has no session.</summary>
+    private QuorumChange WithoutRefusals(RunOptions run, QuorumChange change)
+    {
+        int refused = _network.Tables.Decisions.RefusedByPolicy;
+        _hasSeenRefusals |= refused > 0;
+        return _hasSeenRefusals && run.RunId == _run.Name ? change with { MembersMin = Math.Max(1, (change.MembersMin ?? run.MembersMin) - refused) } : change;
     }
 
     private QuorumChange QuorumOf(RunOptions run)
@@ -564,7 +572,8 @@ internal sealed class RunSequence
     private async Task HearSitesAsync(IReadOnlyCollection<ClientId> sites, CancellationToken leading)
     {
         long began = TimeProvider.System.GetTimestamp();
-        while (!sites.All(_network.Tables.Judged.ContainsKey) && TimeProvider.System.GetElapsedTime(began) < JudgingMax)
+        while ((!sites.All(_network.Tables.Judged.ContainsKey) || _network.Tables.Decisions.Sentences().Count > 0)
+            && TimeProvider.System.GetElapsedTime(began) < JudgingMax)
         {
             await Task.Delay(JudgingLook, leading);
         }

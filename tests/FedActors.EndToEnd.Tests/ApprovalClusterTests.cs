@@ -1,0 +1,138 @@
+using System.Globalization;
+using System.Text.Json;
+using Contracts.Postgres;
+using FedActors.Core.Rounds;
+using FedActors.Federation.Sites;
+using FedActors.Storage;
+using Npgsql;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>Sites decide on runs, and the operator's file alone says which data a run uses.</summary>
+public sealed class ApprovalClusterTests
+{
+    private const string Header = "age,ward,pressure,outcome";
+
+    [Fact]
+    public void Three_hospitals_one_on_PostgreSQL_with_manual_approval_run_two_studies_and_the_log_shows_what_left()
+    {
+        PostgresServer.Require();
+        using var cluster = new Cluster(PatientTables.Run("none", sites: 3));
+        string files = Tables(cluster, 3), approver = cluster.KitOf("node-2"), kit = cluster.Operator();
+        Site seed = cluster.Seed();
+        cluster.Node(0, Data(files, 0));
+        cluster.Node(1, Data(files, 1));
+        Site hospital = cluster.Node(2, [.. InPostgres(PatientTables.Patients(2)), "node.policy.approval=manual"]);
+
+        hospital.Until("decision", line => line.GetProperty("decision").GetString() == "waiting");
+        AwaitDetail(kit, "node-2 has not approved the run yet");
+        Assert.Equal(["message"], Released(approver).Select(entry => entry.Kind).Distinct());
+        OperatorCommand.Run("site", "approve", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
+        seed.Until("run-ended");
+
+        OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=surgery", "--set", "data.label=ward", "--set", "data.where=\"age >= 50\"", "--kit", kit);
+        hospital.Until("decision", line => line.GetProperty("decision").GetString() == "waiting" && line.GetProperty("run").GetString() == "surgery");
+        Assert.Contains("age >= 50", OperatorCommand.Run("site", "pending", "--kit", approver, "--set", "node.policy.approval=manual"), StringComparison.Ordinal);
+        OperatorCommand.Run("site", "approve", "surgery", "--kit", approver, "--set", "node.policy.approval=manual");
+        seed.Until("run-ended", _ => seed.Said("run-ended").Length == 2);
+
+        JsonElement statistics = OperatorCommand.Ask("data", "statistics", "--run", "surgery", "--kit", kit);
+        Assert.Equal(Enumerable.Range(0, 3).SelectMany(PatientTables.Patients).Count(patient => patient.Age >= 50), statistics.GetProperty("rows").GetInt32());
+        Assert.Equal(["age", "pressure", "ward"], statistics.GetProperty("columns").EnumerateArray().Select(column => column.GetProperty("name").GetString()));
+        SiteLogEntry[] left = Released(approver);
+        JsonElement sums = left.First(entry => entry is { Run: "hospitals", Kind: "column-sums" }).Values!.Value;
+        Assert.Equal(PatientTables.Patients(2).Average(patient => patient.Age), sums.GetProperty("columns").GetProperty("age").GetProperty("mean").GetDouble(), 1e-4);
+        using FederationStore store = cluster.OpenStore();
+        foreach (string run in (string[])["hospitals", "surgery"])
+        {
+            RoundRecord[] records = [.. store.ReadEntries(run).Select(entry => entry.Open(store.Name))];
+            Assert.Equal((5, 15), (records.Length, records.Sum(record => record.Accepted.Count)));
+            string counted = string.Concat(records.Select(record => JsonSerializer.Serialize(record.Accepted.Select(update => $"{update.Body}"))));
+            SiteLogEntry[] updates = [.. left.Where(entry => entry.Run == run && entry.Kind == "update")];
+            Assert.Equal(5, updates.Length);
+            Assert.All(updates, update => Assert.Contains(update.Digest!, counted, StringComparison.Ordinal));
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void An_approval_survives_a_restart_and_a_withdrawal_stops_the_site_in_the_middle_of_a_run(bool hasTables)
+    {
+        using var cluster = new Cluster(PatientTables.Run("none", sites: 2) + "\nrun.rounds = 1000000\n" + (hasTables ? "" : "data { source = blobs, centres = 2 }"));
+        string files = Tables(cluster, 2), approver = cluster.KitOf("node-1"), kit = cluster.Operator();
+        string[] own = [.. hasTables ? Data(files, 1) : [], "node.policy.approval=manual"];
+        Site seed = cluster.Seed(), other = cluster.Node(0, hasTables ? Data(files, 0) : []), site = cluster.Node(1, own);
+        AwaitDetail(kit, "node-1 has not approved the run yet");
+        OperatorCommand.Run("site", "approve", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
+        seed.UntilRound(2);
+        site.Terminate();
+        site.End();
+        site = cluster.Node(1, own);
+        site.Until("task");
+
+        OperatorCommand.Run("site", "withdraw", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
+        AwaitDetail(kit, "node-1 declines the run: a person there has withdrawn the approval");
+        SiteLogEntry[] log = [.. SiteLog.Read(Path.Combine(approver, "state"))];
+        Assert.DoesNotContain(log.SkipWhile(entry => entry is not { Kind: "run", Decision: "declined" }), entry => entry.Kind == "update");
+        Assert.Contains(log, entry => entry is { Kind: "run", Decision: "declined" });
+        Assert.True(site.IsRunning && other.IsRunning);
+    }
+
+    [Fact]
+    public void A_run_chooses_a_data_set_which_is_read_afresh_and_a_filter_that_isolates_a_row_is_refused()
+    {
+        using var cluster = new Cluster("name = first, model.kind = softmax, run { rounds = 2, cohort = 1 }, data.source = declared");
+        string file = Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, "loans.csv"), kit = cluster.Operator();
+        static string Row(int age) => $"{age},{age % 7},{(age % 3 == 0 ? "yes" : "no")}";
+        File.WriteAllLines(file, ["age,debt,failed", .. Enumerable.Range(20, 60).Select(Row)]);
+        Site seed = cluster.Seed();
+        Site node = cluster.Node(0, [.. Data(Tables(cluster, 1), 0), $"node.data-sets.loans={{ source = csv, csv.file = \"{file}\" }}"]);
+        seed.Until("run-ended");
+        void Start(string name, params string[] more) => OperatorCommand.Ask(
+            ["start", cluster.RunFile, "--kit", kit, .. new[] { $"name={name}", "data.set=loans", "data.label=failed" }.Concat(more).SelectMany(setting => new[] { "--set", setting })]);
+        int RowsOf(string name, int place)
+        {
+            Start(name);
+            seed.Until("run-ended", _ => seed.Said("run-ended").Length == place);
+            return OperatorCommand.Ask("data", "statistics", "--run", name, "--kit", kit).GetProperty("rows").GetInt32();
+        }
+
+        Assert.Equal(60, RowsOf("second", 2));
+        File.AppendAllLines(file, [Row(80)]);
+        Assert.Equal(60, RowsOf("third", 3));
+        File.AppendAllLines(file, Enumerable.Range(81, 9).Select(Row));
+        Assert.Equal(70, RowsOf("fourth", 4));
+        Start("fifth", "data.where=\"age > 20\"");
+        AwaitDetail(kit, "node-0 declines the run: its rows are too few there, or differ by too few");
+        Assert.True(node.IsRunning);
+    }
+
+    private static string Tables(Cluster cluster, int sites) => PatientTables.Write(cluster, sites, (_, patient) => patient.Line(Header, ',', "yes", "no", "surgery"));
+
+    private static string[] Data(string files, int site) => PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site));
+
+    private static SiteLogEntry[] Released(string kit) => [.. SiteLog.Read(Path.Combine(kit, "state")).Where(entry => entry.Event == SiteLogEvent.Release)];
+
+    private static string[] InPostgres(IEnumerable<Patient> patients)
+    {
+        string table = $"patients_{Environment.ProcessId}", address = PostgresServer.Shared.ConnectionString("public");
+        IEnumerable<string> rows = patients.Select(patient => string.Create(
+            CultureInfo.InvariantCulture, $"({patient.Age}, '{(patient.IsInSurgery ? "surgery" : "icu")}', {patient.Pressure}, {patient.IsIll})"));
+        using var source = NpgsqlDataSource.Create(address);
+        source.CreateCommand($"create table {table} (age int, ward text, pressure float8, outcome bool); insert into {table} values {string.Join(", ", rows)}").ExecuteNonQuery();
+        return ["data.source=sql", $"data.sql={{ driver = postgresql, connection = \"{address}\", query = \"select * from {table}\", label = outcome }}"];
+    }
+
+    private static void AwaitDetail(string kit, string expected)
+    {
+        string status = "";
+        for (long began = Environment.TickCount64; Environment.TickCount64 - began < 120_000 && !status.Contains(expected, StringComparison.Ordinal); Thread.Sleep(100))
+        {
+            status = OperatorCommand.Ask("status", "--kit", kit) is var answer && answer.TryGetProperty("run", out JsonElement run)
+                && run.ValueKind == JsonValueKind.Object && run.TryGetProperty("detail", out JsonElement detail) ? $"{detail.GetString()}" : "";
+        }
+
+        Assert.Contains(expected, status, StringComparison.Ordinal);
+    }
+}

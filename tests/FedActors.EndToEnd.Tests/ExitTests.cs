@@ -1,0 +1,93 @@
+using System.Text.RegularExpressions;
+using FedActors.Core.Metrics;
+using FedActors.Core.Policy;
+using FedActors.Core.Protocol;
+using FedActors.Federation.Agreement;
+using FedActors.Federation.Configuration;
+using FedActors.Federation.Hosts;
+using FedActors.Federation.Sites;
+using FedActors.Network.Wire;
+using FedActors.Node.Exit;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>Everything that a node sends passes its exit. A new message, field or way out fails here until the exit has a rule for it.</summary>
+public sealed partial class ExitTests
+{
+    // Each field that a node can send. Before adding one, give it a rule in Outbound, SiteExit or ScoreDisclosure, and a place in the site's log.
+    private static readonly Dictionary<Type, string> Reviewed = new()
+    {
+        [typeof(WireMessage.Open)] = "Boot Channels Software Versions",
+        [typeof(AggregatorMessage.Hello)] = "Capabilities Examples Region Working",
+        [typeof(AggregatorMessage.Goodbye)] = "",
+        [typeof(AggregatorMessage.TaskAccepted)] = "Key",
+        [typeof(AggregatorMessage.TaskDeclined)] = "Key Reason",
+        [typeof(AggregatorMessage.Secured)] = "Key Reply",
+        [typeof(AggregatorMessage.UpdateReady)] = "Key Note",
+        [typeof(Capabilities)] = "Cores DownloadBytesPerSecond ExamplesPerClass MemoryBytes Trainers UploadBytesPerSecond",
+        [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss Region Score Seal Steps TrainLoss WithinClip",
+        [typeof(SiteScore)] = "By Value",
+        [typeof(CentreReport)] = "Accuracy Loss PersonalAccuracy PersonalLoss Round Rows Scores",
+        [typeof(SiteTable)] = "CellMin Classes Columns GivesSums IsSmall Label Magnitude MissingWords Picture RowsMagnitude",
+        [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",
+        [typeof(JudgedModel)] = "CellMin Classes Outputs",
+        [typeof(SiteDecision)] = "Decision Flaw",
+    };
+
+    [Fact]
+    public void Every_message_and_field_that_a_node_can_send_has_been_given_a_rule()
+    {
+        Assert.Empty(typeof(AggregatorMessage).GetNestedTypes().Except(Reviewed.Keys));
+        Assert.Equal(
+            ["open", "hello", "goodbye", "task-accepted", "task-declined", "advertise-keys", "sealed-shares", "survivor-signature", "revealed-shares", "update-ready"],
+            Kinds.OfNode.Select(kind => kind.Name));
+        Assert.All(Reviewed, each => Assert.Equal(each.Value, string.Join(' ', each.Key.GetProperties().Where(field => field.CanWrite).Select(field => field.Name).Order(StringComparer.Ordinal))));
+    }
+
+    [Fact]
+    public void Only_the_exit_talks_to_seeds()
+    {
+        string node = Path.Combine(Cluster.Root, "src", "FedActors.Node");
+        string[] talking = [.. Directory.GetFiles(node, "*.cs", SearchOption.AllDirectories).Where(file => WayOut().IsMatch(File.ReadAllText(file)))];
+        Assert.Equal(["Exit"], talking.Select(file => Path.GetDirectoryName(Path.GetRelativePath(node, file))).Distinct());
+    }
+
+    [Fact]
+    public void A_site_with_few_rows_sends_no_figure_whatever_its_client_hands_over()
+    {
+        MetricsPolicy metrics = new DataSetRules().Metrics.For(rows: 4);
+        var note = new UpdateNote(default, 4, 20, 0.1, 0.2, 0.75, Score: new SiteScore(ModelMeasure.Loss, 0.3));
+        Assert.Equal(new UpdateNote(default, 1, 0, null, null, null), Outbound.Of(note, metrics));
+        var hello = (AggregatorMessage.Hello)Outbound.Of(new AggregatorMessage.Hello(4, null, new Capabilities(2, 1, [], [3, 1])), metrics);
+        Assert.Equal((1, null), (hello.Examples, hello.Capabilities!.ExamplesPerClass));
+    }
+
+    [Fact]
+    public void A_small_class_does_not_follow_from_the_rows_by_class()
+    {
+        var hello = (AggregatorMessage.Hello)Outbound.Of(new AggregatorMessage.Hello(40, null, new Capabilities(2, 1, [], [38, 2])), new DataSetRules().Metrics);
+        Assert.Equal([35, 0], hello.Capabilities!.ExamplesPerClass);
+    }
+
+    [Fact]
+    public void The_text_of_an_exception_stays_at_the_site()
+    {
+        var declined = new AggregatorMessage.TaskDeclined(default, "Training of client-3 in round 2 broke: bad row 'huntington'");
+        Assert.Equal("Training of client-3 in round 2 broke; the node's own log says why.", ((AggregatorMessage.TaskDeclined)Outbound.Of(declined, new DataSetRules().Metrics)).Reason);
+    }
+
+    [Fact]
+    public void A_telemetry_collector_gets_no_line_that_can_quote_data()
+    {
+        List<string> sent = [];
+        using var log = new HostLog((_, _, _, _) => { });
+        using HostLog exported = ExportedLines.Of(log);
+        exported.Copy += (_, _, text, fields) => sent.Add($"{text} {string.Concat(fields)}");
+        log.Say(LogLevel.Warning, "a-new-event", "huntington is unknown", ("reason", "huntington"), ("round", 3));
+        log.Say(LogLevel.Info, "connected", "connected to the seed");
+        Assert.Equal(["a-new-event, round 3; the node's own log has the details [round, 3]", "connected to the seed "], sent);
+    }
+
+    [GeneratedRegex(@"\b(SeedClient|NodeLink|SeedPage|HttpClient|HttpMessageInvoker|ClientWebSocket|TcpClient)\b|\.(Bulk|Control)\b")]
+    private static partial Regex WayOut();
+}
