@@ -113,7 +113,7 @@ internal static class WireSamples
     public static IReadOnlyDictionary<string, WireMessage> Full { get; } = new Dictionary<string, WireMessage>
     {
         ["open.full"] = new WireMessage.Open([1, 4], Seal.Nonce, "FedActors 0.1.0", ["akka-1"]),
-        ["welcome.full"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with { Channel = "akka-1", Rest = Model, Design = "softmax", UpdateDtype = "float16" }),
+        ["welcome.full"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with { Channel = "akka-1", Rest = Model, Design = "softmax", Description = Model, UpdateDtype = "float16" }),
         ["update-ready.full"] = FromNode(new AggregatorMessage.UpdateReady(
             Key, new UpdateNote(Body, 6000, 600, 0.25, null, null, WithinClip: true, Seal, new SiteScore(ModelMeasure.F1, 0.5)))),
         ["train-task.full"] = FromSeed(new ClientMessage.TrainTask(
