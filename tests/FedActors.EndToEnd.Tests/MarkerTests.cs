@@ -61,7 +61,8 @@ public sealed class MarkerTests
     {
         (int, int, int)[] planted = [(0, 0, 2), (1, 1, 2), (2, 2, 1), (3, 0, 3)];
 
-        List<string> found = Search(1, (_, directory) => Write(directory, new Random(1), [40, 40, 40, 40], planted), "node.policy.cell-min=1");
+        List<string> found = Search(1, (_, directory) =>
+            Write(directory, new Random(1), [40, 40, 40, 40], planted), "node.policy.cell-min=1");
 
         Assert.Contains("study-0: qz-category in the bytes of node-0", found);
         Assert.Contains("study-0: qz-class in the bytes of node-1", found);
@@ -85,7 +86,8 @@ public sealed class MarkerTests
         Site[] nodes =
         [
             .. Enumerable.Range(0, Sites).Select(site => cluster.Node(site,
-                [.. PatientTables.Data(TableOf(directory, site)), "data.csv.test-share=0.25", $"node.seeds=[\"{tap.Address}\"]", .. settings])),
+                [.. PatientTables.Data(TableOf(directory, site)), "data.csv.test-share=0.25",
+                    $"node.seeds=[\"{tap.Address}\"]", .. settings])),
         ];
         var found = new List<string>();
         int trained = 0;
@@ -99,7 +101,8 @@ public sealed class MarkerTests
             {
                 write(number, directory);
                 string[] masks = isMasked ? ["--set", "aggregation={ encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }"] : [];
-                OperatorCommand.Ask(["start", cluster.RunFile, "--kit", kit, "--set", $"name={name}", "--set", $"seed={number}", .. masks]);
+                OperatorCommand.Ask(["start", cluster.RunFile, "--kit", kit, "--set", $"name={name}", "--set",
+                    $"seed={number}", .. masks]);
             }
 
             // A site may decline a table with a word among its numbers. What it says then is searched too.
@@ -131,7 +134,8 @@ public sealed class MarkerTests
             if (isTrained)
             {
                 // The tap has read both a request's body and a frame of each node.
-                Assert.All(nodes, node => Assert.True(Has(sent, node, "\"pressure\"") && Has(sent, node, "\"hello\""), $"{name}, {node.Name}"));
+                Assert.All(nodes, node =>
+                    Assert.True(Has(sent, node, "\"pressure\"") && Has(sent, node, "\"hello\""), $"{name}, {node.Name}"));
             }
 
             // Masked bytes are random, and would match one of the many scaled patterns now and then.
@@ -147,7 +151,8 @@ public sealed class MarkerTests
         }
 
         found.AddRange(tap.Take().SelectMany(each => Find(each.Bytes, Plain, "", $"the last bytes of {each.Node}")));
-        found.AddRange(cluster.Log.All(line => line.Who == seed).SelectMany(line => Find(line.Json.GetRawText(), "", $"the seed's line {line}")));
+        found.AddRange(cluster.Log.All(line => line.Who == seed)
+            .SelectMany(line => Find(line.Json.GetRawText(), "", $"the seed's line {line}")));
         found.AddRange(Directory.EnumerateFiles(Path.Combine(cluster.KitOf("seed-1"), "store"), "*", SearchOption.AllDirectories)
             .SelectMany(file => Find(File.ReadAllBytes(file), Plain, "", "the store")));
         Assert.True(3 * trained >= count, $"Only {trained} of {count} federations have trained.");
@@ -156,7 +161,8 @@ public sealed class MarkerTests
 
     private static string[] FindInResults(string name, string kit, string file, bool hasSums)
     {
-        string statistics = hasSums ? OperatorCommand.Run("data", "statistics", "--run", name, "--kit", kit, "--json") : """{ "columns": [] }""";
+        string statistics =
+            hasSums ? OperatorCommand.Run("data", "statistics", "--run", name, "--kit", kit, "--json") : """{ "columns": [] }""";
         OperatorCommand.Ask("model", "export", "--run", name, "--round", "1", "--to", file, "--kit", kit);
         byte[] model = File.ReadAllBytes(file);
 
@@ -174,27 +180,34 @@ public sealed class MarkerTests
     private static bool Has(List<(string Node, byte[] Bytes)> sent, Site node, string text) =>
         sent.Exists(each => each.Node == node.Name && each.Bytes.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
 
-    private static IEnumerable<string> Find(string text, string prefix, string place) => Find(Encoding.UTF8.GetBytes(text), Plain, prefix, place);
+    private static IEnumerable<string> Find(string text, string prefix, string place) =>
+        Find(Encoding.UTF8.GetBytes(text), Plain, prefix, place);
 
     private static IEnumerable<string> Find(byte[] bytes, (string Name, byte[] Bytes)[] wanted, string prefix, string place) =>
-        wanted.Where(each => bytes.AsSpan().IndexOf(each.Bytes) >= 0).Select(each => $"{prefix}{each.Name} in {place}").Distinct();
+        wanted.Where(each => bytes.AsSpan().IndexOf(each.Bytes) >= 0)
+            .Select(each => $"{prefix}{each.Name} in {place}").Distinct();
 
     /// <summary>All doses but the markers are 0, so any other mean gives the markers away.</summary>
-    private static bool HasDose(string statistics) => JsonElement.Parse(statistics).GetProperty("columns").EnumerateArray().Any(column =>
+    private static bool HasDose(string statistics) =>
+        JsonElement.Parse(statistics).GetProperty("columns").EnumerateArray().Any(column =>
         column.GetProperty("name").GetString() == "dose" && column.TryGetProperty("mean", out JsonElement mean)
         && mean.ValueKind == JsonValueKind.Number && Math.Abs(mean.GetDouble()) > 0.01);
 
     private static string TableOf(string directory, int site) => Path.Combine(directory, $"table-{site}.csv");
 
-    /// <summary>Every third federation has a site of 1 to 4 rows. Each has one kind of marker by its number, and others by chance.</summary>
+    /// <summary>
+    /// Every third federation has a site of 1 to 4 rows. Each has one kind of marker by its number, and others by chance.
+    /// </summary>
     private static void WriteSeeded(int number, string directory)
     {
         var random = new Random(number);
-        int[] sizes = [random.Next(40, 160), random.Next(20, 60), random.Next(8, 30), number % 3 == 2 ? random.Next(1, 5) : random.Next(5, 40)];
+        int[] sizes =
+            [random.Next(40, 160), random.Next(20, 60), random.Next(8, 30), number % 3 == 2 ? random.Next(1, 5) : random.Next(5, 40)];
         random.Shuffle(sizes);
         Write(directory, random, sizes,
         [
-            .. Enumerable.Range(0, Markers.Length).Where(kind => kind == number % Markers.Length || random.Next(kind < 5 ? 2 : 12) == 0)
+            .. Enumerable.Range(0, Markers.Length)
+                .Where(kind => kind == number % Markers.Length || random.Next(kind < 5 ? 2 : 12) == 0)
                 .DistinctBy(kind => Markers[kind].Column).Select(kind => (kind, random.Next(Sites), random.Next(1, 5))),
         ]);
     }

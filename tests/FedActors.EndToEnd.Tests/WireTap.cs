@@ -14,8 +14,8 @@ using FedActors.Network.Identity;
 namespace FedActors.EndToEnd.Tests;
 
 /// <summary>
-/// Stands between a test's nodes and its seed, and keeps the plain text that the nodes send. It uses the seed's kit towards a node and that
-/// node's kit towards the seed.
+/// Stands between a test's nodes and its seed, and keeps the plain text that the nodes send. It uses the seed's kit towards
+/// a node and that node's kit towards the seed.
 /// </summary>
 internal sealed partial class WireTap : IDisposable
 {
@@ -41,7 +41,9 @@ internal sealed partial class WireTap : IDisposable
     /// <summary>What the nodes must dial and the seed must advertise.</summary>
     public string Address { get; }
 
-    /// <summary>What has been sent on each connection since the last call, and what its base64 fields hold, such as enclosed updates.</summary>
+    /// <summary>
+    /// What has been sent on each connection since the last call, and what its base64 fields hold, such as enclosed updates.
+    /// </summary>
     public List<(string Node, byte[] Bytes)> Take() =>
     [
         .. from recording in _recordings
@@ -90,7 +92,8 @@ internal sealed partial class WireTap : IDisposable
                 {
                     ServerCertificateContext = _seed.TlsContext,
                     ClientCertificateRequired = true,
-                    RemoteCertificateValidationCallback = (_, shown, _, _) => _seed.Anchors.ChainFault(shown as X509Certificate2, forServer: false) is null,
+                    RemoteCertificateValidationCallback = (_, shown, _, _) =>
+                        _seed.Anchors.ChainFault(shown as X509Certificate2, forServer: false) is null,
                 },
                 stopping);
             string node = _nodes.Single(name => name == PeerIdentity.Read((X509Certificate2)near.RemoteCertificate!)!.Name);
@@ -124,7 +127,9 @@ internal sealed partial class WireTap : IDisposable
         }
     }
 
-    /// <summary>One connection: HTTP/1.1 as it is, and after an upgrade the payloads of the WebSocket frames without their masks.</summary>
+    /// <summary>
+    /// One connection: HTTP/1.1 as it is, and after an upgrade the payloads of the WebSocket frames without their masks.
+    /// </summary>
     private sealed class Recording(string node)
     {
         private readonly Lock _gate = new();
@@ -170,7 +175,8 @@ internal sealed partial class WireTap : IDisposable
         /// <returns>The length of the first pending frame; 0 if it is not whole yet.</returns>
         private int Unmask()
         {
-            int size = _pending.Length < 2 ? 0 : _pending[1] & 0x7F, mask = size switch { 126 => 4, 127 => 10, _ => 2 }, start = mask + 4;
+            int size = _pending.Length < 2 ? 0 : _pending[1] & 0x7F;
+            int mask = size switch { 126 => 4, 127 => 10, _ => 2 }, start = mask + 4;
             if (_pending.Length < start)
             {
                 return 0;

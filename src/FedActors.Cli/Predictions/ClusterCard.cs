@@ -28,7 +28,10 @@ internal static class ClusterCard
         }
     }
 
-    /// <summary>Whether the sites' sums gave the scales. A column that is 0 in all rows, or in all but a few, has mean 0 and deviation 1 even then.</summary>
+    /// <summary>
+    /// Whether the sites' sums gave the scales. A column that is 0 in all rows, or in all but a few, has mean 0 and deviation 1
+    /// even then.
+    /// </summary>
     private static bool IsAgreed(Schema schema) => schema.Columns.All(column => column.HasCategories || column.Limit is not null)
         && schema.Columns.Any(column => column is { HasCategories: false } and not { Mean: 0, Deviation: 1 });
 
