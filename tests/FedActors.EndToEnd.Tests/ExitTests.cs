@@ -88,6 +88,20 @@ public sealed partial class ExitTests
         Assert.Equal(["a-new-event, round 3; the node's own log has the details [round, 3]", "connected to the seed "], sent);
     }
 
+    [Fact]
+    public void Nothing_may_leave_while_the_log_cannot_be_written()
+    {
+        List<string> said = [];
+        using var log = new HostLog((_, _, text, _) => said.Add(text));
+        var record = new SiteLog(new MemoryStream());
+        var exit = new SiteExit(null!, ["https://localhost:1"], record, log, TimeProvider.System);
+        var entry = new SiteLogEntry(default, SiteLogEvent.Release, "update", "weight 40");
+        Assert.True(exit.Record(entry));
+        record.Dispose();
+        Assert.False(exit.Record(entry));
+        Assert.StartsWith("nothing leaves this site", Assert.Single(said), StringComparison.Ordinal);
+    }
+
     [GeneratedRegex(@"\b(SeedClient|NodeLink|SeedPage|HttpClient|HttpMessageInvoker|ClientWebSocket|TcpClient)\b|\.(Bulk|Control)\b")]
     private static partial Regex WayOut();
 }

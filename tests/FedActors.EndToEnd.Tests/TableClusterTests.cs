@@ -81,8 +81,8 @@ public sealed class TableClusterTests
         string file = PatientTables.Write(cluster, 3, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         Site[] nodes = [.. Enumerable.Range(0, 3).Select(site => cluster.Node(
             site, [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, file, site)), "data.csv.test-share=0.3", "node.exit-when-run-ends=true"]))];
-        JsonElement said = seed.Until("model", _ => true);
-        Assert.Equal((3, 5), (said.GetProperty("sites").GetInt32(), said.GetProperty("round").GetInt32()));
+        JsonElement said = seed.Until("model", line => line.GetProperty("round").GetInt32() == 5 && line.GetProperty("sites").GetInt32() == 3);
+        Assert.Equal(3 * 72, said.GetProperty("examples").GetInt32());
         Assert.All([seed, .. nodes], process => Assert.Equal((0, ""), process.End()));
     }
 

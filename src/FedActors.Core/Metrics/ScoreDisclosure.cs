@@ -8,6 +8,9 @@ namespace FedActors.Core.Metrics;
 /// </remarks>
 internal static class ScoreDisclosure
 {
+    // With a handful of rows per class, merging leaves one bin and an AUC of 0.5. No figure is better than that one.
+    private const double AucErrorMax = 0.05;
+
     /// <summary>What may be disclosed of a report. It is empty if the report has too few rows, or does not say how many.</summary>
     /// <param name="report">As measured: the rules need its rows and scores, so apply them before a policy removes either.</param>
     public static CentreReport Limit(CentreReport report, int cellMin)
@@ -65,6 +68,7 @@ internal static class ScoreDisclosure
         bool keepsConfusion = !classes.Any(truth => HasSmall(counts.ConfusionRow(truth), cellMin));
         ScoreCounts merged = ScoreMerging.Merge(counts, cellMin, keepsConfusion);
         return merged.Sums.SequenceEqual(counts.Sums) ? counts
+            : Math.Abs((ModelMetrics.Of(merged).Auc - ModelMetrics.Of(counts).Auc) ?? 0) > AucErrorMax ? null
             : keepsConfusion || !(IsOneSided(counts) || RevealsErrors(counts, merged, cellMin)) ? merged : null;
     }
 

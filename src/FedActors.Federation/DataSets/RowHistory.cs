@@ -8,6 +8,9 @@ internal sealed class RowHistory(string directory, int cellMin)
 {
     private const string Extension = ".rows";
 
+    /// <summary>The history in the state directory of a data set.</summary>
+    public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, "answered-rows"), cellMin);
+
     /// <summary>
     /// The rows that a run may use; null if its filter must be refused. If only the data have changed since an earlier run with the same filter, a
     /// few rows are left out instead: new ones until there are enough, or further ones beside those that were removed or edited.
@@ -42,6 +45,55 @@ internal sealed class RowHistory(string directory, int cellMin)
         {
             Directory.CreateDirectory(directory);
             DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(rows.AsSpan())));
+        }
+    }
+
+    /// <summary>
+    /// The profile whose figures may leave for these rows; it is noted durably. Rows that differ a lot can still differ in only a few values of a
+    /// sparse column. Such a column gets the figures that left before, so that the difference is zero.
+    /// </summary>
+    public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
+    {
+        ulong[] rows = [.. fingerprints.Order()];
+        string digest = DigestOf(rows);
+        ColumnProfile[] columns = [.. profile.Columns];
+        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => answer.Rows != digest && File.Exists(FiguresPath(answer.Rows))))
+        {
+            Dictionary<string, ColumnFigures> before = ReadFigures(answer.Rows);
+            var isNested = new Lazy<bool>(() => answer.Count > rows.Length ? CountMissing(rows, answer.Read()) == 0 : CountMissing(answer.Read(), rows) == 0);
+            for (int i = 0; i < columns.Length; i++)
+            {
+                if (columns[i].Quantiles.Count > 0 && before.GetValueOrDefault(columns[i].Name) is { } left && left.Present >= cellMin
+                    && SmallCells.IsSmall(Math.Abs(left.Present - columns[i].Present), cellMin) && isNested.Value)
+                {
+                    columns[i] = columns[i] with { Present = left.Present, Mean = left.Mean, Squares = left.Squares, Quantiles = left.Quantiles };
+                }
+            }
+        }
+
+        Dictionary<string, ColumnFigures> figures = ReadFigures(digest);
+        foreach (ColumnProfile column in columns.Where(column => column.Quantiles.Count > 0))
+        {
+            figures[column.Name] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
+        }
+
+        Directory.CreateDirectory(directory);
+        DurableFile.Replace(FiguresPath(digest), file => JsonSerializer.Serialize(file, figures, SiteJson.Default.DictionaryStringColumnFigures));
+        return profile with { Columns = columns };
+    }
+
+    private string FiguresPath(string rows) => Path.Combine(directory, $"{rows}.figures.json");
+
+    private Dictionary<string, ColumnFigures> ReadFigures(string rows)
+    {
+        string path = FiguresPath(rows);
+        try
+        {
+            return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), SiteJson.Default.DictionaryStringColumnFigures) ?? [] : [];
+        }
+        catch (JsonException)
+        {
+            throw new MalformedInputException(path, "this record of a run's column statistics is damaged. Restore it, or delete it to forget them.");
         }
     }
 
@@ -89,3 +141,6 @@ internal sealed class RowHistory(string directory, int cellMin)
         public ulong[] Read() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(Path).AsSpan()).ToArray();
     }
 }
+
+/// <summary>The figures of a numeric column that have left the site; see <see cref="ColumnProfile"/>.</summary>
+internal sealed record ColumnFigures(long Present, double Mean, double Squares, IReadOnlyList<double> Quantiles);

@@ -47,4 +47,5 @@ internal enum SiteLogEvent
     RespectRequiredConstructorParameters = true, Converters = [typeof(Kebab<SiteLogEvent>), typeof(Kebab<Verdict>)])]
 [JsonSerializable(typeof(SiteLogEntry))]
 [JsonSerializable(typeof(Approval))]
+[JsonSerializable(typeof(Dictionary<string, ColumnFigures>))]
 internal sealed partial class SiteJson : JsonSerializerContext;

@@ -94,7 +94,7 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
     private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out Action? remember)
     {
         (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
-        var history = new RowHistory(Path.Combine(options.State, "answered-rows"), cellMin);
+        var history = RowHistory.In(options.State, cellMin);
         ulong[] selected = data.Rows!.Fingerprints;
         if (history.Usable(selected, filter) is not { } usable)
         {

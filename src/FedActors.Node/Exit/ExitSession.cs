@@ -103,6 +103,7 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
 
         if (link.Interrupt())
         {
+            exit.Record(exit.Release(gate.Part!, "message", "said goodbye to the seed, because the approval is withdrawn"));
             Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from it")));
         }
 

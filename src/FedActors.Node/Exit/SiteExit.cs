@@ -73,7 +73,9 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     {
         bool isMasked = part.Description?.Protection.IsMasked == true;
         var layout = new ColumnLayout(draft);
-        var sums = new ColumnSums(layout, part.Data!.Rows!.Table.ProfileBy(draft.Schema), part.Rules.CellMin, isMasked);
+        (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.CellMin);
+        TableProfile profile = rows.Table.ProfileBy(draft.Schema);
+        var sums = new ColumnSums(layout, cellMin == 1 ? profile : RowHistory.In(part.Options.State, cellMin).Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
         return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values }, ModelShape.Flat(layout.Length)), release);
     }
@@ -100,8 +102,13 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     public async Task ReportAsync(SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
     {
         CentreReport told = metrics.Release(ScoreDisclosure.Limit(found, metrics.CellMin), SystemRandomness.Instance);
-        JsonNode values = JsonSerializer.SerializeToNode(told, AdminJson.Default.CentreReport)!;
-        values["scores"] = told.Scores?.Open() is { } scores ? Readable(scores) : null;
+        var values = new JsonObject(JsonSerializer.SerializeToNode(told with { Scores = null }, AdminJson.Default.CentreReport)!.AsObject()
+            .Where(field => field is { Value: not null, Key: not "isEmpty" }).Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value!.DeepClone())));
+        if (told.Scores?.Open() is { } scores)
+        {
+            values["scores"] = Readable(scores);
+        }
+
         SiteLogEntry entry = Release(part, "test-figures", $"how the model of round {told.Round} does on the test rows") with
         {
             Round = told.Round, Values = ElementOf(values),
@@ -165,18 +172,22 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
 
     internal static JsonElement ElementOf(JsonNode values) => JsonElement.Parse(values.ToJsonString());
 
-    /// <summary>The counts that are not 0: first the confusion matrix by true class, then the histograms of the model's confidence.</summary>
+    /// <summary>The figures that follow from the counts, and the counts of rows themselves.</summary>
     private static JsonObject Readable(ScoreCounts scores)
     {
+        var found = new JsonObject { ["rows"] = scores.Examples, ["figures"] = MetricWords.Line(ModelMetrics.Of(scores)) };
+        if (scores.Classes == 0)
+        {
+            return found;
+        }
+
         long[] sums = scores.Sums.ToArray();
         int cells = scores.Classes * scores.Classes;
-        return new JsonObject
-        {
-            ["rows"] = scores.Examples,
-            ["confusion"] = cells == 0 ? null : new JsonArray([.. sums[..cells].Chunk(scores.Classes).Select(row => new JsonArray([.. row.Select(count => (JsonNode)count)]))]),
-            ["furtherSums"] = new JsonObject(sums.Index().Skip(cells).Where(each => each.Item != 0)
-                .Select(each => KeyValuePair.Create($"{each.Index - cells}", (JsonNode?)each.Item))),
-        };
+        static JsonArray ArrayOf(IEnumerable<long> counts) => [.. counts.Select(count => (JsonNode)count)];
+        found["predictionsByTrueClass"] = scores.HasConfusion ? new JsonArray([.. sums[..cells].Chunk(scores.Classes).Select(ArrayOf)]) : "withheld";
+        found["rowsInProbabilityBins"] = new JsonArray(
+            [.. sums.Skip(cells).Take(scores.ScoredClasses * 2 * scores.Bins).Chunk(scores.Bins).Select(bins => ArrayOf(bins.Where(count => count > 0)))]);
+        return found;
     }
 
     private SeedClient SeedsAt(IReadOnlyList<Uri> known) => new(transport, [.. known.Select(seed => seed.ToString())]);

@@ -11,7 +11,9 @@ internal static class StartedRuns
         {
             // The command sends an effective configuration, which has the settings that are meant for the store.
             IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
-            log?.Say(ineffective);
+
+            // It also has the attackers of every rule, derived from the cohort, which nobody wrote.
+            log?.Say(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
         });
         string? flaw = runs.All().Any(run => run.RunId == options.Name)
             ? $"there is a run named {options.Name} already; give this one another name."

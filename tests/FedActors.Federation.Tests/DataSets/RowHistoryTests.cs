@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Core;
 using FedActors.Federation.DataSets;
+using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.DataSets;
 
@@ -72,6 +73,21 @@ public sealed class RowHistoryTests : IDisposable
                 answers.Add(used);
             }
         }
+    }
+
+    [Fact]
+    public void A_sparse_column_that_differs_in_one_value_repeats_its_earlier_figures()
+    {
+        static TableProfile Profile(long rows, long present, double mean) => new()
+        {
+            Source = "t.csv", Rows = rows,
+            Columns = [new ColumnProfile("troponin", ColumnKind.Number) { Present = present, Missing = rows - present, Mean = mean, Quantiles = [1, 90] }],
+        };
+        History.Steady(Rows(0, 100), Profile(100, 41, 39.3));
+        History.Add(Rows(0, 100), null);
+        Assert.Equal((41, 39.3), History.Steady(Rows(30, 100), Profile(70, 40, 38.7)).Columns.Select(column => (column.Present, column.Mean)).Single());
+        Assert.Equal(35.1, History.Steady(Rows(50, 100), Profile(50, 30, 35.1)).Columns.Single().Mean);
+        Assert.Equal(20.5, History.Steady(Rows(200, 300), Profile(100, 40, 20.5)).Columns.Single().Mean);
     }
 
     [Fact]

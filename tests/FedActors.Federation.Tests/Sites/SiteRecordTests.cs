@@ -1,5 +1,10 @@
 using Contracts;
+using FedActors.Core.Clients;
+using FedActors.Core.Identity;
 using FedActors.Core.Policy;
+using FedActors.Core.Protocol;
+using FedActors.Core.Receipts;
+using FedActors.Core.Rounds;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Sites;
 
@@ -62,6 +67,28 @@ public sealed class SiteRecordTests : IDisposable
         command.Decide(command.Current!, Verdict.Approved, "dana", null, Noon);
         command.Decide(command.Current!, Verdict.Withdrawn, "dana", null, Noon);
         Assert.Equal(Verdict.Withdrawn, node.DecisionOn(request.Digest())?.Verdict);
+    }
+
+    [Fact]
+    public void A_task_that_goes_beyond_the_description_is_named()
+    {
+        RunDescription run = Request("training { epochs = 2, batch-size = 10, clip-norm = 1 }").Description;
+        var task = new ClientMessage.TrainTask(
+            new TaskKey(new RoundNumber(10), 1, 0), default, 1, new LocalTraining { Epochs = 2, BatchSize = 10, ClipNorm = 1 }, TimeSpan.Zero,
+            Terms: new RunTerms("study", 3, 2, null, ReceiptDemand.Off));
+        Assert.Null(run.Violation(task));
+        ClientMessage.TrainTask[] beyond =
+        [
+            task with { Key = new TaskKey(new RoundNumber(11), 1, 0) },
+            task with { Terms = null },
+            task with { Terms = task.Terms! with { RunId = "another" } },
+            task with { Terms = task.Terms! with { UploadsMin = 1 } },
+            task with { Local = task.Local with { GradientOnly = true } },
+            task with { Local = task.Local with { BatchSize = 1 } },
+            task with { Local = task.Local with { ClipNorm = null } },
+        ];
+        Assert.All(beyond, each => Assert.NotNull(run.Violation(each)));
+        Assert.Equal("it asks for an unmasked answer", (run with { Protection = run.Protection with { IsMasked = true } }).Violation(task));
     }
 
     private static SiteRequest Request(string change = "") => new("trial", RunDescription.Of(FederationReader.ReadText(

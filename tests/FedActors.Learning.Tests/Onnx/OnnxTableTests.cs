@@ -21,20 +21,21 @@ public sealed class OnnxTableTests : IDisposable
     [InlineData("logistic")]
     [InlineData("linear")]
     [InlineData("mlp")]
-    public void Predict_and_the_exported_file_agree_on_every_row(string kind)
+    [InlineData("softmax", true)]
+    public void Predict_and_the_exported_file_agree_on_every_row(string kind, bool hasOther = false)
     {
         var random = new SeededRandom(11, 0, 0, RandomPurpose.DataGeneration);
         string Some(params string[] words) => words[random.NextInt(words.Length)];
         string[][] table =
         [
             [.. Draw(() => random.NextInt(10) is < 2 and var gap ? gap == 0 ? "" : "-99.9" : $"{Math.Round(40 + (10 * random.NextGaussian()), 1)}")],
-            [.. Draw(() => Some("Icu", "icu ", "night_ward", "Night ward", "2", "2.0", "garden", "?", ""))],
+            [.. Draw(() => Some("Icu", "icu ", "night_ward", "Night ward", "2", "2.0", "garden", "?", "", "NA", "-"))],
             [.. Draw(() => Some("yes", "No", "TRUE", "0", "n", ""))],
             [.. Draw(() => Some("2024-02-29", "2021-12-31", "1969-12-31"))],
         ];
         string path = Path.Combine(_directory.Path, "table.csv");
         File.WriteAllLines(path, ["age,ward,smoker,admitted", .. Enumerable.Range(0, Rows).Select(row => string.Join(',', table.Select(column => column[row])))]);
-        TrainedModel model = ModelOf(kind);
+        TrainedModel model = ModelOf(kind, hasOther);
 
         Prediction[] predicted = [.. new TablePredictor(model, Table.Open(path, new TableOptions { Categorical = ["ward", "smoker"] }.By(model.Card.Schema!)), []).Run()];
         OnnxAnswers answers = OnnxAnswers.Of(OnnxExport.Write(model), Rows,
@@ -48,14 +49,17 @@ public sealed class OnnxTableTests : IDisposable
 
     private static IEnumerable<string> Draw(Func<string> cell) => Enumerable.Range(0, Rows).Select(_ => cell());
 
-    private static TrainedModel ModelOf(string kind)
+    private static TrainedModel ModelOf(string kind, bool hasOther)
     {
         var schema = new Schema
         {
             Columns =
             [
                 new SchemaColumn("age", ColumnKind.Number) { Mean = 41.25, Deviation = 9.5, Limit = 1.5, FillNumber = 41.25 },
-                new SchemaColumn("ward", ColumnKind.Category) { Categories = ["2", "icu", "night ward"], FillCategory = "icu" },
+                new SchemaColumn("ward", ColumnKind.Category)
+                {
+                    Categories = hasOther ? ["2", "icu", "night ward", "other"] : ["2", "icu", "night ward"], FillCategory = "icu", OtherCategory = hasOther ? "other" : null,
+                },
                 new SchemaColumn("smoker", ColumnKind.YesNo) { Categories = ["no", "yes"], FillCategory = "no" },
                 new SchemaColumn("admitted", ColumnKind.Date) { Mean = 19_000, Deviation = 400 },
             ],
