@@ -48,8 +48,8 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         {
             return new SiteColumn(column.Name, column.Kind)
             {
-                Magnitude = MagnitudeOf(column, cellMin), IsBinary = NumberDisclosure.IsBinary(column), PassedOver = reason, Unit = column.Unit,
-                IsPercent = column.IsPercent,
+                Magnitude = MagnitudeOf(column, cellMin), PassedOver = reason, Unit = column.Unit, IsPercent = column.IsPercent,
+                IsBinary = NumberDisclosure.IsBinary(NumberDisclosure.Limit(column, column.Present, cellMin, isMasked: false)),
             };
         }
 
