@@ -58,7 +58,8 @@ internal sealed class Federation(string seedRun = Federation.Trial, string nodeR
     {
         string kit = _federation.Node(name, number);
         File.WriteAllText(Path.Combine(kit, "patients.csv"), table);
-        File.WriteAllText(Path.Combine(kit, "node.conf"), $"{nodeRun}node {{ seeds = [\"https://localhost:{_port}\"], membership = member }}");
+        File.WriteAllText(Path.Combine(kit, "run.conf"), nodeRun);
+        File.WriteAllText(Path.Combine(kit, "node.conf"), $"include \"run.conf\"\nnode {{ seeds = [\"https://localhost:{_port}\"], membership = member }}");
         return AgainAsync(name, configure);
     }
 
