@@ -166,7 +166,7 @@ internal static class ProcessTask
             environment[variable] = "1";
         }
 
-        return new TrainerCommand { Program = options.Trainer.Python, Arguments = [Path.Combine(library, "fedactors.py"), script], Directory = Path.GetDirectoryName(script), Environment = environment };
+        return new TrainerCommand { Program = options.Trainer.Python, Arguments = [Path.Combine(library, "fedactors", "__main__.py"), script], Directory = Path.GetDirectoryName(script), Environment = environment };
     }
 }
 

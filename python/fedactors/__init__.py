@@ -1,0 +1,38 @@
+"""Trains your model in a federation of FedActors: three lines around a loop that exists (docs/TRAINERS.md).
+
+    import fedactors
+
+    for task in fedactors.tasks(model):          # once a round; the model has the weights that arrived
+        for x, y in task.batches():              # as many passes over the examples as the run wants
+            optimizer.zero_grad()
+            task.backward(loss(model(x), y))     # in the place of loss.backward()
+            optimizer.step()
+
+It needs Python 3.8 and your framework: PyTorch, scikit-learn, or neither.
+"""
+
+from __future__ import annotations
+
+import sys
+
+if sys.version_info < (3, 8):  # noqa: UP036
+    raise ImportError(
+        f"fedactors needs Python 3.8 or later, and this is {sys.version.split()[0]}: name another one in trainer.python"
+    )
+
+from . import _pipe, _session
+from ._files import load
+from ._frameworks import device
+from ._serve import tasks
+from ._task import Task
+
+#: The version of the trainer protocol.
+PROTOCOL = _pipe.PROTOCOL
+#: Features, classes and target values of each example that the node supplies; 0 where the script has its own data.
+features, classes, targets = _session.features, _session.classes, _session.targets
+#: Channels, height and width where the node supplies images, else None.
+picture = _session.picture
+#: The number of sites that this run simulates; 1 at a node.
+centres = _session.centres
+
+__all__ = ["PROTOCOL", "Task", "centres", "classes", "device", "features", "load", "picture", "targets", "tasks"]

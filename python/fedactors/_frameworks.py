@@ -1,0 +1,54 @@
+"""Access to optional frameworks, and their random seeds."""
+
+from __future__ import annotations
+
+import importlib.util
+import os
+import random
+import sys
+from typing import Any
+
+
+def device() -> str:
+    """Where a PyTorch model is to train, as the run says (training.device): model.to(fedactors.device()). Batches come to where the model is."""
+    wanted = os.environ.get("FEDACTORS_DEVICE", "auto")
+    torch = optional_module("torch")
+    return wanted if wanted != "auto" else "cuda" if torch is not None and torch.cuda.is_available() else "cpu"
+
+
+def optional_module(name: str) -> Any:
+    """A module that may be missing."""
+    try:
+        return __import__(name)
+    except ImportError:
+        return None
+
+
+def seed_all(number: int) -> None:
+    random.seed(number)
+    if "numpy" in sys.modules:
+        sys.modules["numpy"].random.seed(number)
+    if "torch" in sys.modules and hasattr(sys.modules["torch"], "manual_seed"):
+        sys.modules["torch"].manual_seed(number)
+
+
+class SeedAtImport:
+    """Seeds a framework that is imported after this file, so that the first model follows from the run's seed in any order of imports."""
+
+    def __init__(self, number: int) -> None:
+        self._number, self._names = number, {"numpy", "torch"} - set(sys.modules)
+
+    def find_spec(self, name: str, path: Any = None, target: Any = None) -> Any:
+        if name not in self._names:
+            return None
+        self._names.remove(name)
+        spec: Any = importlib.util.find_spec(name)
+        if spec is not None and spec.loader is not None:
+            run = spec.loader.exec_module
+
+            def run_and_seed(module: Any) -> None:
+                run(module)
+                seed_all(self._number)
+
+            spec.loader.exec_module = run_and_seed
+        return spec

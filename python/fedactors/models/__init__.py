@@ -1,0 +1,7 @@
+"""One class for each kind of model: it moves the model's tensors to and from FedActors."""
+
+from .arrays import ArrayModel
+from .linear import LinearModel
+from .pytorch import TorchModel
+
+__all__ = ["ArrayModel", "LinearModel", "TorchModel"]
