@@ -1,4 +1,4 @@
-"""Makes what the example needs: a network that somebody has trained before, in net.pt, and pictures with another question, in pictures/."""
+"""Makes the inputs of the example: a pretrained network in net.pt, and images for another task in pictures/."""
 import math
 import os
 import struct
@@ -53,7 +53,7 @@ def write(name, values):
 torch.manual_seed(1)
 net = Net()
 optimizer = torch.optim.Adam(net.parameters(), lr=0.003)
-for step in range(400):
+for _ in range(400):
     pictures, direction = draw(64)
     optimizer.zero_grad()
     functional.cross_entropy(net(pictures.unsqueeze(1)), direction).backward()

@@ -16,27 +16,37 @@ public sealed class LauncherTests : IDisposable
         esac
         """;
 
+    // The environment's Python reports two tests that passed.
+    private const string Installer = """
+        #!/usr/bin/env bash
+        echo "$*" >> "$(dirname "$0")/installs"
+        [[ ! -f "$(dirname "$0")/offline" ]] || { echo no network; exit 1; }
+        mkdir -p "$5/bin"
+        printf '#!/usr/bin/env bash\necho "  total: 2"; echo "  failed: 0"; echo "  succeeded: 2"\n' > "$5/bin/python"
+        chmod +x "$5/bin/python"
+        """;
+
     private readonly WorkDirectory _directory = new();
+
+    private bool _installs;
 
     private static string Root => Path.GetDirectoryName(Path.GetDirectoryName(Path.GetFullPath(ConfigurationFile.Require("hocon/reference.conf"))))!;
 
     public LauncherTests()
     {
-        foreach (string folder in (string[])["src", "tests", "bench", "hocon", "bin", ".ci"])
+        foreach (string folder in (string[])["src", "tests", "bench", "hocon", "bin", ".ci", "python/tests"])
         {
             Directory.CreateDirectory(_directory[folder]);
         }
 
-        foreach (string file in (string[])["fedactors", ".ci/run"])
+        foreach (string file in (string[])["fedactors", ".ci/run", "python/tests/run.py", "python/tests/packages.txt"])
         {
             File.Copy(Path.Combine(Root, file), _directory[file]);
         }
 
-        File.WriteAllText(_directory["bin/dotnet"], StandIn);
-        if (!OperatingSystem.IsWindows())
-        {
-            File.SetUnixFileMode(_directory["bin/dotnet"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        }
+        AddProgram("dotnet", StandIn);
+        AddProgram("micromamba", Installer);
+        AddProgram("apt-get", "#!/usr/bin/env bash\n");
     }
 
     public void Dispose() => _directory.Dispose();
@@ -95,6 +105,50 @@ public sealed class LauncherTests : IDisposable
         Assert.Equal(["begins", "ends"], File.ReadAllLines(_directory["bin/builds"]));
     }
 
+    [Fact]
+    public void Python_is_installed_once_for_each_list_of_packages_and_its_tests_count()
+    {
+        _installs = true;
+        AddProject("One.Tests", 0, passed: 3, failed: 0, skipped: 0);
+        Assert.Equal("5 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test")));
+        Assert.Equal("5 passed, 0 failed, 0 skipped", LastLine(Launch("fedactors", "test")));
+        Assert.Contains(_directory["cache/fedactors"], Assert.Single(File.ReadAllLines(_directory["bin/installs"])));
+        File.AppendAllText(_directory["python/tests/packages.txt"], "another=1.0\n");
+        Launch("fedactors", "test");
+        Assert.Equal(2, File.ReadAllLines(_directory["bin/installs"]).Length);
+    }
+
+    [Fact]
+    public void Python_tests_that_fail_or_do_not_import_fail_the_launcher_even_if_nothing_can_be_installed()
+    {
+        _installs = true;
+        File.WriteAllText(_directory["bin/offline"], "");
+        File.WriteAllText(_directory["python/tests/test_broken.py"], "import missing_module");
+        File.WriteAllText(_directory["python/tests/test_three.py"], """
+            import unittest
+            class GoodTests(unittest.TestCase):
+                def test_passes(self): pass
+                def test_skips(self): self.skipTest("needs a package")
+            class BadTests(unittest.TestCase):
+                def test_fails(self): self.fail("wrong sum")
+            """);
+        CliOutcome tested = Launch("fedactors", "test");
+        Assert.SkipWhen(tested.Output.Contains("there is no python3"), "There is no python3 here.");
+        Assert.Equal((1, "1 passed, 2 failed, 1 skipped"), (tested.Code, LastLine(tested)));
+        Assert.All(["needs a package", "wrong sum"], text => Assert.Contains(text, tested.Output));
+        Assert.Contains("no network", tested.Errors);
+        Assert.Equal("1 passed, 0 failed, 1 skipped", LastLine(Launch("fedactors", "test", "Good")));
+    }
+
+    private void AddProgram(string name, string text)
+    {
+        File.WriteAllText(_directory[$"bin/{name}"], text);
+        if (!OperatingSystem.IsWindows())
+        {
+            File.SetUnixFileMode(_directory[$"bin/{name}"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+        }
+    }
+
     private void AddProject(string name, int code, int passed, int failed, int skipped)
     {
         string built = _directory[$"artifacts/bin/{name}/release"];
@@ -118,6 +172,9 @@ public sealed class LauncherTests : IDisposable
         }
 
         start.Environment["PATH"] = $"{_directory["bin"]}:{start.Environment["PATH"]}";
+        start.Environment["XDG_CACHE_HOME"] = _directory["cache"];
+        start.Environment["FEDACTORS_INSTALL"] = _installs ? "1" : "0";
+        start.Environment.Remove("FEDACTORS_PYTHON");
         using Process process = Process.Start(start)!;
         Task<string> errors = process.StandardError.ReadToEndAsync();
         string output = process.StandardOutput.ReadToEnd();

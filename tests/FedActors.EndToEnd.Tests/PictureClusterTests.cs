@@ -85,8 +85,9 @@ public sealed class PictureClusterTests
         using Process build = Process.Start(new ProcessStartInfo(Path.Combine(Cluster.Root, "fedactors"), ["build-trainer"]))!;
         build.WaitForExit();
         Assert.SkipWhen(build.ExitCode != 0, "The trainer on libtorch cannot be built here.");
-        string? python = ((string[])["python3", "/usr/bin/python3"]).FirstOrDefault(HasTorch);
-        Assert.SkipWhen(python is null, "No Python here has PyTorch; ./fedactors test installs it as root.");
+        string?[] candidates = [Environment.GetEnvironmentVariable("FEDACTORS_PYTHON"), "python3", "/usr/bin/python3"];
+        string? python = candidates.FirstOrDefault(command => !string.IsNullOrEmpty(command) && HasTorch(command));
+        Assert.SkipWhen(python is null, "No Python here has PyTorch; ./fedactors test installs it if micromamba is on the PATH.");
         return python!;
     }
 

@@ -22,7 +22,8 @@ public static partial class CommittedText
         EmptyCatch().Matches(file.Text).Select(match => new Finding(file.Path, Line(file.Text, match.Index), "an empty catch swallows an error"));
 
     public static bool IsText(string path) => Path.GetExtension(path) is "" or ".cs" or ".csproj" or ".props" or ".targets" or ".sln" or ".json" or ".conf"
-        or ".md" or ".txt" or ".sh" or ".yml" or ".yaml" or ".config" or ".csv" or ".svg" or ".html" or ".editorconfig" or ".gitignore";
+        or ".md" or ".txt" or ".sh" or ".yml" or ".yaml" or ".config" or ".csv" or ".svg" or ".html" or ".editorconfig" or ".gitignore"
+        or ".py" or ".toml" or ".ipynb";
 
     private static int Line(string text, int index) => text.AsSpan(0, index).Count('\n') + 1;
 

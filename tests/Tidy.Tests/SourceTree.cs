@@ -3,7 +3,7 @@ namespace Tidy.Tests;
 /// <summary>The repository that these tests were built from.</summary>
 public static class SourceTree
 {
-    private static readonly string[] Passed = ["artifacts", "bin", "obj", ".git", "data", "runs", "reports"];
+    private static readonly string[] Passed = ["artifacts", "bin", "obj", ".git", "data", "runs", "reports", ".ruff_cache", ".mypy_cache"];
 
     public static string Root { get; } = FindRoot();
 

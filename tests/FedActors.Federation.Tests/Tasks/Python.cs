@@ -6,7 +6,10 @@ namespace FedActors.Federation.Tests.Tasks;
 /// <summary>The Pythons of this machine.</summary>
 internal static class Python
 {
-    private static readonly string[] Commands = ["python3", "/usr/bin/python3", "python"];
+    private static readonly string[] Commands =
+        Environment.GetEnvironmentVariable("FEDACTORS_PYTHON") is { Length: > 0 } chosen
+            ? [chosen, "python3", "/usr/bin/python3"]
+            : ["python3", "/usr/bin/python3", "python"];
 
     private static readonly ConcurrentDictionary<string, Lazy<string?>> Found = new();
 
@@ -14,7 +17,7 @@ internal static class Python
     public static string With(string module)
     {
         string? found = Found.GetOrAdd(module, name => new Lazy<string?>(() => Commands.FirstOrDefault(command => Imports(command, name)))).Value;
-        Assert.SkipWhen(found is null, $"No Python here can import {module}; ./fedactors test installs it as root.");
+        Assert.SkipWhen(found is null, $"No Python here can import {module}; ./fedactors test installs it if micromamba is on the PATH.");
         return found!;
     }
 

@@ -1,0 +1,68 @@
+"""Runs the tests in this folder for ./fedactors test, with the filters, summary and exit codes of the .NET test runner."""
+
+from __future__ import annotations
+
+import argparse
+import fnmatch
+import os
+import sys
+import unittest
+from collections.abc import Iterator
+from pathlib import Path
+
+FAILED, NOTHING_SELECTED = 2, 8
+
+
+def flatten(suite: unittest.TestSuite) -> Iterator[unittest.TestCase]:
+    for test in suite:
+        yield from flatten(test) if isinstance(test, unittest.TestSuite) else [test]
+
+
+def matches(name: str, patterns: list[str]) -> bool:
+    return not patterns or any(fnmatch.fnmatchcase(name.lower(), pattern.lower()) for pattern in patterns)
+
+
+class Result(unittest.TestResult):
+    """Counts successes itself: testsRun leaves out failed or skipped class set-ups, and a test may fail in several subtests."""
+
+    succeeded = 0
+
+    def addSuccess(self, test: unittest.TestCase) -> None:
+        self.succeeded += 1
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(allow_abbrev=False)
+    parser.add_argument("--filter-class", action="append", default=[])
+    parser.add_argument("--filter-method", action="append", default=[])
+    filters, others = parser.parse_known_args()
+    if any(word.startswith("--filter") for word in others):
+        return NOTHING_SELECTED
+
+    folder = Path(__file__).resolve().parent
+    sys.path.insert(1, str(folder.parent))
+    os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, [str(folder.parent), os.environ.get("PYTHONPATH")]))
+    os.environ.setdefault("OMP_NUM_THREADS", "1")
+    selected = [
+        test
+        for test in flatten(unittest.defaultTestLoader.discover(str(folder)))
+        if matches(test.id().rpartition(".")[0], filters.filter_class) and matches(test.id(), filters.filter_method)
+    ]
+    if not selected:
+        return NOTHING_SELECTED
+
+    result = Result()
+    result.buffer = True
+    unittest.TestSuite(selected).run(result)
+    failures = [*result.errors, *result.failures, *((test, "It was expected to fail.") for test in result.unexpectedSuccesses)]
+    for outcome, entries in (("skipped", result.skipped), ("failed", failures)):
+        for test, text in entries:
+            print(f"{outcome} {test.id()}", *text.splitlines(), sep="\n  ")
+    print("Test run summary:")
+    print(f"  total: {result.succeeded + len(failures) + len(result.skipped)}")
+    print(f"  failed: {len(failures)}\n  succeeded: {result.succeeded}\n  skipped: {len(result.skipped)}")
+    return FAILED if failures else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
