@@ -195,6 +195,7 @@ internal static partial class Contradictions
     {
         ModelKind kind = options.Model.Kind;
         DataOptions data = options.Data;
+        AdaptedClients.Refuse(root, options);
         RefuseProcess(root, options);
         Refuse(root, (kind == ModelKind.None) != (data.Source == DataSource.None) && !options.Model.IsOfScript, "model.kind",
             $"found {Show(kind)} with data.source = {Show(data.Source)}; model.kind = none and data.source = none belong together: "
@@ -244,14 +245,15 @@ internal static partial class Contradictions
     {
         string found = $"found {Show(options.Model.Kind)}, which a process of its own trains;";
         Refuse(root, options.Model.IsKnownToSites && options.SyntheticTraining, "model.kind", $"{found} only that knows its parameters, and training.synthetic draws updates without it. Remove one of the two.");
-        Refuse(root, options.Model.Kind == ModelKind.Python && options.Run.Local.ExamplePrivacy is not null, "model.kind",
+        Refuse(root, options.Model.IsOfScript && options.Run.Local.ExamplePrivacy is not null, "model.kind",
             $"{found} training.example-privacy clips the gradient of each example, and a script gives those of whole batches. Use privacy.mechanism, or a network of another kind.");
         ModelKind kind = options.Model.Kind;
         Refuse(root, options.Device == TrainingDevice.Cuda && kind != ModelKind.Python, "training.device",
             $"found cuda, but model.kind = {Show(kind)} trains on the processor; use model.kind = python with a PyTorch for your GPU, or remove it.");
-        Refuse(root, kind is not (ModelKind.Python or ModelKind.Torchscript) && options.Model.Script is not null, "model.script",
+        Refuse(root, !options.Model.IsOfScript && kind != ModelKind.Torchscript && options.Model.Script is not null, "model.script",
             $"found a script, but model.kind = {Show(kind)} has no use for one; set kind = python or torchscript, or remove it.");
-        Refuse(root, kind != ModelKind.Module && (options.Model.Assembly ?? options.Model.Class) is not null, options.Model.Assembly is null ? "model.class" : "model.assembly",
+        Refuse(root, kind != ModelKind.Module && (options.Model.Assembly ?? (kind == ModelKind.Nvflare ? null : options.Model.Class)) is not null,
+            options.Model.Assembly is null ? "model.class" : "model.assembly",
             $"found {options.Model.Assembly ?? options.Model.Class}, but model.kind = {Show(kind)} has no use for it; set kind = module, or remove it.");
     }
 

@@ -34,7 +34,7 @@ internal static class FederationReader
 
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode)
     {
-        FederationOptions options = FederationSettings.Section.Read(root, usual);
+        FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
         LocalTraining local = options.Run.Local with

@@ -23,6 +23,8 @@ internal sealed record ModelOptions
 
     public string? Class { get; init; }
 
+    public string? Checkpoint { get; init; }
+
     public IReadOnlyList<string> Layers { get; init; } = ConvolutionalNetwork.Usual;
 
     /// <summary>The tensors that are trained, as <see cref="Core.Vectors.TensorPatterns"/> reads them; none for all.</summary>
@@ -37,10 +39,13 @@ internal sealed record ModelOptions
     public bool IsBuiltInNetwork => Kind is ModelKind.Cnn or ModelKind.Resnet18 or ModelKind.Lstm;
 
     /// <summary>Whether only a file at the sites knows the model's tensors, so that seeds take them from <see cref="From"/>.</summary>
-    public bool IsKnownToSites => Kind is ModelKind.Python or ModelKind.Module or ModelKind.Torchscript;
+    public bool IsKnownToSites => IsOfScript || Kind is ModelKind.Module or ModelKind.Torchscript;
 
     /// <summary>Whether a script of the site trains, which may have data of its own.</summary>
-    public bool IsOfScript => Kind == ModelKind.Python;
+    public bool IsOfScript => Kind == ModelKind.Python || IsAdapted;
+
+    /// <summary>Whether the script was written for another framework. It has its own data, optimizer and loop.</summary>
+    public bool IsAdapted => Kind is ModelKind.Flower or ModelKind.Nvflare;
 
     public int Parameters { get; init; } = 8;
 
@@ -54,7 +59,7 @@ internal sealed record ModelOptions
     };
 }
 
-internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript }
+internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare }
 
 internal enum InitialisationKind
 {

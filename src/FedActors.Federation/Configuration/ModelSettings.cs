@@ -43,15 +43,20 @@ internal static class ModelSettings
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
-            "softmax, logistic (2 classes), linear (numbers), mlp, cnn (convolutions, for pictures), resnet18 (deeper, for pictures), lstm (for text by characters), or a network of yours (docs/TRAINERS.md): python, torchscript, module. none: a flat vector with drawn updates, together with data.source = none.").CountsAlways()
+            "softmax, logistic (2 classes), linear (numbers), mlp, cnn (convolutions, for pictures), resnet18 (deeper, for pictures), lstm (for text by characters), or a network of yours (docs/TRAINERS.md): python, torchscript, module; flower or nvflare for a client of those frameworks (docs/FLOWER-AND-NVFLARE.md). none: a flat vector with drawn updates, together with data.source = none.").CountsAlways()
             .In(Everywhere)
         .Set("script", OwnFile, o => o.Script,
-            "The Python file that trains, with kind = python; the network that PyTorch has saved, with torchscript. Only nodes need it, and runs in one process: seeds take the first model from model.from.").CountsNever()
-            .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript))
+            "The Python file that trains, with kind = python or nvflare; the app's pyproject.toml, with flower; the network that PyTorch has saved, with torchscript. Only nodes need it, and runs in one process: seeds take the first model from model.from.").CountsNever()
+            .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("assembly", OwnFile, o => o.Assembly, "The .dll with your module of TorchSharp, with kind = module. Its code runs with the rights of this program.").CountsNever()
             .In(SiteCode & Model(ModelKind.Module))
-        .Set("class", TextOrNull, o => o.Class, "Its class, a torch.nn.Module<Tensor, Tensor>.").CountsNever()
-            .In(SiteCode & Model(ModelKind.Module))
+        .Set("class", TextOrNull, o => o.Class,
+            "Its class, a torch.nn.Module<Tensor, Tensor>. With kind = nvflare, the Python class or function that makes the first "
+            + "model: \"model.Net\" or \"model.Net(classes=3)\".").CountsNever()
+            .In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
+        .Set("checkpoint", OwnFile, o => o.Checkpoint,
+            "The first model of kind = nvflare as a .pt, .npy, .npz or .safetensors file.").CountsNever()
+            .In((SiteCode & Model(ModelKind.Nvflare)).Strictly)
         .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden, "Units of an mlp's hidden layers; these are the 2NN of the FedAvg paper.").CountsAlways()
             .In(Model(ModelKind.Mlp))
         .Set("layers", Layers, o => o.Layers, $"Layers of a cnn but the last, which has an output for each class: {NetworkLayer.Wanted}. These are those of the FedAvg paper.")
@@ -96,8 +101,8 @@ internal static class TrainerSettings
 
     public static SettingSection<TrainerOptions> Section { get; } = new SettingSection<TrainerOptions>()
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,
-            "The command that runs the script of model.kind = python, such as that of a virtual environment.")
-            .In(Model(ModelKind.Python))
+            "The command that runs the script of model.kind = python, flower or nvflare, such as that of a virtual environment.")
+            .In(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare))
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax, "A process that neither takes a step nor answers for so long is ended, and its task declined.")
             .In(Process)
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,

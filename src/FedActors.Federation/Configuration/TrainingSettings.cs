@@ -33,6 +33,11 @@ internal static class TrainingSettings
         .Set("beta2", Number(0, below: 1), o => o.AdamBeta2, "Decay of adam's second moment, in [0, 1).").CountsAlways()
         .Set("epsilon", Number(1e-40, 1), o => o.AdamEpsilon, "Adam's denominator offset; larger takes smaller steps where gradients are tiny.").CountsAlways();
 
+    private static readonly SettingScope Loop = (TheRun & When("a model.kind other than flower and nvflare", o => !o.Model.IsAdapted)) with
+    {
+        Advice = use => use.Options.Model.IsAdapted ? "The client has its own loop: pass the value in model.settings or model.arguments." : null,
+    };
+
     private static readonly SettingScope Noisy = When("training.example-privacy.noise-multiplier", o => o.Run.Local.ExamplePrivacy is not null);
 
     // A noise multiplier of 0 stands for none.
@@ -56,31 +61,31 @@ internal static class TrainingSettings
 
     private static readonly SettingSection<LocalTraining> Local = new SettingSection<LocalTraining>()
         .Set("epochs", Whole(1, 1_000_000), o => o.Epochs, "Passes over a centre's examples in each round: more saves rounds and lets centres drift apart. 5 for tables, here or at the sites, unless privacy is promised.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("batch-size", BatchSize, o => o.BatchSize, "Examples per step; full takes all of a centre at once. Smaller takes more steps and more time.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("learning-rate", Number(above: 0, max: float.MaxValue), o => o.LearningRate,
             "The local step size; too large and training diverges, which the failed round reports. 0.3 for tables and model.kind softmax or logistic, where epochs is not set. A linear model of a number takes at most the step that its columns stand.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("momentum", Number(0, below: 1), o => o.Momentum, "Heavy-ball momentum in [0, 1); it starts at zero in every round.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("weight-decay", Number(0, 1e6), o => o.WeightDecay, "L2 penalty added to each gradient.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("optimizer", OneOf<LocalOptimizer>(), o => o.Optimizer, "sgd or adam; adam's moments start at zero in every round.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Section("adam", Adam, o => o, (_, v) => v)
             .In(TheRun & When("training.optimizer", o => o.Run.Local.Optimizer, LocalOptimizer.Adam))
         .Set("steps-max", Whole(), o => o.StepsMax, "At most so many steps per round, for slow centres; 0 sets no bound.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("clip-norm", Number(above: 0, max: 1e12).OrNull(1), o => o.ClipNorm,
             "Updates longer than this Euclidean norm are scaled down to it before they leave; null sends them as they are.").CountsAlways()
             .In(Everywhere)
         .Set("evaluate-first", Flag, o => o.EvaluateFirst, "Also measure the received model on each centre's own examples: one more forward pass.").CountsAlways()
-            .In(TheRun)
+            .In(Loop)
         .Set("class-weights", Weights, o => o.ClassWeights,
             "How much an example of each class weighs in training. balanced: a rare class as much as a frequent one, at each centre, so that events are found that "
             + "few rows have; probabilities are then too high for the rare class. Or a number for each class in their order, such as [1, 20]. What is measured "
-            + "is not weighted.").In(TheRun)
+            + "is not weighted.").In(Loop)
         // Runs keep the identity that they had when this was a setting.
         .OnlyIdentity("update-precision", o => Kebab(CompressionSettings.IsRounded(o.Compression) ? o.Compression.Values : ValueCode.Float32))
         .Section("example-privacy", ExamplePrivacy, o => o.ExamplePrivacy ?? new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 0 },

@@ -44,12 +44,14 @@ internal static class RequestSummary
 
     private static string Method(RunMethod method)
     {
-        string work = method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
+        bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
+        string work = hasOwnLoop ? "the site's own client"
+            : method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
         string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
             ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
         return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)}{layers} with the strategy {method.Strategy}, "
             + $"for up to {Figures.Count(method.Rounds, "round")} of {work}"
-            + (method.BatchSize > 0 ? $" in batches of {method.BatchSize} rows" : "")
+            + (method.BatchSize > 0 && !hasOwnLoop ? $" in batches of {method.BatchSize} rows" : "")
             + (method.BestBy is { } measure ? $"; keeps the model with the best {measure}" : "");
     }
 

@@ -133,7 +133,7 @@ internal static class ProcessTask
     {
         TrainerCommand command = options.Model.Kind switch
         {
-            ModelKind.Python => ScriptOf(options),
+            ModelKind.Python or ModelKind.Flower or ModelKind.Nvflare => ScriptOf(options),
             ModelKind.Torchscript => TorchProgram.CommandFor(options, "torchscript", FileOf("model.script", options.Model.Script, "a file that torch.jit.script(model).save(...) has written")),
             ModelKind.Module => TorchProgram.CommandFor(
                 options, "module", FileOf("model.assembly", options.Model.Assembly, "the .dll with your module"),
@@ -152,7 +152,9 @@ internal static class ProcessTask
 
     private static TrainerCommand ScriptOf(FederationOptions options)
     {
-        string script = FileOf("model.script", options.Model.Script, "a Python file, for example script = train.py");
+        string script = options.Model.Kind == ModelKind.Flower
+            ? FileOf("model.script", AdaptedClients.ProjectOf(options.Model), "the app's project file, for example script = pyproject.toml")
+            : FileOf("model.script", options.Model.Script, "a Python file, for example script = train.py");
         string library = Path.Combine(AppContext.BaseDirectory, "python"), others = Environment.GetEnvironmentVariable("PYTHONPATH") ?? "";
         var environment = new Dictionary<string, string>
         {
@@ -161,6 +163,11 @@ internal static class ProcessTask
             ["PYTHONPATH"] = others.Length > 0 ? $"{library}{Path.PathSeparator}{others}" : library,
             ["PYTHONUNBUFFERED"] = "1",
         };
+        if (options.Model.IsAdapted)
+        {
+            environment["FEDACTORS_ADAPTER"] = AdaptedClients.Describe(options.Model);
+        }
+
         foreach (string variable in ThreadVariables.Where(name => Environment.GetEnvironmentVariable(name) is null))
         {
             environment[variable] = "1";
