@@ -3,26 +3,75 @@
 from __future__ import annotations
 
 import ctypes
+import io
 import json
 import os
 import queue
 import struct
 import sys
 import threading
-from typing import Any
+from typing import Any, Callable, Iterable, NamedTuple
 
 PROTOCOL = 1
 START, READY, EXAMPLES, TAKEN, TRAIN, PROGRESS, TRAINED, EVALUATE, EVALUATED, STOP, FAILED, PART = range(1, 13)
 
 
+# Numbers up to this size are read with their frame. Longer ones stay in the pipe until they are needed.
+BUFFERED_BYTES_MAX = 1 << 22
+# Shorter pieces are joined before they are written, because each write wakes the other process.
+WRITE_BYTES_MIN = 1 << 16
+
+
+class Outgoing(NamedTuple):
+    """The numbers of a frame, as buffers that are made while it is written. `size` is their total in bytes."""
+
+    size: int
+    pieces: Iterable[Any]
+
+
+class Incoming:
+    """The numbers of a frame, read once and in order. `size` is how many bytes are left."""
+
+    def __init__(self, size: int, fill: Callable[[memoryview], Any], drained: Callable[[], None] = lambda: None) -> None:
+        self.size, self._fill, self._drained = size, fill, drained
+
+    @staticmethod
+    def of(buffer: Any) -> Incoming:
+        """Numbers that are in memory."""
+        return Incoming(memoryview(buffer).nbytes, io.BytesIO(buffer).readinto)
+
+    def readinto(self, buffer: Any) -> int:
+        """Fills the buffer completely."""
+        view = memoryview(buffer).cast("B")
+        if len(view) > self.size:
+            raise EOFError(f"{len(view)} bytes are wanted, and the frame has {self.size} left")
+        if len(view):
+            self._fill(view)
+            self.size -= len(view)
+            if not self.size:
+                self._drained()
+        return len(view)
+
+    def read(self, size: int | None = None) -> bytearray:
+        """The next bytes; by default all that are left."""
+        buffer = bytearray(self.size if size is None else size)
+        self.readinto(buffer)
+        return buffer
+
+    def skip(self) -> None:
+        """Discards what is left."""
+        while self.size:
+            self.read(min(self.size, BUFFERED_BYTES_MAX))
+
+
 class Pipe:
-    """Frames to and from FedActors. A thread reads them, so that a cancelled task and a parent that is gone are noticed in the middle of a batch."""
+    """Frames to and from FedActors. A thread reads them, so that a cancelled task or a dead parent is noticed within a batch."""
 
     def __init__(self) -> None:
         if sys.platform == "linux":
-            # SIGKILL when the parent ends: a library that does not let go of Python's lock would keep the thread below from noticing.
+            # SIGKILL when the parent ends: a library that holds the interpreter lock would keep the thread from noticing.
             ctypes.CDLL(None).prctl(1, 9, 0, 0, 0)
-            # F_SETPIPE_SZ: models then come in a few pieces and not in a hundred, for each of which both processes would have to wake up.
+            # F_SETPIPE_SZ: with a larger pipe, both processes wake up less often for a model.
             for file in (0, 1):
                 ctypes.CDLL(None).fcntl(file, 1031, 1 << 20)
         # Prints go to standard error, and data loaders' processes must not keep the pipe open.
@@ -32,17 +81,39 @@ class Pipe:
             os.dup2(nothing.fileno(), 0)
         if hasattr(os, "register_at_fork"):
             os.register_at_fork(after_in_child=self._close)
-        self.start = self._read()[1]
-        self.questions: queue.Queue[tuple[int, dict[str, Any], bytearray, dict[str, Any]]] = queue.Queue()
+        self._unread = Incoming.of(b"")
+        self._drained = threading.Semaphore(0)
+        self.start = self._read_head()[1]
+        self.questions: queue.Queue[tuple[int, dict[str, Any], Incoming, dict[str, Any]]] = queue.Queue()
         threading.Thread(target=self._listen, daemon=True).start()
 
     def write(self, kind: int, text: dict[str, Any], numbers: Any = b"") -> None:
-        numbers = memoryview(numbers).cast("B")
+        """Writes a frame whose numbers are a buffer or an Outgoing. An answer discards the unread numbers of its question."""
+        if kind != PROGRESS:
+            # FedActors reads no answer before it has written the whole question.
+            self._unread.skip()
+        left, pieces = numbers if isinstance(numbers, Outgoing) else (memoryview(numbers).nbytes, [numbers])
         encoded = json.dumps(text).encode()
-        for part in (struct.pack("<IIQ", kind, len(encoded), len(numbers)), encoded, numbers):
-            part = memoryview(part)
-            while len(part):
-                part = part[os.write(self._out, part) :]
+        pending = bytearray(struct.pack("<IIQ", kind, len(encoded), left) + encoded)
+        for piece in pieces:
+            view = memoryview(piece).cast("B")
+            left -= len(view)
+            if left < 0:
+                break
+            if len(pending) + len(view) <= WRITE_BYTES_MIN:
+                pending += view
+            else:
+                self._write(pending)
+                self._write(view)
+                pending = bytearray()
+        if left:
+            raise ValueError("the model's tensors have changed their size since fedactors.tasks was called")
+        self._write(pending)
+
+    def _write(self, buffer: Any) -> None:
+        left = memoryview(buffer)
+        while len(left):
+            left = left[os.write(self._out, left[: 1 << 30]) :]
 
     def _close(self) -> None:
         os.close(self._in)
@@ -51,23 +122,31 @@ class Pipe:
     def _listen(self) -> None:
         turn: dict[str, Any] = {}
         while True:
-            kind, text, numbers = self._read()
+            kind, text, size = self._read_head()
             if kind == STOP:
                 turn["keep"] = text["keep"]
+                continue
+            turn = {}
+            if size <= BUFFERED_BYTES_MAX:
+                self.questions.put((kind, text, Incoming.of(self._read(size)), turn))
             else:
-                turn = {}
-                self.questions.put((kind, text, numbers, turn))
+                self._unread = Incoming(size, self._fill, self._drained.release)
+                self.questions.put((kind, text, self._unread, turn))
+                self._drained.acquire()
 
-    def _read(self) -> tuple[int, dict[str, Any], bytearray]:
-        kind, length, size = struct.unpack("<IIQ", self._fill(16))
-        return kind, json.loads(bytes(self._fill(length))), self._fill(size)
+    def _read_head(self) -> tuple[int, dict[str, Any], int]:
+        kind, length, size = struct.unpack("<IIQ", self._read(16))
+        return kind, json.loads(self._read(length)), size
 
-    def _fill(self, size: int) -> bytearray:
+    def _read(self, size: int) -> bytes:
         buffer = bytearray(size)
-        left = memoryview(buffer)
+        self._fill(memoryview(buffer))
+        return bytes(buffer)
+
+    def _fill(self, left: memoryview) -> None:
         while len(left):
             if hasattr(os, "readv"):
-                count = os.readv(self._in, [left])
+                count = os.readv(self._in, [left[: 1 << 30]])
             else:
                 part = os.read(self._in, min(len(left), 1 << 20))
                 count = len(part)
@@ -75,4 +154,3 @@ class Pipe:
             if not count:
                 os._exit(0)
             left = left[count:]
-        return buffer

@@ -95,10 +95,9 @@ def tasks(model: Any, data: Any = None, test: Any = None, labels: Any = None, pr
     while True:
         kind, text, numbers, turn = pipe.questions.get()
         if kind == EXAMPLES:
-            split = 4 * text["rows"] * text["features"]
             x, y = (
-                trained.rows(numbers[:split], text["features"], False),
-                trained.rows(numbers[split:], text["targets"] or 1, text["classes"] > 0),
+                trained.rows(numbers.read(4 * text["rows"] * text["features"]), text["features"], False),
+                trained.rows(numbers.read(), text["targets"] or 1, text["classes"] > 0),
             )
             x = x.view(-1, *session.picture) if sees and session.picture else x
             sets[text["set"]] = (x, y.reshape(-1) if isinstance(trained, LinearModel) and text["targets"] == 1 else y)

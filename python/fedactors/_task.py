@@ -10,7 +10,8 @@ from typing import Any, Iterator
 
 from ._batches import Batches, count_examples
 from ._errors import ShareableError, warn_once
-from ._pipe import PROGRESS, Pipe
+from ._pipe import PROGRESS, Incoming, Pipe
+from ._tensor_stream import checksums
 from .models import TorchModel
 
 
@@ -25,7 +26,7 @@ class Task:
         self._loss, self._losses, self._told = 0.0, 0, time.monotonic()
         self._gradient: dict[str, Any] = {}
         self._terms: list[tuple[Any, Any, Any]] = []
-        self._start: memoryview | None = None
+        self._start: list[int] | None = None
         self.flaw: str | None = None
         self.examples = count_examples(data)
 
@@ -130,24 +131,38 @@ class Task:
             self._told = time.monotonic()
             self._pipe.write(PROGRESS, {"steps": steps})
 
-    def _begin(self, numbers: Any) -> None:
-        size = len(numbers) // (1 + self._options["has_anchor"] + self._options["has_correction"])
-        view = memoryview(numbers)
-        start = view[:size]
-        anchor = view[size : 2 * size] if self._options["has_anchor"] else start
-        correction = view[-size:] if self._options["has_correction"] else None
-        if self._options["gradient_only"] or self._options["proximal"] or correction is not None:
+    def _begin(self, numbers: Incoming) -> None:
+        self._gradient = {}
+        if self._options["gradient_only"] or self._options["proximal"] or self._options["has_correction"]:
             if not isinstance(self._model, TorchModel):
                 raise ShareableError(
                     "the run's strategy needs gradients, which only PyTorch models have here (task.backward). Use a strategy whose centres simply train, such as fedavg or fedadam"
                 )
-            anchors = [part if self._options["proximal"] else None for _, part in self._model.parts(anchor)]
-            corrections = [None] * len(anchors) if correction is None else [part for _, part in self._model.parts(correction)]
-            self._terms = [(tensor, a, c) for (_, tensor), a, c in zip(self._model.tensors, anchors, corrections)]
-        self._gradient, self._start = {}, start
-        self._model.load(start, self)
+            self._load_with_terms(numbers)
+        else:
+            self._model.load(numbers, self)
+        if isinstance(self._model, TorchModel):
+            self._start = checksums(tensor for _, tensor in self._model.tensors)
 
-    def _end(self) -> tuple[dict[str, Any], bytes]:
+    def _load_with_terms(self, numbers: Incoming) -> None:
+        """Loads the model, and reads the anchor and the correction that follow it."""
+        tensors = [tensor for _, tensor in self._model.tensors]
+        anchors = corrections = [None] * len(tensors)
+        if self._options["proximal"] and not self._options["has_anchor"]:
+            anchors = self._model.read_vector(numbers)
+            for tensor, anchor in zip(tensors, anchors):
+                tensor.detach().copy_(anchor)
+                tensor.grad = None
+        else:
+            self._model.load(numbers, self)
+        if self._options["has_anchor"]:
+            received = self._model.read_vector(numbers)
+            anchors = received if self._options["proximal"] else anchors
+        if self._options["has_correction"]:
+            corrections = self._model.read_vector(numbers)
+        self._terms = list(zip(tensors, anchors, corrections))
+
+    def _end(self) -> tuple[dict[str, Any], Any]:
         """Text and numbers of the answer."""
         if self.flaw is not None:
             raise ShareableError(self.flaw)
@@ -163,7 +178,7 @@ class Task:
             and isinstance(self._model, TorchModel)
             and self._options["learning_rate"]
             and not self._options["gradient_only"]
-            and numbers == bytes(self._start or b"")
+            and self._start == checksums(tensor for _, tensor in self._model.tensors)
         ):
             warn_once(
                 "training has left the model as it was. Does the script call optimizer.step(), of an optimizer for this model's parameters?"

@@ -9,6 +9,7 @@ from numbers import Integral
 from typing import Any
 
 from .._frameworks import optional_module
+from .._pipe import Incoming, Outgoing
 
 
 def _row(values: Any) -> list[float]:
@@ -25,21 +26,21 @@ class ArrayModel:
     def shapes(self) -> list[tuple[str, list[int]]]:
         return [(name, list(getattr(values, "shape", [len(values)]))) for name, values in self.model.items()]
 
-    def load(self, numbers: Any, task: Any = None) -> None:
-        flat, at = array.array("f", bytes(numbers)), 0
+    def load(self, numbers: Incoming, task: Any = None) -> None:
         for (_, shape), values in zip(self.shapes(), self.model.values()):
-            part = flat[at : at + math.prod(shape)]
-            at += len(part)
+            part = numbers.read(4 * math.prod(shape))
             if hasattr(values, "shape"):
-                values[...] = self.numpy.reshape(part, shape)
+                values[...] = self.numpy.frombuffer(part, dtype="<f4").reshape(shape)
             else:
-                values[:] = array.array(values.typecode, part)
+                values[:] = array.array(values.typecode, array.array("f", part))
 
-    def save(self) -> bytes:
-        return b"".join(
-            array.array("f", values.reshape(-1).tolist() if hasattr(values, "shape") else values).tobytes()
-            for values in self.model.values()
-        )
+    def save(self) -> Outgoing:
+        return Outgoing(4 * sum(math.prod(shape) for _, shape in self.shapes()), map(self._float32, self.model.values()))
+
+    def _float32(self, values: Any) -> Any:
+        if isinstance(values, getattr(self.numpy, "ndarray", ())):
+            return self.numpy.ascontiguousarray(values, dtype="<f4").reshape(-1)
+        return array.array("f", values.reshape(-1).tolist() if hasattr(values, "shape") else values)
 
     def rows(self, numbers: Any, width: int, is_class: bool) -> Any:
         flat = array.array("f", bytes(numbers))

@@ -8,6 +8,7 @@ from typing import Any
 
 from .._errors import ShareableError
 from .._frameworks import optional_module
+from .._pipe import Incoming
 
 
 class LinearModel:
@@ -29,13 +30,13 @@ class LinearModel:
         outputs = 1 if self.labels is None or len(self.labels) == 2 else len(self.labels)
         self.model.n_features_in_ = width
         self._shapes = [("coef_", [width] if self.labels is None else [outputs, width]), ("intercept_", [outputs])]
-        self.load(bytes(4 * outputs * (width + 1)))
+        self.load(Incoming.of(bytes(4 * outputs * (width + 1))))
 
     def shapes(self) -> list[tuple[str, list[int]]]:
         return self._shapes
 
-    def load(self, numbers: Any, task: Any = None) -> None:
-        flat, at = self.numpy.frombuffer(numbers, dtype="<f4"), 0
+    def load(self, numbers: Incoming, task: Any = None) -> None:
+        flat, at = self.numpy.frombuffer(numbers.read(), dtype="<f4"), 0
         for name, shape in self._shapes:
             count = math.prod(shape)
             setattr(self.model, name, flat[at : at + count].astype("f8").reshape(shape))

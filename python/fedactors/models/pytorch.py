@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
-import ctypes
 import sys
-from typing import Any, Callable, Iterator
+from typing import Any, Callable
 
 from .. import _session as session
 from .._errors import ShareableError, warn_once
+from .._pipe import Incoming, Outgoing
+from .._tensor_stream import outgoing, read_into
 
 
 class TorchModel:
@@ -63,13 +64,14 @@ class TorchModel:
     def shapes(self) -> list[tuple[str, list[int]]]:
         return [(name, list(tensor.shape)) for name, tensor in self.tensors]
 
-    def parts(self, numbers: Any) -> Iterator[tuple[Any, Any]]:
-        flat, at = self.torch.frombuffer(numbers, dtype=self.torch.float32), 0
-        for _, tensor in self.tensors:
-            yield tensor, flat[at : at + tensor.numel()].view(tensor.shape).to(tensor.device)
-            at += tensor.numel()
+    def read_vector(self, numbers: Incoming) -> list[Any]:
+        """The next vector, as float32 tensors with the shapes and devices of the model's."""
+        parts = [self.torch.empty(tensor.shape, dtype=self.torch.float32, device=tensor.device) for _, tensor in self.tensors]
+        for part in parts:
+            read_into(part, numbers)
+        return parts
 
-    def train_only(self, names: list[str], numbers: Any) -> None:
+    def train_only(self, names: list[str], numbers: Incoming) -> None:
         """Trains these tensors from now on. The others keep the values that came, and normalisation over batches among them its means."""
         self.load(numbers)
         rest = [tensor for name, tensor in self.tensors if name not in names]
@@ -83,18 +85,13 @@ class TorchModel:
         if not any(tensor.requires_grad for _, tensor in self.tensors):
             raise ShareableError("training.parameters names nothing that can be trained: " + ", ".join(names))
 
-    def load(self, numbers: Any, task: Any = None) -> None:
-        with self.torch.no_grad():
-            for tensor, part in self.parts(numbers):
-                tensor.copy_(part)
-                tensor.grad = None
+    def load(self, numbers: Incoming, task: Any = None) -> None:
+        for _, tensor in self.tensors:
+            tensor.grad = None
+            read_into(tensor, numbers)
 
-    def save(self, of: Callable[[Any], Any] = lambda tensor: tensor) -> bytes:
-        with self.torch.no_grad():
-            flat = self.torch.cat(
-                [of(tensor).detach().reshape(-1).to("cpu", self.torch.float32) for _, tensor in self.tensors]
-            ).contiguous()
-        return bytes((ctypes.c_char * (4 * flat.numel())).from_address(flat.data_ptr()))
+    def save(self, of: Callable[[Any], Any] = lambda tensor: tensor) -> Outgoing:
+        return outgoing(sum(tensor.numel() for _, tensor in self.tensors), (of(tensor) for _, tensor in self.tensors))
 
     def rows(self, numbers: Any, width: int, is_class: bool) -> Any:
         made = self.torch.frombuffer(numbers, dtype=self.torch.float32) if len(numbers) else self.torch.empty(0)

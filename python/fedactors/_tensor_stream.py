@@ -1,0 +1,57 @@
+"""Moves PyTorch tensors to and from a stream of float32 values in pieces, so that no copy of a model is made."""
+
+from __future__ import annotations
+
+import ctypes
+import sys
+from typing import Any, Iterable, Iterator
+
+from ._pipe import Outgoing
+
+PIECE_VALUES = 1 << 20
+
+
+def read_into(tensor: Any, source: Any) -> None:
+    """Fills a tensor of any type, layout and device with the next float32 values of an Incoming or a binary file."""
+    torch = sys.modules["torch"]
+    buffer = bytearray(4 * min(tensor.numel(), PIECE_VALUES))
+    for piece in pieces(tensor.detach()):
+        size = 4 * piece.numel()
+        if source.readinto(memoryview(buffer)[:size]) != size:
+            raise EOFError(f"the values end within a tensor of shape {list(tensor.shape)}")
+        piece.copy_(torch.frombuffer(buffer, dtype=torch.float32, count=piece.numel()).view(piece.shape))
+
+
+def outgoing(values: int, tensors: Iterable[Any]) -> Outgoing:
+    """The tensors as float32, one after the other. They are read while the frame is written."""
+    return Outgoing(4 * values, _buffers(tensors))
+
+
+def checksums(tensors: Iterable[Any]) -> list[int]:
+    """Numbers that almost certainly change if a bit of the tensors does."""
+    torch = sys.modules["torch"]
+    integers = {1: torch.int8, 2: torch.int16, 4: torch.int32, 8: torch.int64}
+    bits = (tensor.detach().view(integers[tensor.element_size()]) for tensor in tensors)
+    return [int(tensor.sum(dtype=tensor.dtype)) for tensor in bits]
+
+
+def pieces(tensor: Any) -> Iterator[Any]:
+    """Views of at most PIECE_VALUES values that cover a tensor in C order."""
+    if tensor.numel() <= PIECE_VALUES:
+        yield from [tensor] if tensor.numel() else []
+    elif rows := PIECE_VALUES // tensor[0].numel():
+        yield from tensor.split(rows)
+    else:
+        for row in tensor:
+            yield from pieces(row)
+
+
+def _buffers(tensors: Iterable[Any]) -> Iterator[Any]:
+    torch = sys.modules["torch"]
+    for tensor in tensors:
+        for piece in pieces(tensor.detach()):
+            flat = piece.to("cpu", torch.float32).contiguous()
+            # Tensors have no buffer protocol, and NumPy may be missing. The attribute keeps the memory alive.
+            buffer: Any = (ctypes.c_char * (4 * flat.numel())).from_address(flat.data_ptr())
+            buffer.owner = flat
+            yield buffer
