@@ -16,13 +16,13 @@ internal static class ModelCommand
     private static void Show(string path)
     {
         IReadOnlyList<TensorSummary> tensors;
-        ModelVector? model;
+        Sha256Digest? model;
         IReadOnlyDictionary<string, string> notes;
         try
         {
             using FileStream stream = File.OpenRead(path);
             tensors = SafetensorsReader.Summarise(stream, path);
-            model = tensors.All(tensor => tensor.IsParameter) ? SafetensorsReader.ReadModel(stream, path) : null;
+            model = tensors.All(tensor => tensor.IsParameter) ? new SafetensorsFile(stream, path).Digest() : null;
             notes = SafetensorsReader.ReadNotes(stream, path);
         }
         catch (MalformedInputException error)
@@ -42,7 +42,7 @@ internal static class ModelCommand
 
         table.Write(Screen.For(wantsJson: false).Out);
         TensorSummary[] parameters = [.. tensors.Where(tensor => tensor.IsParameter)];
-        Console.Out.WriteLine($"{parameters.Sum(tensor => tensor.Count)} parameters in {parameters.Length} tensors{(model is null ? "" : $", model {ModelFile.Digest(model)}")}");
+        Console.Out.WriteLine($"{parameters.Sum(tensor => tensor.Count)} parameters in {parameters.Length} tensors{(model is null ? "" : $", model {model}")}");
         if (model is null)
         {
             IEnumerable<string> others = tensors.Where(tensor => !tensor.IsParameter).Select(tensor => $"{tensor.Name} ({tensor.Type})");
@@ -96,7 +96,8 @@ internal static class ModelFirstCommand
         using (task.Processes)
         {
             ModelShape shape = task.Part?.Whole.Shape ?? SharedLayout.ModelOf(task.Shape);
-            ModelVector model = task.Part?.Whole ?? new ModelVector(shape, task.InitialModel.Values[..shape.Dimension].ToArray());
+            ModelVector model = task.Part?.Whole
+                ?? (shape.Dimension == task.Shape.Dimension ? task.InitialModel : new(shape, task.InitialModel.Values[..shape.Dimension].ToArray()));
             DurableFile.Replace(file, stream => SafetensorsWriter.Write(stream, model, (task.Card with { RunId = null }).ToNotes()), isDurable: false);
             Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable($"{shape}")}");
         }

@@ -273,6 +273,7 @@ internal sealed class ModelSum : IClosedSum
         // Aligned vectors do not straddle cache lines; pinned memory keeps the alignment, and the collector still frees it.
         const int Slack = (VectorBytes / sizeof(long)) - 1;
         bool aligns = dimension <= Array.MaxLength - Slack;
+        LargeVectors.MakeRoom((long)dimension * sizeof(long));
         long[] cells = GC.AllocateArray<long>(aligns ? dimension + Slack : dimension, pinned: true);
         nuint address = (nuint)Marshal.UnsafeAddrOfPinnedArrayElement(cells, 0);
         int start = aligns ? (int)((VectorBytes - (address % VectorBytes)) % VectorBytes / sizeof(long)) : 0;

@@ -20,7 +20,7 @@ internal static class LocalRound
         // Before training, which may take longer than the round lasts: what is measured is the model that was received.
         SiteScore? score = task.Local.Measure is { } measure && centre.Tests is { } tests && strategy.HasGlobalModel && measure.Of(tests, model.Memory) is { } value
             ? new SiteScore(measure, value) : null;
-        var update = new float[model.Dimension];
+        float[] update = LargeVectors.Allocate<float>(model.Dimension);
         TrainingOutcome outcome = strategy.Train(new CentreWork(strategy, centre.Trainer, task, model, update, centre.Memory, cancellation));
         if (outcome is TrainingOutcome.Failed failed)
         {

@@ -25,7 +25,7 @@ internal static class ModelStep
     /// <returns>The step; null where a value is not finite, and nothing was changed.</returns>
     public static CodedUpdate? Round(UpdateCompression compression, ModelVector before, ModelVector next, ulong runSeed, RoundNumber round, out double norm)
     {
-        var step = new float[next.Dimension];
+        float[] step = LargeVectors.AllocateUninitialized(next.Dimension);
         TensorPrimitives.Subtract(next.Values, before.Values, step);
         UpdateParts parts = SharedLayout.PartsOf(next.Shape);
         CodedUpdate coded = UpdateEncoder.Encode(new CodePlan(compression, parts), step, new SeededRandom(runSeed, round.Value, -1, RandomPurpose.Transform).NextUInt64());
@@ -81,6 +81,9 @@ internal static class ModelStep
             Span<float> values = piece[..Math.Min(PieceValues, next.Dimension - at)];
             step.Read(at, values);
             TensorPrimitives.Add(before.Values.Slice(at, values.Length), values, next.Values[at..]);
+            MappedVector.Evict(before.Values.Slice(at, values.Length));
         }
+
+        GC.KeepAlive(before);
     }
 }

@@ -209,7 +209,7 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
 
         // A rounded step starts from the model before, and a round that closes in place writes over that.
         ModelVector? before = options.Download.IsPlain ? null : ports.ClosesInPlace ? model.Copy() : model;
-        ModelVector next = ports.ClosesInPlace ? model : new ModelVector(model.Shape, GC.AllocateUninitializedArray<float>(model.Dimension));
+        ModelVector next = ports.ClosesInPlace ? model : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         _isModelPresent = !ports.ClosesInPlace;
         ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
         double norm = RoundClose.Run(ports.Strategy, sum, model.Values, next.Values, plan.Denominator, round, _memory.Begin(), plan.Local.SendsModel), rounded = norm;

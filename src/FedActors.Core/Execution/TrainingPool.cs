@@ -97,6 +97,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
             try
             {
                 LocalUpdate update = LocalRound.Run(pool._centreOf(task.Client), task with { Enough = _enough.Token }, model, _cancellation.Token);
+                GC.KeepAlive(model);
                 return update is LocalUpdate.Ready ready
                     ? new ClientInput.Trained(key, ready)
                     : new ClientInput.TrainingFailed(key, ((LocalUpdate.None)update).Reason);

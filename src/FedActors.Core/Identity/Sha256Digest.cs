@@ -30,7 +30,17 @@ public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFor
     }
 
     /// <summary>The digest of a vector's little-endian float32 bytes.</summary>
-    public static Sha256Digest Of(ReadOnlySpan<float> values) => Of(MemoryMarshal.AsBytes(values));
+    public static Sha256Digest Of(ReadOnlySpan<float> values)
+    {
+        if (values.Length <= LargeVectors.PieceValues)
+        {
+            return Of(MemoryMarshal.AsBytes(values));
+        }
+
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        LargeVectors.Write(values, hash.AppendData);
+        return new Sha256Digest(hash.GetHashAndReset());
+    }
 
     /// <summary>Reads 64 hexadecimal digits.</summary>
     /// <exception cref="FormatException">The text is not 64 hexadecimal digits.</exception>

@@ -6,7 +6,8 @@ namespace FedActors.Core.Protocol;
 /// </summary>
 /// <param name="fileLength">Bytes of the whole file, as the sender says.</param>
 /// <param name="expected">The model's tensors, which the file must have exactly; null takes what the file has.</param>
-internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, string sourceName)
+/// <param name="mappedIn">A directory in which the model is kept as a <see cref="MappedVector"/>; null keeps it in memory.</param>
+internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, string sourceName, string? mappedIn = null)
 {
     private readonly ArrayBufferWriter<byte> _head = new();
     private int _headLength;
@@ -130,7 +131,9 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
             SafetensorsFault.TypeNotSupported.Require(entry.Dtype == SafetensorsDtype.F32, $"tensor '{entry.Name}' is {entry.Dtype.Text()}; models are stored as F32.");
         }
 
-        _model = new ModelVector(shape, GC.AllocateUninitializedArray<float>(shape.Dimension));
+        _model = mappedIn is not null && MappedVector.Create(mappedIn, shape.Dimension) is { } mapped
+            ? new ModelVector(shape, mapped)
+            : new ModelVector(shape, GC.AllocateUninitializedArray<float>(shape.Dimension));
     }
 
     private ReadOnlySpan<byte> AddValues(ReadOnlySpan<byte> bytes)
@@ -144,6 +147,7 @@ internal sealed class SafetensorsIntake(long fileLength, ModelShape? expected, s
         Span<byte> target = MemoryMarshal.AsBytes(rest[..(int)Math.Min(rest.Length, ((long)bytes.Length / sizeof(float)) + 2)])[within..];
         int count = Math.Min(target.Length, bytes.Length);
         bytes[..count].CopyTo(target);
+        MappedVector.Evict(rest[..(count / sizeof(float))]);
         _filled += count;
         if (_filled == (long)tensor.Length * sizeof(float))
         {

@@ -91,11 +91,11 @@ internal sealed class SafetensorsLayout : UpdateLayout
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(destination.Length, Dimension - offset);
-        for (int index = IndexOf(offset); !destination.IsEmpty; index++)
+        while (!destination.IsEmpty)
         {
-            Place place = _places[index];
+            Place place = _places[IndexOf(offset)];
             int skipped = offset - place.Offset;
-            Span<float> part = destination[..Math.Min(destination.Length, place.Length - skipped)];
+            Span<float> part = destination[..Math.Min(Math.Min(destination.Length, LargeVectors.PieceValues), place.Length - skipped)];
             if (place.Dtype.Bits() == 32)
             {
                 file(place.Position + ((long)skipped * sizeof(float)), MemoryMarshal.AsBytes(part));

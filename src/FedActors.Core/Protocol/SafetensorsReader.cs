@@ -10,9 +10,6 @@ namespace FedActors.Core.Protocol;
 /// </remarks>
 internal static class SafetensorsReader
 {
-    // A span of bytes has at most 2^31 - 1 elements, fewer than a large model has bytes.
-    private const int ReadFloats = 1 << 24;
-
     /// <summary>Why a file would be refused as a safetensors file, or <see cref="SafetensorsFault.None"/>.</summary>
     public static SafetensorsFault Check(byte[] file)
     {
@@ -78,7 +75,7 @@ internal static class SafetensorsReader
 
     internal static SafetensorsHeader ReadHeader(Stream file, string sourceName) => In(sourceName, () => ReadHeader(file));
 
-    private static T In<T>(string sourceName, Func<T> read)
+    internal static T In<T>(string sourceName, Func<T> read)
     {
         try
         {
@@ -109,19 +106,18 @@ internal static class SafetensorsReader
 
     private static ModelVector Filled(ModelVector model, SafetensorsHeader header, Stream file)
     {
-        Invariant.Require(BitConverter.IsLittleEndian);
-        SafetensorsLayout layout = SafetensorsLayout.Of(header, model.Shape);
-        for (int offset = 0, count; offset < model.Dimension; offset += count)
-        {
-            count = Math.Min(ReadFloats, model.Dimension - offset);
-            layout.Read(offset, model.Values.Slice(offset, count), (position, bytes) =>
-            {
-                file.Position = position;
-                ReadExactly(file, bytes);
-            });
-        }
-
+        Fill(model.Values, 0, SafetensorsLayout.Of(header, model.Shape), file);
         return model;
+    }
+
+    internal static void Fill(Span<float> values, int offset, SafetensorsLayout layout, Stream file)
+    {
+        Invariant.Require(BitConverter.IsLittleEndian);
+        layout.Read(offset, values, (position, bytes) =>
+        {
+            file.Position = position;
+            ReadExactly(file, bytes);
+        });
     }
 
     private static void ReadExactly(Stream file, Span<byte> destination) => SafetensorsFault.MetadataIncompleteBuffer.Require(

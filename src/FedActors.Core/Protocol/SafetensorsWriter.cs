@@ -11,14 +11,8 @@ namespace FedActors.Core.Protocol;
 /// </remarks>
 internal static class SafetensorsWriter
 {
-    // A span of bytes has at most 2^31 - 1 elements, fewer than a large model has bytes.
-    private const int PieceFloats = 1 << 24;
-
     // The same few shapes are written again and again, each by its own object.
     private static readonly ConditionalWeakTable<ModelShape, Layout> Plain = [];
-
-    /// <summary>Takes the next bytes of a file.</summary>
-    internal delegate void Sink(ReadOnlySpan<byte> bytes);
 
     /// <summary>Writes a model.</summary>
     /// <param name="model">float32[d], written as F32 tensors under their names.</param>
@@ -38,24 +32,18 @@ internal static class SafetensorsWriter
     public static long LengthOf(ModelVector model, IReadOnlyDictionary<string, string>? metadata = null) =>
         LayoutOf(model.Shape, metadata).Head.Length + ((long)model.Dimension * sizeof(float));
 
-    internal static void Write(Sink sink, ModelVector model, IReadOnlyDictionary<string, string>? metadata)
+    internal static void Write(LargeVectors.Sink sink, ModelVector model, IReadOnlyDictionary<string, string>? metadata)
     {
         Invariant.Require(BitConverter.IsLittleEndian);
         Layout layout = LayoutOf(model.Shape, metadata);
         sink(layout.Head);
         foreach (TensorShape tensor in layout.Tensors)
         {
-            ReadOnlySpan<float> rest = model[tensor];
-            while (!rest.IsEmpty)
-            {
-                ReadOnlySpan<float> piece = rest[..Math.Min(rest.Length, PieceFloats)];
-                sink(MemoryMarshal.AsBytes(piece));
-                rest = rest[piece.Length..];
-            }
+            LargeVectors.Write(model[tensor], sink);
         }
     }
 
-    private static Layout LayoutOf(ModelShape shape, IReadOnlyDictionary<string, string>? metadata) =>
+    internal static Layout LayoutOf(ModelShape shape, IReadOnlyDictionary<string, string>? metadata) =>
         metadata is null ? Plain.GetValue(shape, static shape => new Layout(shape, null)) : new Layout(shape, metadata);
 
     /// <summary>Length and header as they begin a file, padded with spaces to a multiple of 8 bytes.</summary>
@@ -84,7 +72,7 @@ internal static class SafetensorsWriter
         new(tensor.Name, dtype, [.. tensor.Dimensions.Select(size => (ulong)size)], (ulong)tensor.Length * (ulong)dtype.Bits() / 8);
 
     /// <summary>How models of one shape are written.</summary>
-    private sealed class Layout
+    internal sealed class Layout
     {
         public Layout(ModelShape shape, IReadOnlyDictionary<string, string>? metadata)
         {

@@ -6,8 +6,8 @@ namespace FedActors.Core.Vectors;
 /// <summary>The named tensors of a model, laid one after another over a flat float32[d] in the order given.</summary>
 public sealed class ModelShape : IEquatable<ModelShape>
 {
-    /// <summary>The most elements a model can have here: one .NET array of float32.</summary>
-    public const int DimensionMax = 2_147_483_591;
+    /// <summary>The most elements a model can have: one .NET array, less room for loops that step past its end.</summary>
+    public const int DimensionMax = 2_140_000_000;
 
     private readonly ImmutableArray<TensorShape> _tensors;
 
@@ -86,7 +86,8 @@ public sealed class ModelShape : IEquatable<ModelShape>
     {
         if (dimension > DimensionMax)
         {
-            throw new ArgumentException($"The model would have {dimension} elements; at most {DimensionMax} fit one vector.");
+            throw new ArgumentException(
+                $"The model has {dimension} values or more, and the limit is {DimensionMax}. Train fewer tensors, such as LoRA adapters.");
         }
     }
 }

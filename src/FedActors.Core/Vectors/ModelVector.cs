@@ -3,10 +3,10 @@ namespace FedActors.Core.Vectors;
 /// <summary>A model's parameters: one flat float32[d] and the names of its parts.</summary>
 public sealed class ModelVector
 {
-    private readonly float[] _values;
+    private readonly Memory<float> _values;
 
     public ModelVector(ModelShape shape)
-        : this(shape, new float[shape.Dimension])
+        : this(shape, LargeVectors.Allocate<float>(shape.Dimension))
     {
     }
 
@@ -22,18 +22,29 @@ public sealed class ModelVector
         _values = values;
     }
 
+    internal ModelVector(ModelShape shape, MappedVector values) => (Shape, _values) = (shape, values.Memory);
+
     /// <summary>The named tensors over the flat vector.</summary>
     public ModelShape Shape { get; }
 
     public int Dimension => _values.Length;
 
     /// <summary>All elements, writable by whoever owns the vector.</summary>
-    public Span<float> Values => _values;
+    public Span<float> Values => _values.Span;
 
     /// <summary>All elements as memory, for work that crosses threads.</summary>
     public Memory<float> Memory => _values;
 
-    public Span<float> this[TensorShape tensor] => _values.AsSpan(tensor.Offset, tensor.Length);
+    public Span<float> this[TensorShape tensor] => Values.Slice(tensor.Offset, tensor.Length);
 
-    public ModelVector Copy() => new(Shape, [.. _values]);
+    public ModelVector Copy()
+    {
+        var copy = new ModelVector(Shape, LargeVectors.AllocateUninitialized(Dimension));
+        _values.CopyTo(copy._values);
+        GC.KeepAlive(this);
+        return copy;
+    }
+
+    /// <summary>The array itself, for a caller that drops this vector.</summary>
+    internal float[] TakeValues() => MemoryMarshal.TryGetArray<float>(_values, out var array) ? array.Array! : _values.ToArray();
 }

@@ -42,6 +42,7 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
             Keep(runId, round, digest, strategy, SharedLayout.ModelOf(model.Shape), own);
         }
 
+        GC.KeepAlive(model);
         return new CentreReport(round.Value, global?.Accuracy, Finite(global?.Loss), personal?.Accuracy, Finite(personal?.Loss))
         {
             Scores = scores is null ? null : PackedScores.Of(scores),

@@ -30,15 +30,18 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
             return this;
         }
 
-        ModelVector weights = Read(out card);
-        return this with { Digest = ModelFile.Digest(weights) };
+        (Sha256Digest digest, card) = Read(file =>
+            (new SafetensorsFile(file, Path).Digest(), ModelCard.Read(SafetensorsReader.ReadNotes(file, Path), Path)));
+        return this with { Digest = digest };
     }
+
+    /// <summary>The tensors, from the file's header.</summary>
+    /// <exception cref="MalformedInputException">The file is not there any more.</exception>
+    public ModelShape Shape() => Read(file => new SafetensorsFile(file, Path).Shape);
 
     /// <summary>The weights as they are, where nothing else says what the model is like.</summary>
     /// <exception cref="MalformedInputException">The file is not there any more.</exception>
-    public ModelVector Open() => Stored is null && Name.StartsWith(DigestMark, StringComparison.Ordinal)
-        ? throw new MalformedInputException($"model.from = {Name}", "only the weights tell what this model is like, and their file is not named. Name it.")
-        : Read(out _);
+    public ModelVector Open() => Read(file => SafetensorsReader.ReadModel(file, Path));
 
     /// <summary>The weights in the run's own order.</summary>
     /// <exception cref="MalformedInputException">They are those of another model; the message names the tensor.</exception>
@@ -49,8 +52,12 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
             throw new MalformedInputException($"model.from = {Name}", "these weights are not in the store any more. Name their file.");
         }
 
-        ModelVector weights = Read(out _);
-        if (Digest is { } known && ModelFile.Digest(weights) is var found && found != known)
+        return Read(file => Arranged(new SafetensorsFile(file, Path), shape));
+    }
+
+    private ModelVector Arranged(SafetensorsFile weights, ModelShape shape)
+    {
+        if (Digest is { } known && weights.Digest() is var found && found != known)
         {
             throw new MalformedInputException(Path, $"the file has changed since the run was configured: it has the weights {found.Short}, and had {known.Short}. Start again.");
         }
@@ -66,19 +73,24 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
                     + "Weights fit a model of the same section model, the same columns and the same classes.");
             }
 
-            weights[there].CopyTo(model[wanted]);
+            weights.Read(there.Offset, model[wanted]);
         }
 
         return model;
     }
 
-    private ModelVector Read(out ModelCard card)
+    private T Read<T>(Func<Stream, T> read)
     {
+        if (Stored is null && Name.StartsWith(DigestMark, StringComparison.Ordinal))
+        {
+            throw new MalformedInputException(
+                $"model.from = {Name}", "only the weights tell what this model is like, and their file is not named. Name it.");
+        }
+
         try
         {
             using FileStream file = File.OpenRead(Path);
-            card = ModelCard.Read(SafetensorsReader.ReadNotes(file, Path), Path);
-            return SafetensorsReader.ReadModel(file, Path);
+            return read(file);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

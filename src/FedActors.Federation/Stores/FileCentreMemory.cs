@@ -34,7 +34,7 @@ internal sealed class FileCentreMemory : ICentreMemory
                 try
                 {
                     using FileStream file = File.OpenRead(path);
-                    return SafetensorsReader.ReadModel(file, path).Values.ToArray();
+                    return SafetensorsReader.ReadModel(file, path).TakeValues();
                 }
                 catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
                 {

@@ -75,7 +75,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
         using FileStream file = File.OpenRead(_values);
         if (kept.Compressed is not { } parts)
         {
-            return new LocalUpdate.Ready(SafetensorsReader.ReadModel(file, _values).Values.ToArray(), note) { Travels = kept.Local.Compression.PlainValues };
+            return new LocalUpdate.Ready(SafetensorsReader.ReadModel(file, _values).TakeValues(), note) { Travels = kept.Local.Compression.PlainValues };
         }
 
         CodedUpdate coded = CodedUpdate.Read(file, new CodePlan(kept.Local.Compression, parts), _values);

@@ -42,7 +42,8 @@ internal static class ProcessTask
         var processes = new TrainerProcesses(CommandOf(options), start, Math.Min(options.ThreadCount, options.Data.Centres), TimeProvider.System);
         try
         {
-            ModelVector first = FederatedTaskFactory.GivenModel(options, processes.Shape) ?? new ModelVector(processes.Shape, [.. processes.First]);
+            float[] drawn = processes.TakeFirst();
+            ModelVector first = FederatedTaskFactory.GivenModel(options, processes.Shape) ?? new ModelVector(processes.Shape, drawn);
             ModelPart? part = FederatedTaskFactory.PartOf(options, first);
             if (part is not null)
             {
@@ -101,7 +102,7 @@ internal static class ProcessTask
         StartingModel from = options.Model.From ?? throw new MalformedInputException(
             $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
             "a seed takes the first model, and with it the names and shapes of its parameters, from a file and runs no script. Make it where the script is, by \"fedactors model first CONFIGURATION --to first.safetensors\", and name it in model.from.");
-        return SeedTask.Of(options, from.Open().Shape, from.Open, _ => null);
+        return SeedTask.Of(options, from.Shape(), from.Open, _ => null);
     }
 
     private static BuiltInNetwork NetworkOf(ModelOptions model, PictureShape? picture, int features, int classes)

@@ -41,7 +41,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         }
         else
         {
-            TensorPrimitives.Subtract(update, model, update);
+            LargeVectors.Subtract(update, model);
         }
 
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")

@@ -49,9 +49,9 @@ public sealed class TrainerPipe(Stream input, Stream output)
 
             output.Write(head);
             output.Write(text);
-            output.Write(MemoryMarshal.AsBytes(first));
-            output.Write(MemoryMarshal.AsBytes(second));
-            output.Write(MemoryMarshal.AsBytes(third));
+            LargeVectors.Write(first, output.Write);
+            LargeVectors.Write(second, output.Write);
+            LargeVectors.Write(third, output.Write);
             output.Flush();
         }
     }
@@ -96,9 +96,15 @@ public sealed class TrainerPipe(Stream input, Stream output)
         ulong bytes = BinaryPrimitives.ReadUInt64LittleEndian(head[8..]);
         bool isShared = (bytes & IsShared) != 0;
         bytes &= ~IsShared;
-        if (got < HeadBytes || (isShared && bytes / sizeof(float) > (ulong)(_shared?.Values.Length ?? 0)) || !Enum.IsDefined((FrameKind)kind) || length > TextMax || bytes % sizeof(float) != 0 || bytes / sizeof(float) > (ulong)Array.MaxLength)
+        if (got < HeadBytes || (isShared && bytes / sizeof(float) > (ulong)(_shared?.Values.Length ?? 0)) || !Enum.IsDefined((FrameKind)kind) || length > TextMax || bytes % sizeof(float) != 0)
         {
             throw new IOException("what came is no frame of this protocol (docs/TRAINERS.md)");
+        }
+
+        if (bytes / sizeof(float) > ModelShape.DimensionMax)
+        {
+            throw new IOException(
+                $"it sent {bytes / sizeof(float)} values, and the limit is {ModelShape.DimensionMax}. Train fewer tensors, such as LoRA adapters");
         }
 
         _sharesToo |= isShared;
@@ -114,12 +120,22 @@ public sealed class TrainerPipe(Stream input, Stream output)
     {
         if (_sharedAt < 0)
         {
-            input.ReadExactly(MemoryMarshal.AsBytes(into));
+            LargeVectors.Read(input, into);
             return;
         }
 
         _shared!.Values.Slice(_sharedAt, into.Length).CopyTo(into);
         _sharedAt += into.Length;
+    }
+
+    /// <summary>Discards numbers of the last frame.</summary>
+    internal void SkipFloats(int count)
+    {
+        var piece = new float[Math.Min(count, LargeVectors.PieceValues)];
+        for (; count > 0; count -= piece.Length)
+        {
+            ReadFloats(piece.AsSpan(0, Math.Min(count, piece.Length)));
+        }
     }
 }
 

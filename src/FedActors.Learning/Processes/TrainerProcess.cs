@@ -22,8 +22,9 @@ internal sealed class TrainerProcess : IDisposable
     private readonly Stack<int> _free = new();
 
     /// <summary>Starts it and has it describe its model.</summary>
+    /// <param name="keepsFirst">Whether its first model is wanted.</param>
     /// <exception cref="TrainerException">It does not start, or has nothing to train.</exception>
-    public TrainerProcess(TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time)
+    public TrainerProcess(TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time, bool keepsFirst = true)
     {
         _command = command with { SilenceMax = command.SilenceMax > StartMin ? command.SilenceMax : StartMin };
         _time = time;
@@ -32,7 +33,7 @@ internal sealed class TrainerProcess : IDisposable
         _pipe = new TrainerPipe(_process.StandardOutput.BaseStream, _process.StandardInput.BaseStream);
         try
         {
-            (Ready, First) = Ask(FrameKind.Start, JsonSerializer.SerializeToUtf8Bytes(start, TrainerJson.Default.Start), FrameKind.Ready, TrainerJson.Default.Ready);
+            (Ready, First) = Ask(FrameKind.Start, JsonSerializer.SerializeToUtf8Bytes(start, TrainerJson.Default.Start), FrameKind.Ready, TrainerJson.Default.Ready, keepsNumbers: keepsFirst);
             _pipe.Share(_shared = Ready.SharedFile is { } file ? SharedVectors.Of(_process.Id, file) : null, begins: true);
             _command = command;
         }
@@ -47,7 +48,8 @@ internal sealed class TrainerProcess : IDisposable
 
     public TrainerMessage.Ready Ready { get; }
 
-    public float[] First { get; }
+    /// <summary>Its first model, until its owner empties this to release the memory.</summary>
+    public float[] First { get; set; }
 
     /// <summary>Whether it was left in the middle of something, so that it is of no use any more.</summary>
     public bool IsBusy { get; private set; }
@@ -184,15 +186,16 @@ internal sealed class TrainerProcess : IDisposable
         return new TrainerWatch(_process, _pipe, _command, _time, cancellation, enough);
     }
 
-    private (T Text, float[] Numbers) Ask<T>(FrameKind kind, byte[] text, FrameKind wanted, JsonTypeInfo<T> type, ReadOnlySpan<float> model = default)
+    private (T Text, float[] Numbers) Ask<T>(FrameKind kind, byte[] text, FrameKind wanted, JsonTypeInfo<T> type, ReadOnlySpan<float> model = default, bool keepsNumbers = true)
     {
         using TrainerWatch watch = Watch();
         try
         {
             _pipe.Write(kind, text, model);
             (T answer, int floats) = Answer(watch, wanted, type);
-            var numbers = new float[floats];
+            float[] numbers = LargeVectors.Allocate<float>(keepsNumbers ? floats : 0);
             _pipe.ReadFloats(numbers);
+            _pipe.SkipFloats(floats - numbers.Length);
             IsBusy = false;
             return (answer, numbers);
         }

@@ -17,6 +17,7 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly long _examplesBytesMax;
     private readonly ModelShape? _whole;
     private readonly FailureStreak _failures;
+    private float[] _first;
     private ModelPart? _part;
     private int _started;
     private bool _isOver;
@@ -33,7 +34,7 @@ internal sealed class TrainerProcesses : IDisposable
         try
         {
             TrainerProcess first = Begin();
-            (Ready, First) = (first.Ready, first.First);
+            (Ready, _first, first.First) = (first.Ready, first.First, []);
             _resting.Add(first);
             _whole = ModelDescription.ShapeOf(Ready);
         }
@@ -44,7 +45,7 @@ internal sealed class TrainerProcesses : IDisposable
             throw new MalformedInputException($"{command}", $"{error.Message}.{advice}");
         }
 
-        if (ModelDescription.Validate(Ready, First, start) is { } flaw)
+        if (ModelDescription.Validate(Ready, _first, start) is { } flaw)
         {
             Dispose();
             throw new MalformedInputException($"{command}", flaw);
@@ -55,8 +56,6 @@ internal sealed class TrainerProcesses : IDisposable
 
     public ModelShape Shape => _part?.Shape ?? _whole!;
 
-    public float[] First { get; }
-
     public TrainerOutput Output { get; } = new();
 
     /// <summary>Told now and then how far a long task is.</summary>
@@ -66,6 +65,9 @@ internal sealed class TrainerProcesses : IDisposable
     /// Told why a task has no result. A process may quote the site's data where it fails: of its own words nothing goes to the seeds then. Where nobody is told, the result says it all.
     /// </summary>
     public Action<string>? Troubled { get; set; }
+
+    /// <summary>Hands over the first model, once. It is not kept here, because it may take gigabytes.</summary>
+    public float[] TakeFirst() => Interlocked.Exchange(ref _first, []);
 
     /// <summary>Has only a part of the model trained; before anything else is asked of the processes.</summary>
     public void TrainOnly(ModelPart part)
@@ -194,7 +196,7 @@ internal sealed class TrainerProcesses : IDisposable
     private TrainerProcess Begin()
     {
         int number = Interlocked.Increment(ref _started);
-        var process = new TrainerProcess(_command, _start, line => Output.Say(number, line), _time);
+        var process = new TrainerProcess(_command, _start, line => Output.Say(number, line), _time, keepsFirst: _whole is null);
         try
         {
             if (_whole is { } known && ModelDescription.ShapeOf(process.Ready) is var found && !found.Equals(known))

@@ -5,8 +5,12 @@ namespace FedActors.Network.Client;
 /// Whoever holds <see cref="Turn"/> may use it.
 /// </summary>
 /// <param name="shape">Its tensors; null takes what comes.</param>
-internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape) : IBlobSink
+/// <param name="directory">Where a large model is kept instead of in memory; null for nowhere.</param>
+internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape, string? directory = null) : IBlobSink
 {
+    /// <summary>From this size on a model is kept in a file, and costs the node no resident memory.</summary>
+    public const long MappedBytesMin = 1 << 27;
+
     // Models from this size on are worth a collection of their own.
     private const long LongBytes = 1 << 24;
 
@@ -40,7 +44,7 @@ internal sealed class ModelDownload(Sha256Digest digest, ModelShape? shape) : IB
         Forget();
         Length = length;
         MakeRoom(length);
-        _intake = new SafetensorsIntake(length, shape, $"model {digest.Short}");
+        _intake = new SafetensorsIntake(length, shape, $"model {digest.Short}", length >= MappedBytesMin ? directory : null);
     }
 
     /// <exception cref="MalformedInputException">They are not the model's; all that came is forgotten.</exception>

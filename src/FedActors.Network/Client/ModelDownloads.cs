@@ -25,7 +25,7 @@ internal sealed class ModelDownloads(string? directory)
         {
             if (_present?.Digest != digest || !Equals(_present.Shape, shape))
             {
-                _present = new ModelDownload(digest, shape);
+                _present = new ModelDownload(digest, shape, directory);
                 TakeUp(_present);
                 _present.Before = _present.Position > 0 ? null : before();
             }

@@ -1,6 +1,6 @@
 namespace FedActors.Storage.Audit;
 
-/// <summary>Checks stored models, and measures rounds again whose models are both there. Holds two models at a time.</summary>
+/// <summary>Checks stored models, and measures rounds again whose models are both there. Models are read in pieces.</summary>
 internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 {
     // The norm is summed stretch by stretch while a round closes and in one go here: float64 sums of the same terms in another order.
@@ -65,11 +65,18 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     /// <summary>Measures the change of a round's model again where both models are there.</summary>
     public void Recompute(RoundRecord record)
     {
-        if (!_stored.Contains(record.Model) || !_stored.Contains(record.NextModel) || Open(record.Model) is not { } before || Open(record.NextModel) is not { } after)
+        if (!_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
         {
             return;
         }
 
+        using FileStream? first = Open(record.Model), second = Open(record.NextModel);
+        if (first is null || second is null)
+        {
+            return;
+        }
+
+        SafetensorsFile before = new(first, first.Name), after = new(second, second.Name);
         RoundsRecomputed++;
         if (!before.Shape.Equals(after.Shape))
         {
@@ -78,7 +85,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
         }
 
         int length = SharedLayout.ModelOf(before.Shape).Dimension;
-        double norm = Distance(before.Values[..length], after.Values[..length]), noted = record.Metrics.UpdateNorm;
+        double norm = Distance(before, after, length), noted = record.Metrics.UpdateNorm;
         bool agrees = norm.Equals(noted) || Math.Abs(norm - noted) <= NormTolerance * Math.Max(norm, noted);
         notes.Require(agrees, record.RunId, record.Round, $"its model changed by {norm:R}; the record says {noted:R}.");
     }
@@ -86,24 +93,18 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     /// <summary>Whether the blob is there and whole: also one that came after the blobs were listed.</summary>
     private bool Holds(Sha256Digest digest) => _stored.Contains(digest) || store.IsWhole(digest);
 
-    private ModelVector? Open(Sha256Digest digest)
-    {
-        if (store.Blobs.Find(digest) is not { } path)
-        {
-            return null;
-        }
+    private FileStream? Open(Sha256Digest digest) => store.Blobs.Find(digest) is { } path ? File.OpenRead(path) : null;
 
-        using FileStream file = File.OpenRead(path);
-        return SafetensorsReader.ReadModel(file, path);
-    }
-
-    private static double Distance(ReadOnlySpan<float> before, ReadOnlySpan<float> after)
+    private static double Distance(SafetensorsFile before, SafetensorsFile after, int length)
     {
+        float[] from = new float[Math.Min(length, LargeVectors.PieceValues)], to = new float[from.Length];
         double total = 0;
-        for (int i = 0; i < before.Length; i++)
+        for (int at = 0; at < length; at += from.Length)
         {
-            double change = (double)after[i] - before[i];
-            total += change * change;
+            int count = Math.Min(from.Length, length - at);
+            before.Read(at, from.AsSpan(0, count));
+            after.Read(at, to.AsSpan(0, count));
+            total += RoundClose.ChangeSquared(from.AsSpan(0, count), to.AsSpan(0, count));
         }
 
         return Math.Sqrt(total);

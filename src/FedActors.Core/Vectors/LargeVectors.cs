@@ -1,0 +1,77 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Core.Vectors;
+
+/// <summary>Allocates and moves vectors of any length. A span has at most 2 GiB as bytes, so their bytes go in pieces.</summary>
+internal static class LargeVectors
+{
+    /// <summary>4 MiB of float32.</summary>
+    public const int PieceValues = 1 << 20;
+
+    // From this size on, a full collection costs less than filling the vector.
+    private const long CollectedBytesMin = 1 << 27;
+
+    /// <summary>Takes the next bytes.</summary>
+    public delegate void Sink(ReadOnlySpan<byte> bytes);
+
+    /// <summary>A vector of zeros.</summary>
+    public static T[] Allocate<T>(int length)
+        where T : unmanaged
+    {
+        MakeRoom((long)length * Unsafe.SizeOf<T>());
+        return new T[length];
+    }
+
+    /// <summary>A vector that the caller fills completely.</summary>
+    public static float[] AllocateUninitialized(int length)
+    {
+        MakeRoom((long)length * sizeof(float));
+        return GC.AllocateUninitializedArray<float>(length);
+    }
+
+    /// <summary>Frees unused vectors before a large one is allocated. Left to itself, the collector lets several pile up.</summary>
+    public static void MakeRoom(long bytes)
+    {
+        if (bytes >= CollectedBytesMin)
+        {
+            GC.Collect(GC.MaxGeneration, GCCollectionMode.Forced, blocking: true);
+        }
+    }
+
+    /// <summary>Passes on the values as little-endian bytes.</summary>
+    public static void Write(ReadOnlySpan<float> values, Sink sink)
+    {
+        while (!values.IsEmpty)
+        {
+            ReadOnlySpan<float> piece = values[..Math.Min(values.Length, PieceValues)];
+            sink(MemoryMarshal.AsBytes(piece));
+            MappedVector.Evict(piece);
+            values = values[piece.Length..];
+        }
+    }
+
+    /// <exception cref="EndOfStreamException">The stream has fewer values.</exception>
+    public static void Read(Stream source, Span<float> values)
+    {
+        while (!values.IsEmpty)
+        {
+            Span<float> piece = values[..Math.Min(values.Length, PieceValues)];
+            source.ReadExactly(MemoryMarshal.AsBytes(piece));
+            values = values[piece.Length..];
+        }
+    }
+
+    /// <summary>values -= model, without keeping a mapped model resident.</summary>
+    public static void Subtract(Span<float> values, ReadOnlySpan<float> model)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(values.Length, model.Length);
+        while (!values.IsEmpty)
+        {
+            int count = Math.Min(values.Length, PieceValues);
+            TensorPrimitives.Subtract(values[..count], model[..count], values[..count]);
+            MappedVector.Evict(model[..count]);
+            values = values[count..];
+            model = model[count..];
+        }
+    }
+}
