@@ -85,7 +85,7 @@ internal sealed class ClusterConnection : IDisposable
             Ask(client => client.KeepAsync(first, SafetensorsWriter.ToArray(from.Open())));
         }
 
-        return Ask(client => client.StartAsync(EffectiveConfiguration.Json(run)));
+        return RunSubmission.Send(run, settings => Ask(client => client.StartAsync(settings)));
     }
 
     public void Dispose() => _transport.Dispose();

@@ -1,0 +1,48 @@
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+
+namespace FedActors.Cli.Cluster;
+
+/// <summary>Sends a run's settings to a seed, which may be of an earlier release and refuse the settings that it does not know.</summary>
+internal static partial class RunSubmission
+{
+    // An earlier seed does without these: it has one way to split, and one set of defaults.
+    private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults"];
+
+    /// <summary>Leaves out each setting that the seed does not know and the run does not use.</summary>
+    /// <exception cref="MalformedInputException">The run uses a setting that the seed does not know.</exception>
+    public static RunRow Send(FederationOptions run, Func<string, RunRow> send)
+    {
+        JsonNode settings = JsonNode.Parse(EffectiveConfiguration.Json(run))!;
+        JsonNode defaults = JsonNode.Parse(EffectiveConfiguration.Json(FederationSettings.Defaults))!;
+        while (true)
+        {
+            try
+            {
+                return send(settings.ToJsonString());
+            }
+            catch (ProblemException error) when (UnknownSetting().Match(error.Problem.Detail) is { Success: true } unknown)
+            {
+                string path = unknown.Groups["path"].Value;
+                string[] names = path.Split('.');
+                if (At(settings, names[..^1]) is not JsonObject section || !section.ContainsKey(names[^1]))
+                {
+                    throw;
+                }
+
+                if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
+                {
+                    throw new MalformedInputException(
+                        path, "the seed is of an earlier release, which does not have this setting. Upgrade the seeds, or remove it.");
+                }
+
+                section.Remove(names[^1]);
+            }
+        }
+    }
+
+    private static JsonNode? At(JsonNode root, string[] names) => names.Aggregate((JsonNode?)root, (node, name) => (node as JsonObject)?[name]);
+
+    [GeneratedRegex(@"(?<path>[a-z0-9.-]+): found an unknown setting")]
+    private static partial Regex UnknownSetting();
+}

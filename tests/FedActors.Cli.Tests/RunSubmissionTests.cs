@@ -1,0 +1,60 @@
+using System.Text.Json.Nodes;
+using FedActors.Cli.Cluster;
+using FedActors.Core;
+using FedActors.Federation.Configuration;
+using FedActors.Hocon;
+using FedActors.Network.Admin;
+using FedActors.Network.Client;
+using FedActors.Network.Wire;
+
+namespace FedActors.Cli.Tests;
+
+public sealed class RunSubmissionTests
+{
+    private static readonly string[] NewInData = ["sql", "where", "split", "sent-defaults"];
+
+    private string? _accepted;
+
+    [Fact]
+    public void An_earlier_seed_gets_the_run_without_the_settings_that_it_does_not_know()
+    {
+        RunSubmission.Send(Run("run.rounds = 7, data.csv.test-share = 0.1"), EarlierSeed);
+
+        JsonNode settings = JsonNode.Parse(_accepted!)!;
+        Assert.Equal(7, (int)settings["run"]!["rounds"]!);
+        Assert.Equal("declared", (string?)settings["data"]!["source"]);
+    }
+
+    [Fact]
+    public void A_setting_that_the_run_uses_is_not_dropped_for_an_earlier_seed()
+    {
+        var error = Assert.Throws<MalformedInputException>(() => RunSubmission.Send(Run("data.where = \"age > 18\""), EarlierSeed));
+
+        Assert.Contains("data.where: the seed is of an earlier release", error.Message, StringComparison.Ordinal);
+        Assert.Null(_accepted);
+    }
+
+    private static FederationOptions Run(string text) => FederationReader.ReadText($"data.source = declared, {text}", "run.conf");
+
+    /// <summary>Refuses newer settings with the configuration reader's own message.</summary>
+    private RunRow EarlierSeed(string settings)
+    {
+        ConfigSection data = new ConfigSection(HoconDocument.ParseText(settings, "the run's configuration")).Section("data");
+        foreach (string name in JsonNode.Parse(settings)!["data"]!.AsObject().Select(field => field.Key).Except(NewInData))
+        {
+            data.Json(name);
+        }
+
+        try
+        {
+            data.RejectUnknown();
+        }
+        catch (HoconException error)
+        {
+            throw new ProblemException(new Problem(400, Reasons.BadSettings, $"{error.Origin}: {error.Path}: {error.Problem}", Retryable: false));
+        }
+
+        _accepted = settings;
+        return null!;
+    }
+}
