@@ -3,6 +3,9 @@ using System.Text.Json;
 using Contracts.Postgres;
 using FedActors.Core.Rounds;
 using FedActors.Federation.Sites;
+using FedActors.Network.Admin;
+using FedActors.Network.Client;
+using FedActors.Network.Identity;
 using FedActors.Storage;
 using Npgsql;
 
@@ -51,6 +54,39 @@ public sealed class ApprovalClusterTests
             SiteLogEntry[] updates = [.. left.Where(entry => entry.Run == run && entry.Kind == "update")];
             Assert.Equal(5, updates.Length);
             Assert.All(updates, update => Assert.Contains(update.Digest!, counted, StringComparison.Ordinal));
+        }
+    }
+
+    [Fact]
+    public async Task A_masked_run_waits_for_approval_and_an_operator_cannot_fetch_its_raw_totals()
+    {
+        using var cluster = new Cluster(PatientTables.Run("secagg-plus", sites: 4));
+        string files = Tables(cluster, 4), approver = cluster.KitOf("node-3"), kit = cluster.Operator();
+        Site seed = cluster.Seed();
+        for (int site = 0; site < 4; site++)
+        {
+            cluster.Node(site, [.. Data(files, site), "data.csv.test-share=0.3", $"node.policy.approval={(site == 3 ? "manual" : "automatic")}"]);
+        }
+
+        AwaitDetail(kit, "node-3 has not approved the run yet");
+        OperatorCommand.Run("site", "approve", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
+        seed.Until("model", line => line.GetProperty("sites").GetInt32() == 4);
+
+        SiteLogEntry[] sums = [.. Released(approver).Where(entry => entry.Digest is not null)];
+        Assert.Equal(["column-sums", "update", "test-scores"], sums.Select(entry => entry.Kind).Distinct());
+        Assert.All(sums, entry => Assert.True(entry.Masked));
+
+        using FederationStore store = cluster.OpenStore();
+        using var transport = new PeerTransport(new SiteCredentials(SiteKit.Load(kit)));
+        var client = new SeedClient(transport, [cluster.Address(1)]);
+        Task Fetch(string run) => client.ExportAsync(
+            new ModelPlace(run, 0, $"{store.LastEntry(run)!.Open(store.Name).NextModel}", ""), Path.Combine(kit, "fetched.safetensors"));
+        await Fetch("hospitals");
+        string[] totals = [.. store.Runs.All().Select(run => run.RunId).Where(run => run != "hospitals")];
+        Assert.Equal(2, totals.Length);
+        foreach (string run in totals)
+        {
+            Assert.Contains("raw totals", (await Assert.ThrowsAsync<ProblemException>(() => Fetch(run))).Message, StringComparison.Ordinal);
         }
     }
 

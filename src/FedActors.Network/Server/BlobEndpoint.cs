@@ -20,6 +20,9 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     private Attachments? _attachments;
     private volatile OfferedStep? _step;
 
+    /// <summary>Whether a blob is kept from operators.</summary>
+    public Func<Sha256Digest, bool>? IsWithheld { get; init; }
+
     /// <summary>What the sessions' messages name instead of having it is served too.</summary>
     internal void Attach(Attachments attachments) => _attachments = attachments;
 
@@ -31,6 +34,11 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
         if (Sha256Digest.ReadName($"{context.GetRouteValue("digest")}") is not { } digest)
         {
             return new Problem(404, Reasons.NotFound, "A blob's address is /v1/blobs/ and its digest as 64 lower-case hexadecimal digits.", Retryable: false);
+        }
+
+        if (Peer.Of(context).Identity.Role == PeerRole.Operator && IsWithheld?.Invoke(digest) == true)
+        {
+            return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} holds raw totals, which may have small cells.", Retryable: false);
         }
 
         if (_attachments?.Find(digest) is { } attachment)

@@ -51,7 +51,7 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     }
 
     /// <summary>What a site may say of its data before a run; null for nothing.</summary>
-    public static SiteTable? DescriptionOf(SiteRun part, bool withSums = true)
+    private static SiteTable? DescriptionOf(SiteRun part, bool withSums)
     {
         DataSetRules rules = part.Rules;
         if (!rules.Metrics.Allows(SiteMetrics.Columns) || part.Description is { AgreesOnColumns: false })
@@ -218,5 +218,5 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     /// <summary>The seed that welcomed the node last, which its own settings need not name; null before that.</summary>
     internal Uri? Welcomer { get; set; }
 
-    private SeedClient Leader() => Welcomer is { } seed && !_seeds.Seeds.Contains(seed) ? SeedsAt([seed, .. _seeds.Seeds]) : _seeds;
+    private SeedClient Leader() => Welcomer is { } seed && _seeds.Seeds[0] != seed ? SeedsAt([.. _seeds.Seeds.Prepend(seed).Distinct()]) : _seeds;
 }

@@ -23,7 +23,7 @@ internal sealed partial class SeedNetwork : IDisposable
         Tables.Decisions.Changed = (node, sentence) => log.Say(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
         ServerLimits limits = options.Limits;
         _metrics = new NetworkMetrics();
-        _blobs = new BlobEndpoint(store, _metrics);
+        _blobs = new BlobEndpoint(store, _metrics) { IsWithheld = view.HoldsRawTotals };
         var board = new AssignedTasks();
         Spool = new UpdateSpool(Path.Combine(options.State, "spool"), options.Federation.Run.RunId, limits);
         Sessions = new SessionHub(store, board, Spool, limits, _metrics, time);

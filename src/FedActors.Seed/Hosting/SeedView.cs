@@ -123,6 +123,16 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) => ModelOf(run, round, out problem) is not { } place ? null
         : site is { } client ? place with { LastCounted = ParticipationBook.LastCountedOf(Journal(), run, client).Value } : place;
 
+    /// <summary>Whether a blob is the result of adding up columns or scores, before the disclosure threshold.</summary>
+    public bool HoldsRawTotals(Sha256Digest blob)
+    {
+        IRoundJournal journal = Journal();
+        return Known.All().Where(run => IsOfTotals(run.RunId))
+            .Any(run => journal.Read(run.RunId, 1, ColumnLayout.Rounds).Any(record => record.NextModel == blob));
+    }
+
+    private static bool IsOfTotals(string run) => SumsRun.RunOf(run) is not null || ScoresRun.Of(run) is not null;
+
     private ModelPlace? ModelOf(string run, int? round, out Problem? problem)
     {
         problem = null;
@@ -131,7 +141,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
             return null;
         }
 
-        if (SumsRun.RunOf(run) is not null || ScoresRun.Of(run) is not null)
+        if (IsOfTotals(run))
         {
             problem = new Problem(
                 409, Reasons.BadSettings,
