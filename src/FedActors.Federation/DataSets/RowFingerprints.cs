@@ -9,13 +9,16 @@ internal static class RowFingerprints
     /// <remarks>
     /// An index column, ignored columns and empty cells do not count: no answer depends on them, and a new export may change them in every row.
     /// </remarks>
-    public static ulong[] Of(Table table)
+    public static ulong[] Of(Table table) =>
+        Of(table.Layout.Names.Index().Where(name => table.Profile.Find(name.Item) is not null), table.Options, table.EachRow());
+
+    /// <summary>The same for rows that have these columns.</summary>
+    public static ulong[] Of(IEnumerable<(int Index, string Item)> names, TableOptions options, IEnumerable<CellRows> rows)
     {
-        (int Place, ulong Name)[] columns = [.. table.Layout.Names.Index()
-            .Where(name => table.Profile.Find(name.Item) is not null && !RowIndex.IsIndexName(name.Item) && !DataRequest.Names(table.Options.Ignored, name.Item))
+        (int Place, ulong Name)[] columns = [.. names
+            .Where(name => !RowIndex.IsIndexName(name.Item) && !DataRequest.Names(options.Ignored, name.Item))
             .Select(name => (name.Index, Hash(Wording.Key(name.Item))))];
-        var occurrences = new Dictionary<ulong, int>(table.Lines.Length);
-        return [.. table.EachRow().Select(row =>
+        ulong[] contents = [.. rows.Select(row =>
         {
             ulong content = 0;
             foreach ((int place, ulong name) in columns)
@@ -26,8 +29,15 @@ internal static class RowFingerprints
                 content += cell.IsEmpty ? 0 : Hash(cell is [.. var whole, '.', '0'] ? whole : cell, name);
             }
 
-            return Numbered(content, occurrences);
+            return content;
         })];
+        var occurrences = new Dictionary<ulong, int>(contents.Length);
+        foreach (ref ulong content in contents.AsSpan())
+        {
+            content = Numbered(content, occurrences);
+        }
+
+        return contents;
     }
 
     /// <summary>The same for examples that are no rows, by their features.</summary>

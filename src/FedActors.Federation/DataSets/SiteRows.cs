@@ -22,7 +22,7 @@ internal sealed class SiteRows : IDisposable
     public IReadOnlyList<string> Notes { get; }
 
     /// <summary>A hash of each selected row's content, in the order of the source; see <see cref="RowFingerprints"/>.</summary>
-    public ulong[] Fingerprints => field ??= [.. Table.Lines.Select(_source.FingerprintOf)];
+    public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
 
     /// <summary>Reads the source afresh. The source's own <see cref="DataOptions.Request"/> applies first, and the run can only narrow it.</summary>
     /// <exception cref="DataRequestException">The table cannot meet the request.</exception>

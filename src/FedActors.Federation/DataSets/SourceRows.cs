@@ -5,6 +5,7 @@ internal sealed class SourceRows : IDisposable
 {
     private readonly SourceSnapshot? _snapshot;
     private readonly bool _hasLastingOrder;
+    private Task<ulong[]>? _early;
 
     private SourceRows(DataOptions source, string? directory, TableOptions options, bool isCopied, bool isReadNext)
     {
@@ -16,7 +17,10 @@ internal sealed class SourceRows : IDisposable
         _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
         try
         {
-            Table = Table.Open(path, (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open }, isReadNext);
+            // A query's rows always need fingerprints, and their spelling is known, so another core makes them during the scan.
+            options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
+            Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
+                ? Task.Run(() => RowFingerprints.Of(layout.Names.Index(), options, rows)) : null);
         }
         catch
         {
@@ -27,7 +31,8 @@ internal sealed class SourceRows : IDisposable
 
     public Table Table { get; }
 
-    private ulong[] Fingerprints => field ??= RowFingerprints.Of(Table);
+    private ulong[] Fingerprints => field ??= _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
+        ? early : RowFingerprints.Of(Table);
 
     /// <summary>For a site, which reads the rows several times during a run and must find the same ones each time.</summary>
     public static SourceRows Snapshot(DataOptions source, bool isReadNext) => new(source, null, OptionsOf(source), isCopied: true, isReadNext);
@@ -40,7 +45,9 @@ internal sealed class SourceRows : IDisposable
         return new(source, directory, options, isCopied: false, isReadNext);
     }
 
-    public ulong FingerprintOf(long line) => Fingerprints[RowOf(line)];
+    /// <param name="lines">Some of the table's lines, ascending.</param>
+    public ulong[] FingerprintsOf(long[] lines) =>
+        lines.Length == Table.Lines.Length ? Fingerprints : [.. lines.Select(line => Fingerprints[RowOf(line)])];
 
     /// <summary>Whether each of these lines is a test row. The answer for a line does not depend on which others are asked for.</summary>
     public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed)

@@ -14,13 +14,14 @@ internal sealed class Table
     private Dictionary<string, int>? _places;
 
     /// <param name="selection">The rows to read of a table that was scanned before; null for all rows.</param>
-    private Table(string path, TableFile file, TableOptions options, bool isReadNext, RowSelection? selection)
+    private Table(string path, TableFile file, TableOptions options, bool isReadNext, RowSelection? selection, LayoutObserver? laidOut = null)
     {
         (Options, _file, _selection) = (options, file, selection);
         (TableScan scan, IReadOnlyList<ColumnProfile> columns) = _file.ReadWhole(() =>
         {
             Kept?.Dispose();
             TableLayout layout = selection?.Whole.Layout ?? LayoutFinder.Find(_file, path, options);
+            laidOut?.Invoke(layout, RowsOf(layout));
             Kept = isReadNext ? new KeptRows(layout.Names.Count) : null;
             var scan = new TableScan(_file, layout, options, Kept, selection);
             return (scan, scan.Run());
@@ -43,6 +44,9 @@ internal sealed class Table
         Profile = selection?.Complete(Profile, options) ?? Profile;
     }
 
+    /// <param name="rows">The table's rows. Rows of totals may follow them, because only the scan finds those.</param>
+    public delegate void LayoutObserver(TableLayout layout, IEnumerable<CellRows> rows);
+
     /// <summary>What the file holds.</summary>
     public TableProfile Profile { get; }
 
@@ -64,9 +68,10 @@ internal sealed class Table
 
     /// <summary>Reads a file whole to see what it holds.</summary>
     /// <param name="isReadNext">Whether its rows are read at once: then their values are kept until then, and the file is parsed once.</param>
+    /// <param name="laidOut">Called before the scan, for work that runs beside it.</param>
     /// <exception cref="MalformedInputException">It is not there, damaged, or no table.</exception>
-    public static Table Open(string path, TableOptions options, bool isReadNext = false) =>
-        new(path, TableFile.Open(path, options), options, isReadNext, selection: null);
+    public static Table Open(string path, TableOptions options, bool isReadNext = false, LayoutObserver? laidOut = null) =>
+        new(path, TableFile.Open(path, options), options, isReadNext, selection: null, laidOut);
 
     /// <summary>The table with only some of its rows, and perhaps another label and fewer columns. Cells are spelled as in all rows.</summary>
     /// <param name="lines">One or more of <see cref="Lines"/>, ascending.</param>
@@ -82,14 +87,7 @@ internal sealed class Table
         : _selection is null ? new(Profile.Source, _file, options, isReadNext, selection: null) : Select(options, Lines, isReadNext);
 
     /// <summary>Goes through the rows. Each step yields the same reader, at the next row.</summary>
-    public IEnumerable<CellRows> EachRow()
-    {
-        using CellRows rows = OpenRows();
-        for (long empty = 0; TableScan.ReadRow(rows, _layout, ref empty);)
-        {
-            yield return rows;
-        }
-    }
+    public IEnumerable<CellRows> EachRow() => RowsOf(_layout);
 
     /// <summary>What the file holds where a schema says what is missing, and how percentages count; read once more only where the first is news.</summary>
     public TableProfile ProfileBy(Schema schema)
@@ -124,6 +122,15 @@ internal sealed class Table
     }
 
     internal CellRows OpenRows() => _file.OpenRows(_layout.Delimiter);
+
+    private IEnumerable<CellRows> RowsOf(TableLayout layout)
+    {
+        using CellRows rows = _file.OpenRows(layout.Delimiter);
+        for (long empty = 0; TableScan.ReadRow(rows, layout, ref empty);)
+        {
+            yield return rows;
+        }
+    }
 
     /// <summary>What stands behind the last delimiter, and the numbers of rows that pandas and R write, are no columns.</summary>
     private bool IsNoColumn(ColumnProfile column, int place) =>
