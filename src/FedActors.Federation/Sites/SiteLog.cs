@@ -8,16 +8,36 @@ internal sealed class SiteLog : IDisposable
 {
     private const string FileName = "site-log.jsonl";
 
+    // Entries of rounds that follow each other faster than this wait in the buffer.
+    private const int BurstMilliseconds = 100;
+
     private readonly Lock _gate = new();
     private readonly Stream _file;
-    private readonly ArrayBufferWriter<byte> _pending = new();
+    private readonly LogBuffer? _buffer;
+    private readonly List<SiteLogEntry> _pending = [];
+    private readonly ArrayBufferWriter<byte> _lines = new();
     private readonly Utf8JsonWriter _json;
+    private long _burstEnd;
     private bool _isCutOff, _isDisposed;
 
-    public SiteLog(Stream file) => (_file, _json) = (file, new Utf8JsonWriter(_pending));
+    public SiteLog(Stream file, LogBuffer? buffer = null) =>
+        (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_lines, new JsonWriterOptions { SkipValidation = true }));
 
     /// <summary>Opens the log in a node's state directory; only the process that holds that directory may.</summary>
-    public static SiteLog Open(string state) => new(JsonLines.OpenForAppend(PathIn(state)));
+    public static SiteLog Open(string state)
+    {
+        string path = PathIn(state);
+        FileStream file = JsonLines.OpenForAppend(path, LogBuffer.Read(path));
+        try
+        {
+            return new(file, new LogBuffer(path));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Some file systems map no files. Each entry then goes straight to the log.
+            return new(file);
+        }
+    }
 
     public static string PathIn(string state) => Path.Combine(state, FileName);
 
@@ -27,7 +47,7 @@ internal sealed class SiteLog : IDisposable
     {
         var decisions = new Queue<Approval>(new Approvals(state).Decisions());
         DateTimeOffset time = default;
-        foreach (SiteLogEntry? entry in JsonLines.Read(PathIn(state), SiteJson.Default.SiteLogEntry, lastBytes))
+        foreach (SiteLogEntry? entry in JsonLines.Read(PathIn(state), SiteJson.Default.SiteLogEntry, lastBytes, LogBuffer.Read(PathIn(state))))
         {
             time = entry?.Time ?? time;
             while (decisions.TryPeek(out Approval? next) && next.Time <= time)
@@ -44,14 +64,12 @@ internal sealed class SiteLog : IDisposable
         }
     }
 
-    /// <summary>Adds an entry that releases nothing. It reaches the file with the next <see cref="Flush"/>.</summary>
+    /// <summary>Adds an entry that releases nothing. It reaches the file with the next <see cref="Write"/> or <see cref="Flush"/>.</summary>
     public void Add(SiteLogEntry entry)
     {
         lock (_gate)
         {
-            _json.Reset();
-            JsonSerializer.Serialize(_json, entry, SiteJson.Default.SiteLogEntry);
-            _pending.Write("\n"u8);
+            _pending.Add(entry);
         }
     }
 
@@ -62,8 +80,8 @@ internal sealed class SiteLog : IDisposable
     {
         lock (_gate)
         {
-            Add(entry);
-            Flush();
+            _pending.Add(entry);
+            WritePending(mayBuffer: !isDurable && entry.Round is not null && Environment.TickCount64 < _burstEnd);
             if (isDurable)
             {
                 (_file as FileStream)?.Flush(flushToDisk: true);
@@ -76,30 +94,9 @@ internal sealed class SiteLog : IDisposable
     {
         lock (_gate)
         {
-            if (_pending.WrittenCount == 0)
+            if (_pending.Count > 0 || (_buffer is { IsEmpty: false } && !_isDisposed))
             {
-                return;
-            }
-
-            try
-            {
-                if (_isDisposed)
-                {
-                    throw new IOException("the node has closed its site log");
-                }
-
-                if (_isCutOff)
-                {
-                    _file.WriteByte((byte)'\n');
-                }
-
-                _isCutOff = true;
-                _file.Write(_pending.WrittenSpan);
-                _isCutOff = false;
-            }
-            finally
-            {
-                _pending.ResetWrittenCount();
+                WritePending(mayBuffer: false);
             }
         }
     }
@@ -108,9 +105,60 @@ internal sealed class SiteLog : IDisposable
     {
         lock (_gate)
         {
+            try
+            {
+                if (!_isDisposed && _buffer is { IsEmpty: false })
+                {
+                    _buffer.MoveTo(_file);
+                }
+            }
+            catch (IOException)
+            {
+                // The buffer keeps the entries for readers, and for the next start.
+            }
+
             _isDisposed = true;
+            _buffer?.Dispose();
             _file.Dispose();
         }
+    }
+
+    private void WritePending(bool mayBuffer)
+    {
+        _lines.ResetWrittenCount();
+        foreach (SiteLogEntry entry in _pending)
+        {
+            _json.Reset();
+            JsonSerializer.Serialize(_json, entry, SiteJson.Default.SiteLogEntry);
+            _lines.Write("\n"u8);
+        }
+
+        _pending.Clear();
+        if (_isDisposed)
+        {
+            throw new IOException("the node has closed its site log");
+        }
+
+        if (mayBuffer && _buffer?.TryAdd(_lines.WrittenSpan, _file.Position) == true)
+        {
+            return;
+        }
+
+        // Nothing more is buffered until the log has taken a write.
+        _burstEnd = 0;
+        if (_buffer is { IsEmpty: false })
+        {
+            _buffer.MoveTo(_file);
+        }
+
+        if (_isCutOff)
+        {
+            _file.WriteByte((byte)'\n');
+        }
+
+        _isCutOff = true;
+        _file.Write(_lines.WrittenSpan);
+        (_isCutOff, _burstEnd) = (false, Environment.TickCount64 + BurstMilliseconds);
     }
 
     private static SiteLogEntry EntryOf(Approval decision)
