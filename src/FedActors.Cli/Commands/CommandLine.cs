@@ -77,7 +77,7 @@ internal static class CommandLine
             AbsentCommands.BuildForLauncher("build-trainer", "Fetch and build the trainer on libtorch ahead of time (by the launcher ./fedactors)."),
             AbsentCommands.BuildForLauncher("test", "Build and run every test (by the launcher ./fedactors)."),
             AbsentCommands.BuildForLauncher("bench", "Measure ours beside the limit or a peer (by the launcher ./fedactors)."),
-            AbsentCommands.BuildForLauncher("pack", "Make the packages FedActors.Hosting and FedActors.Tool (by the launcher ./fedactors)."),
+            AbsentCommands.BuildForLauncher("pack", "Make the NuGet packages and the Python wheel (by the launcher ./fedactors)."),
             AbsentCommands.BuildForLauncher("clean", "Remove what was built (by the launcher ./fedactors)."),
         };
         HelpOption help = root.Options.OfType<HelpOption>().First();

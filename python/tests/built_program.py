@@ -1,0 +1,84 @@
+"""The built command line, for tests that use it as a user does. Nothing here starts a build."""
+
+from __future__ import annotations
+
+import csv
+import importlib.util
+import os
+import random
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+BUILT = ROOT / "artifacts" / "bin" / "FedActors.Cli" / "release"
+PROGRAM = BUILT / "FedActors.Cli.dll"
+
+needs_program = unittest.skipUnless(PROGRAM.exists(), "The command line is not built; ./fedactors test builds it.")
+
+
+def needs(*modules: str):
+    missing = [name for name in modules if importlib.util.find_spec(name) is None]
+    return unittest.skipIf(missing, f"This Python lacks {', '.join(missing)}; ./fedactors test installs it with micromamba.")
+
+
+def command(*arguments: object) -> str:
+    done = subprocess.run(["dotnet", str(PROGRAM), *map(str, arguments)], capture_output=True, text=True)
+    assert done.returncode == 0, f"{arguments} ended with code {done.returncode}:\n{done.stdout}{done.stderr}"
+    return done.stdout
+
+
+def write_table(path: str | Path, rows: int, seed: int) -> None:
+    """Columns a and b, and a class y that follows from a with noise."""
+    draw = random.Random(seed)
+    with open(path, "w", newline="") as file:
+        values = [(draw.gauss(50, 10), draw.gauss(0, 1)) for _ in range(rows)]
+        csv.writer(file).writerows([("a", "b", "y"), *((a, b, "yes" if a + draw.gauss(0, 8) > 50 else "no") for a, b in values)])
+
+
+def records(table) -> list[dict]:
+    """The rows of a table of the client, with or without pandas."""
+    return table if isinstance(table, list) else table.to_dict("records")
+
+
+class InFolder(unittest.TestCase):
+    """Each test works in a new folder."""
+
+    def setUp(self) -> None:
+        folder = tempfile.TemporaryDirectory(prefix="fedactors-test-")
+        self.addCleanup(folder.cleanup)
+        self.addCleanup(os.chdir, os.getcwd())
+        os.chdir(folder.name)
+
+    def start_cluster(self, config: str, nodes: dict[str, str]) -> None:
+        """Starts a seed node and nodes with these additions to their node.conf. The operator's kit is olga."""
+        with socket.socket() as probe:
+            probe.bind(("127.0.0.1", 0))
+            port = probe.getsockname()[1]
+        issue, seed = ("provision", "issue", "--ca", "ca"), ("--seed", f"https://localhost:{port}")
+        command("provision", "init", "ca", "--federation", "test")
+        place = ("--host", "localhost", "--listen", f"127.0.0.1:{port}")
+        command(*issue, "--role", "seed", "--name", "seed", *place, "--run", config, "--to", "seed")
+        command(*issue, "--role", "operator", "--name", "olga", *seed, "--to", "olga")
+        for name, settings in nodes.items():
+            command(*issue, "--role", "node", "--name", name, *seed, "--to", name)
+            with open(f"{name}/node.conf", "a") as file:
+                file.write(f"\n{settings}\n")
+        for name in ("seed", *nodes):
+            host = BUILT / ("FedActors.Seed.dll" if name == "seed" else "FedActors.Node.dll")
+            with open(f"{name}.log", "w") as log:
+                process = subprocess.Popen(
+                    ["dotnet", str(host), "--kit", name, "--with-parent"], stdin=subprocess.PIPE, stdout=log, stderr=log
+                )
+            self.addCleanup(process.communicate)
+            self.addCleanup(process.kill)
+        self.wait_for("seed.log", "this seed leads")
+
+    def wait_for(self, path: str, text: str) -> None:
+        deadline = time.monotonic() + 120
+        while text not in Path(path).read_text():
+            self.assertLess(time.monotonic(), deadline, f"{path} lacks '{text}':\n{Path(path).read_text()}")
+            time.sleep(0.1)
