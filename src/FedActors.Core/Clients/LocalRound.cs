@@ -17,6 +17,11 @@ internal static class LocalRound
             return new LocalUpdate.None(flaw!);
         }
 
+        if (strategy is EvaluationOnly && centre.EvaluationFlaw is { } missing)
+        {
+            return new LocalUpdate.None(missing);
+        }
+
         // Before training, which may take longer than the round lasts: what is measured is the model that was received.
         SiteScore? score = task.Local.Measure is { } measure && centre.Tests is { } tests && strategy.HasGlobalModel && measure.Of(tests, model.Memory) is { } value
             ? new SiteScore(measure, value) : null;
@@ -100,6 +105,9 @@ internal sealed record LocalCentre(ITrainer Trainer)
 
     /// <summary>Measures models on the examples that it keeps for testing; null where it keeps none.</summary>
     public IEvaluator? Tests { get; init; }
+
+    /// <summary>Why it declines an evaluation-only run; null if it can evaluate.</summary>
+    public string? EvaluationFlaw { get; init; }
 
     public ICentreMemory Memory { get => field ??= new VolatileMemory(); init; }
 

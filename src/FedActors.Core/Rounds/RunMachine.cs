@@ -30,6 +30,7 @@ public sealed class RunMachine
     // After a take-over: the first round, and the cohort that is waited for.
     private RoundNumber _takenOver;
     private Reconvening? _reconvene;
+    private bool _hasGathered;
 
     private int _attempt;
     private bool _waitsForRetry;
@@ -302,6 +303,16 @@ public sealed class RunMachine
         if (slots == 0)
         {
             SayWaiting(available.Length);
+            return;
+        }
+
+        if (_options.IsEvaluation && !_hasGathered && Roster.Count < _options.Population)
+        {
+            // The only round must not begin with the first sites alone. Nodes look for the next run every five seconds.
+            TimeSpan wait = TimeSpan.FromSeconds(10);
+            ClientId[] all = [.. Enumerable.Range(0, _options.Population).Select(number => new ClientId(number))];
+            (_hasGathered, _reconvene) = (true, new Reconvening(all, now + wait));
+            _effects.Add(new RoundEffect.SetTimer(RunTimer.Reconvene, wait));
             return;
         }
 

@@ -141,6 +141,9 @@ public sealed record RunOptions
     /// <summary>Whether this run is a region of another: that asks for each round, makes the models, and says when it is over.</summary>
     public bool IsRegion { get; init; }
 
+    /// <summary>Whether the run only evaluates its first model.</summary>
+    internal bool IsEvaluation => EvaluationOnly.IsAskedBy(Local);
+
     /// <summary>Whether the run promises that no loss leaves a centre.</summary>
     public bool WithholdsLosses => Privacy is not null || Encryption is not null || Local.ExamplePrivacy is not null;
 

@@ -13,6 +13,11 @@ internal static class StoppingCriteria
             return null;
         }
 
+        if (options.IsEvaluation)
+        {
+            return (RunEndReason.RoundsDone, "nothing was trained, the model is only evaluated");
+        }
+
         if (options.TargetAccuracy is { } accuracy && metrics.EvaluatedAccuracy >= accuracy)
         {
             return (RunEndReason.TargetReached, $"accuracy {metrics.EvaluatedAccuracy:0.####} reached the target {accuracy:0.####}");

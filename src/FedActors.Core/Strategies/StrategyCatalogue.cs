@@ -61,7 +61,7 @@ internal sealed class StrategyCatalogue
     public Strategy Create(StrategyTerms terms, double? serverRate = null)
     {
         var settings = new TermsSettings(terms, serverRate);
-        Strategy strategy = Find(terms.Name)(settings);
+        Strategy strategy = terms.Name == EvaluationOnly.Terms.Name ? new EvaluationOnly() : Find(terms.Name)(settings);
         settings.End();
         return strategy;
     }

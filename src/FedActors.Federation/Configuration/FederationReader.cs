@@ -37,6 +37,7 @@ internal static class FederationReader
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
+        options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(root, options, isNode) : options;
         LocalTraining local = options.Run.Local with
         {
             GradientOnly = options.Strategy.IsFedSgd,
@@ -47,7 +48,8 @@ internal static class FederationReader
         {
             RunId = options.Name,
             Seed = options.Seed,
-            Local = options.Strategy.Create(local) is { TrainsPlainly: true, HasPersonalModels: false } ? local : local with { Strategy = options.Strategy.Terms },
+            Local = options.Strategy.Create(local) is { TrainsPlainly: true, HasPersonalModels: false } ? local
+                : local with { Strategy = local.Strategy ?? options.Strategy.Terms },
             Population = options.Data.Centres,
             ServerSchedule = options.Strategy.Schedule.Over(options.Run.RoundsMax),
             HeartbeatInterval = options.Clients.HeartbeatInterval,

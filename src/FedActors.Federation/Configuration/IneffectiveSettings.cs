@@ -88,19 +88,33 @@ internal static class IneffectiveSettings
         foreach ((string path, SettingEntry entry) in settings.Where(each => root.HasValue(each.Path)))
         {
             HoconOrigin origin = root.OriginOf(path);
-            if (entry.Scope is not { } scope || useOf(origin) is not { } use || scope.Holds(use))
+            SettingUse? use = useOf(origin);
+            if (use is { Options.Run.IsEvaluation: true } && EvaluationRun.Ignores(path))
+            {
+                if (!use.Place.HasFlag(SettingPlace.Store) && !IsDefault(path, entry, root))
+                {
+                    yield return new IneffectiveSetting(path, origin, "has no effect with run.rounds = 0, which trains nothing.");
+                }
+
+                continue;
+            }
+
+            if (entry.Scope is not { } scope || use is null || scope.Holds(use))
             {
                 continue;
             }
 
             // Files that list every setting repeat the defaults. In the file of a node or region even a default may contradict the run.
             bool contradictsRun = use.Place is SettingPlace.Node or SettingPlace.Region && !scope.Has(use.Place);
-            if (contradictsRun || entry.IsDefault?.Invoke(path.LastIndexOf('.') is > 0 and var dot ? root.Section(path[..dot]) : root) != true)
+            if (contradictsRun || !IsDefault(path, entry, root))
             {
                 yield return scope.IsStrict ? throw root.Error(path, $"it {scope.Explain(use)}") : new IneffectiveSetting(path, origin, scope.Explain(use));
             }
         }
     }
+
+    private static bool IsDefault(string path, SettingEntry entry, ConfigSection root) =>
+        entry.IsDefault?.Invoke(path.LastIndexOf('.') is > 0 and var dot ? root.Section(path[..dot]) : root) == true;
 
     /// <summary>The files that describe a run and no process: they name the run or set its rounds, and have none of the host's own settings.</summary>
     private static HashSet<string> RunFilesOf(ConfigSection root, SettingFile host)

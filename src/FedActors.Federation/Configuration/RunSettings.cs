@@ -50,7 +50,9 @@ internal static class RunSettings
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .With(VersionSettings.Mode, o => o.Versions).In(TheRun)
-        .Set("rounds", Whole(1), o => o.RoundsMax, "Stop after so many committed rounds; 200 for tables, unless privacy is promised. More rounds of a finished run may be asked for later.").CountsNever()
+        .Set("rounds", Whole(0), o => o.IsEvaluation ? 0 : o.RoundsMax, (o, v) => o with { RoundsMax = v },
+            "Stop after so many committed rounds; 200 for tables, unless privacy is promised. More rounds of a finished run may be "
+            + "asked for later. 0 trains nothing and evaluates the model of model.from at every site.").CountsWhen(o => o.IsEvaluation)
             .In(TheRun)
         .Set("cohort", Whole(1, Roster.PopulationMax), o => o.CohortSize,
             "Updates a round wants; it closes as soon as it has them. At most the number of centres. A region that does not say it asks all of its own.").CountsAlways()

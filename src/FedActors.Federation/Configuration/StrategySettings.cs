@@ -180,8 +180,8 @@ internal sealed record StrategyOptions
 
     public StrategyTerms Terms => Settings.FirstOrDefault(terms => terms.Name == Name) ?? new StrategyTerms(Name, []);
 
-    public Strategy Create(LocalTraining local) => IsFedSgd
-        ? new FedSgd(ServerLearningRate ?? local.LearningRate, Reduction)
+    public Strategy Create(LocalTraining local) => EvaluationOnly.IsAskedBy(local) ? new EvaluationOnly()
+        : IsFedSgd ? new FedSgd(ServerLearningRate ?? local.LearningRate, Reduction)
         : Catalogue.Create(Terms, ServerLearningRate);
 }
 

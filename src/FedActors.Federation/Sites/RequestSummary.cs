@@ -49,6 +49,12 @@ internal static class RequestSummary
             : method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
         string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
             ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
+        if (method.IsEvaluation)
+        {
+            return $"evaluates an existing model of kind {SettingType.Kebab(method.Model.Kind)}{layers} on the test rows; "
+                + "nothing is trained";
+        }
+
         return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)}{layers} with the strategy {method.Strategy}, "
             + $"for up to {Figures.Count(method.Rounds, "round")} of {work}"
             + (method.BatchSize > 0 && !hasOwnLoop ? $" in batches of {method.BatchSize} rows" : "")
@@ -92,13 +98,14 @@ internal static class RequestSummary
             }
         }
 
-        yield return $"one model update per round{masked}";
+        yield return run.Method.IsEvaluation ? "one update of zeros, which confirms that the site takes part"
+            : $"one model update per round{masked}";
         if (Allows(SiteMetrics.Examples | SiteMetrics.Steps))
         {
             yield return "the number of training rows and steps";
         }
 
-        if (!run.Protection.IsMasked && run.Protection.Privacy is null
+        if (!run.Protection.IsMasked && run.Protection.Privacy is null && !run.Method.IsEvaluation
             && Allows(SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy))
         {
             yield return "loss and accuracy on the training rows";

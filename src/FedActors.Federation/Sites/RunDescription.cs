@@ -20,7 +20,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     {
         RunOptions run = options.Run;
         var method = new RunMethod(
-            ModelTerms.Of(options.Model), options.Strategy.Name, run.RoundsMax, run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
+            ModelTerms.Of(options.Model), run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
+            run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
             BestBy = run.Local.Measure?.Name(),
         };
@@ -62,11 +63,15 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     /// <summary>The measure that sites report in each round for <c>run.best-by</c>; null for none.</summary>
     public string? BestBy { get; init; }
 
+    [JsonIgnore]
+    public bool IsEvaluation => Strategy == EvaluationOnly.Terms.Name;
+
     /// <inheritdoc cref="RunDescription.Violation"/>
     public string? Violation(ClientMessage.TrainTask task)
     {
         LocalTraining local = task.Local;
         return task.Key.Round.Value > Rounds ? $"it is round {task.Key.Round} of a run of {Rounds}"
+            : IsEvaluation && !EvaluationOnly.IsAskedBy(local) ? "it asks for training in a run that only evaluates"
             : local.Strategy is { } strategy && strategy.Name != Strategy ? $"it uses the strategy {strategy.Name}"
             : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"
             : local.Epochs > Epochs || local.BatchSize != BatchSize ? $"it asks for {local.Epochs} epochs in batches of {local.BatchSize}"

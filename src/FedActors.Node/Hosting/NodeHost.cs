@@ -66,6 +66,8 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             ClipNorm = task.ClipNorm,
             Tests = task.Evaluator is { } tests && rules.CellMin > 1 ? new TestRowGuard(tests, rules.CellMin) : task.Evaluator,
+            EvaluationFlaw = task.Evaluator is not null ? null
+                : "this site has no test examples to evaluate the model on: set data.test-share, or give fedactors.tasks test=...",
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,
         };

@@ -7,6 +7,7 @@ namespace FedActors.Node.Hosting;
 internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider time, bool isOfColumns)
 {
     private readonly LinkWords _words = new(time);
+    private bool _isEvaluation;
 
     /// <summary>The link has news; called from one thread at a time.</summary>
     public void Say(LinkEvent happened)
@@ -22,6 +23,7 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
     {
         switch (effect)
         {
+            case ClientEffect.Train train: _isEvaluation = EvaluationOnly.IsAskedBy(train.Task.Local); break;
             case ClientEffect.TaskEnded ended: SayTask(ended); break;
             case ClientEffect.Report report: log.Say(LogLevel.Warning, "trouble", report.Message); break;
         }
@@ -32,6 +34,7 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
         int round = ended.Key.Round.Value;
         string figures = trainer.Last is { } last && last.Round == round
             ? $"{last.Examples} examples, loss {Figures.Loss(last.Loss)}, {Figures.Seconds(last.Took.TotalSeconds)}"
+            : _isEvaluation ? "evaluation only, nothing is trained"
             : ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate ? "trained before" : "not trained";
         string outcome = ended.Answer switch
         {

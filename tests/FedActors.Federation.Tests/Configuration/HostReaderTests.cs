@@ -29,7 +29,7 @@ public sealed class HostReaderTests
         { "seed-node.limits.slow-grace = 1 s", "seed.conf:1:31: seed-node.limits.slow-grace:", ["from 2"] },
         { "seed-node.models-kept = 1", "seed.conf:1:25: seed-node.models-kept:", ["from 2 to"] },
         { "seed-node.log.format = xml", "seed.conf:1:24: seed-node.log.format:", ["one of text, json"] },
-        { "run.rounds = 0", "seed.conf:1:14: run.rounds:", ["at least 1"] },
+        { "run.rounds = 0", "seed.conf:1:14: run.rounds:", ["at least 1", "model.from"] },
     };
 
     /// <summary>The same for a node's.</summary>

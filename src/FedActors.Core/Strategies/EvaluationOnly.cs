@@ -1,0 +1,19 @@
+namespace FedActors.Core.Strategies;
+
+/// <summary>
+/// The one round of an evaluation-only run: sites train nothing, and the model stays as it is whatever they send. The round passes
+/// each site's policy and approval; the sites then evaluate the model as they do after any run.
+/// </summary>
+/// <remarks>Tasks name it as their strategy, so that a node of an earlier release declines them instead of training.</remarks>
+internal sealed class EvaluationOnly : Strategy
+{
+    public static StrategyTerms Terms { get; } = new("evaluation-only", []);
+
+    public override string Name => Terms.Name;
+
+    public static bool IsAskedBy(LocalTraining local) => local.Strategy?.Name == Terms.Name;
+
+    public override TrainingOutcome Train(CentreWork work) => work.Take(null);
+
+    public override void Step(in ServerSlice slice) => slice.Current.CopyTo(slice.Next);
+}
