@@ -25,6 +25,7 @@ from ._files import load
 from ._frameworks import device
 from ._serve import tasks
 from ._task import Task
+from .client import FedActorsError, check, connect, run, start
 
 #: The version of the trainer protocol.
 PROTOCOL = _pipe.PROTOCOL
@@ -36,3 +37,4 @@ picture = _session.picture
 centres = _session.centres
 
 __all__ = ["PROTOCOL", "Task", "centres", "classes", "device", "features", "load", "picture", "targets", "tasks"]
+__all__ += ["FedActorsError", "check", "connect", "run", "start"]

@@ -9,13 +9,15 @@ internal static class RunCommand
         Option<string?> output = Options.Text("--out", "DIR", "Where the rounds and the models go; runs/NAME unless given.");
         Option<string?> store = Options.Text("--store", "STORE", "sqlite:DIRECTORY to keep the rounds in, instead of --out: runs in one store that name one privacy.population share its budget.");
         Option<bool> resume = Options.Flag("--resume", "Go on after the last committed round in --out.");
+        Option<string?> progress = Options.Text(
+            "--progress", "FILE", "Write a line of JSON there for each round as it is committed, for programs that follow the run.");
         var changes = new ChangeOptions("The run seed instead of the file's.");
         return new DocumentedCommand("run", "Train in real time with an aggregator and all centres in one process.",
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",
             "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume")
         {
-            file, output, store, resume, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard,
-        }.Does(parsed => new TrainingSession(parsed).Execute(() => FederationJob.Load(new FederationRequest(
+            file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard,
+        }.Does(parsed => new TrainingSession(parsed, parsed.GetValue(progress)).Execute(() => FederationJob.Load(new FederationRequest(
             ConfigurationFile.Require(parsed.GetValue(file)!), changes.Of(parsed), parsed.GetValue(output), parsed.GetValue(store), parsed.GetValue(resume),
             parsed.GetValue(Options.Report), parsed.GetValue(Options.Contributions)))));
     }

@@ -4,13 +4,15 @@ using System.Diagnostics;
 namespace FedActors.Cli.Running;
 
 /// <summary>One training run from the command line: load, train with a display, report, say how it ended.</summary>
-internal sealed class TrainingSession(ParseResult parsed) : Session(parsed)
+/// <param name="progress">The path of a <see cref="ProgressFile"/>; null for none.</param>
+internal sealed class TrainingSession(ParseResult parsed, string? progress = null) : Session(parsed)
 {
     /// <returns>The exit code.</returns>
     public int Execute(Func<TrainingJob> load) => Interruptible(stop =>
     {
         Screen screen = Screen.For(WantsJson);
         stop.SayGoodbye = () => screen.SayAfterAll("stopped; nothing was committed yet.");
+        using ProgressFile? follower = progress is null ? null : new ProgressFile(progress);
         TrainingJob job = load();
         foreach (string line in job.DataLines)
         {
@@ -21,7 +23,11 @@ internal sealed class TrainingSession(ParseResult parsed) : Session(parsed)
         var log = new RunLog(() => Stopwatch.GetElapsedTime(began).TotalSeconds);
         int Last() => log.Rows.Count == 0 ? job.CommittedBefore : log.Rows[^1].Round;
         stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {Committed(Last(), job)}\n{job.HowToGoOn(Last())}");
-        RunSummary summary = Exported(screen, job, log, () => Run(screen, job, log, () => job.Run(log, stop.Token)));
+        RunSummary summary = Exported(screen, job, log, () =>
+        {
+            follower?.Follow(log, job.Rounds);
+            return Run(screen, job, log, () => job.Run(log, stop.Token));
+        });
         string? page = WriteReport(job, log, summary, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);
         if (trouble is not null)

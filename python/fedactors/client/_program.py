@@ -1,0 +1,103 @@
+"""Finds and calls the command line."""
+
+from __future__ import annotations
+
+import json
+import os
+import shutil
+import subprocess
+import sys
+import warnings
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any, Union
+
+FilePath = Union[str, "os.PathLike[str]"]
+
+ERROR, WARNING = "fedactors: error: ", "fedactors: warning: "
+
+
+class FedActorsError(RuntimeError):
+    """A command or a run has failed. exit_code is that of the command line, or None if no command has failed."""
+
+    def __init__(self, message: str, exit_code: int | None = None) -> None:
+        super().__init__(message)
+        self.exit_code = exit_code
+
+
+class Program:
+    def __init__(self, path: FilePath | None) -> None:
+        named = path or os.environ.get("FEDACTORS_PROGRAM")
+        found = next(filter(None, map(_command, [named] if named else _usual_places())), None)
+        if found is None:
+            raise FedActorsError(
+                f"{named} is not a program. Name the command fedactors, or the launcher ./fedactors of a clone."
+                if named
+                else "the command fedactors is not on the PATH. Install it (dotnet tool install --global FedActors.Tool), "
+                "or name it with program=... or in the variable FEDACTORS_PROGRAM."
+            )
+        self.command: list[str] = found
+        # The default of trainer.python is python3: a notebook's scripts get the notebook's environment.
+        path_variable = os.pathsep.join([os.path.dirname(sys.executable), os.environ.get("PATH", os.defpath)])
+        self.environment = {**os.environ, "PATH": path_variable, "NO_COLOR": "1"}
+
+    def ask(self, *arguments: str, accepted: tuple[int, ...] = (0,)) -> Any:
+        """Runs a command with --json and returns its answer."""
+        done = subprocess.run(
+            [*self.command, *arguments, "--json"],
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            encoding="utf-8",
+            errors="replace",
+            env=self.environment,
+        )
+        warn_of(done.stderr)
+        if done.returncode not in accepted or not done.stdout.strip():
+            raise failure(done.stderr, done.returncode)
+        return json.loads(done.stdout)
+
+
+def failure(output: str, exit_code: int) -> FedActorsError:
+    """The command's own message, followed by its last other lines, which hold the traceback of a script."""
+    before, marker, message = output.rpartition(ERROR)
+    if not marker:
+        before, message = output, f"fedactors ended with exit code {exit_code}"
+    others = [line for line in before.splitlines() if line.strip() and not line.startswith(WARNING)][-20:]
+    return FedActorsError("\n".join([message.strip(), *(["", "Its last output:", *others] if others else [])]), exit_code)
+
+
+def warn_of(output: str) -> None:
+    for line in output.splitlines():
+        if line.startswith(WARNING):
+            warnings.warn(line[len(WARNING) :], stacklevel=2)
+
+
+def set_options(settings: Mapping[str, Any] | None) -> list[str]:
+    """Settings as --set options. JSON is valid HOCON, and a mapping is merged into its section."""
+    return [
+        word
+        for path, value in (settings or {}).items()
+        for word in ("--set", f"{path}={json.dumps(value, ensure_ascii=False, allow_nan=False, default=_plain)}")
+    ]
+
+
+def _plain(value: Any) -> Any:
+    if isinstance(value, os.PathLike):
+        return os.path.abspath(value)
+    if hasattr(value, "tolist"):
+        return value.tolist()
+    raise TypeError(f"a setting is a number, text, path, list or dict, not a {type(value).__name__}")
+
+
+def _usual_places() -> list[FilePath]:
+    """A program that this package lies beside, the launcher of its clone, and the installed tool."""
+    home = Path(__file__).resolve().parents[2].parent
+    return [home / "FedActors.Cli.dll", home / "fedactors", "fedactors", os.path.expanduser("~/.dotnet/tools/fedactors")]
+
+
+def _command(path: FilePath) -> list[str] | None:
+    name = os.path.expanduser(path)
+    if name.endswith(".dll"):
+        return ["dotnet", os.path.abspath(name)] if os.path.isfile(name) else None
+    found = shutil.which(name)
+    return [os.path.abspath(found)] if found else None

@@ -1,0 +1,90 @@
+"""What local runs and runs on a cluster have in common."""
+
+from __future__ import annotations
+
+import abc
+import os
+import tempfile
+import time
+from pathlib import Path
+from typing import Any, TypeVar
+
+from .._files import load
+from ._program import FilePath, Program
+from ._progress import Progress, ProgressBar
+from ._tables import flat, table
+
+AnyRun = TypeVar("AnyRun", bound="Run")
+
+
+class Run(abc.ABC):
+    """A run that has been started. Tables are pandas data frames, or lists of dicts if pandas is not installed."""
+
+    _poll_seconds: float
+
+    def __init__(self, program: Program) -> None:
+        self._program = program
+
+    def follow(self: AnyRun, *, progress: bool = True, timeout: float | None = None) -> AnyRun:
+        """Shows a progress bar until the run has ended. Raises FedActorsError if it fails.
+
+        Raises TimeoutError after timeout seconds. The run continues after a timeout or an interrupt.
+        """
+        bar, began = ProgressBar() if progress else None, time.monotonic()
+        try:
+            while True:
+                now = self._poll()
+                if bar is not None:
+                    bar.show(now)
+                if now.is_over:
+                    return self
+                if timeout is not None and time.monotonic() - began >= timeout:
+                    raise TimeoutError(f"the run continues, with {now.done} rounds done after {timeout} s. {now.text}".strip())
+                time.sleep(self._poll_seconds)
+        finally:
+            if bar is not None:
+                bar.close()
+
+    def wait(self: AnyRun, timeout: float | None = None) -> AnyRun:
+        """The same without a progress bar."""
+        return self.follow(progress=False, timeout=timeout)
+
+    def rounds(self) -> Any:
+        """A table with one row for each committed round and a column for each metric."""
+        return table([flat(row) for row in self._rounds()], ["round"])
+
+    def sites(self) -> Any:
+        """A table with one row for each site: how often it took part, and the metrics that it disclosed."""
+        return table([flat(row) for row in self._centres().get("rows") or []], ["centre"])
+
+    def export(self, to: FilePath, format: str | None = None) -> Path:
+        """Writes the run's model, its best one with run.best-by, as fedactors model export does: safetensors, onnx or peft."""
+        chosen = ["--format", format] if format else []
+        self._program.ask("model", "export", *self._model_options(), "--to", os.fspath(to), *chosen)
+        return Path(to)
+
+    def load(self, model: Any) -> Any:
+        """Gives a model the run's weights, as fedactors.load does, and returns it."""
+        with tempfile.TemporaryDirectory() as folder:
+            return load(model, self.export(Path(folder, "model.safetensors")))
+
+    @abc.abstractmethod
+    def metrics(self) -> dict[str, Any]:
+        """The metrics of the run's model over all sites, by name."""
+
+    @abc.abstractmethod
+    def stop(self) -> None:
+        """Stops the run. Committed rounds are kept."""
+
+    @abc.abstractmethod
+    def _poll(self) -> Progress:
+        """Raises FedActorsError if the run has failed."""
+
+    @abc.abstractmethod
+    def _rounds(self) -> list[dict[str, Any]]: ...
+
+    @abc.abstractmethod
+    def _centres(self) -> dict[str, Any]: ...
+
+    @abc.abstractmethod
+    def _model_options(self) -> list[str]: ...
