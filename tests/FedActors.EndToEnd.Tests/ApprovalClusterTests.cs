@@ -33,12 +33,16 @@ public sealed class ApprovalClusterTests
         OperatorCommand.Run("site", "approve", "hospitals", "--kit", approver, "--set", "node.policy.approval=manual");
         seed.Until("run-ended");
 
-        OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=surgery", "--set", "data.label=ward", "--set", "data.where=\"age >= 50\"", "--kit", kit);
+        OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=surgery", "--set", "data.label=ward", "--set", "data.where=\"age >= 50\"",
+            "--set", "data.ignored=[outcome, discharge]", "--kit", kit);
         hospital.Until("decision", line => line.GetProperty("decision").GetString() == "waiting" && line.GetProperty("run").GetString() == "surgery");
         Assert.Contains("age >= 50", OperatorCommand.Run("site", "pending", "--kit", approver, "--set", "node.policy.approval=manual"), StringComparison.Ordinal);
         OperatorCommand.Run("site", "approve", "surgery", "--kit", approver, "--set", "node.policy.approval=manual");
         seed.Until("run-ended", _ => seed.Said("run-ended").Length == 2);
 
+        string[] notes = [.. seed.Said("columns").Select(line => line.Json.GetProperty("text").GetString()!)];
+        string unknown = Assert.Single(notes, note => note.StartsWith("the run ignores", StringComparison.Ordinal));
+        Assert.Contains("\"discharge\", but no site offers", unknown, StringComparison.Ordinal);
         JsonElement statistics = OperatorCommand.Ask("data", "statistics", "--run", "surgery", "--kit", kit);
         Assert.Equal(Enumerable.Range(0, 3).SelectMany(PatientTables.Patients).Count(patient => patient.Age >= 50), statistics.GetProperty("rows").GetInt32());
         Assert.Equal(["age", "pressure", "ward"], statistics.GetProperty("columns").EnumerateArray().Select(column => column.GetProperty("name").GetString()));
@@ -142,6 +146,13 @@ public sealed class ApprovalClusterTests
         Start("fifth", "data.where=\"age > 20\"");
         AwaitDetail(kit, "node-0 declines the run: its rows are too few there, or differ by too few");
         Assert.True(node.IsRunning);
+
+        // The site repeats its decision until it learns of the next run, of which it says nothing.
+        int decisions = seed.Said("decision").Length;
+        Start("sixth");
+        OperatorCommand.Run("stop", "--kit", kit, "--yes");
+        seed.Until("run-ended", _ => seed.Said("run-ended").Count(ended => ended.Int("rounds") == 2) == 5);
+        Assert.Equal(decisions, seed.Said("decision").Length);
     }
 
     private static string Tables(Cluster cluster, int sites) => PatientTables.Write(cluster, sites, (_, patient) => patient.Line(Header, ',', "yes", "no", "surgery"));

@@ -28,10 +28,10 @@ public sealed partial class ExitTests
         [typeof(UpdateNote)] = "Body Examples GlobalAccuracy GlobalLoss Region Score Seal Steps TrainLoss WithinClip",
         [typeof(SiteScore)] = "By Value",
         [typeof(CentreReport)] = "Accuracy Loss PersonalAccuracy PersonalLoss Round Rows Scores",
-        [typeof(SiteTable)] = "CellMin Classes Columns GivesSums IsSmall Label Magnitude MissingWords Picture RowsMagnitude",
+        [typeof(SiteTable)] = "CellMin Classes Columns GivesSums IsSmall Label Lacks Magnitude MissingWords Picture RowsMagnitude",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",
         [typeof(JudgedModel)] = "CellMin Classes Outputs",
-        [typeof(SiteDecision)] = "Decision Flaw",
+        [typeof(SiteDecision)] = "Decision Flaw Run",
     };
 
     [Fact]

@@ -29,6 +29,9 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>Whether it has fewer rows than that, so that it says only what its columns are called and whether they hold numbers.</summary>
     public bool IsSmall { get; init; }
 
+    /// <summary>The names in the run's <c>data.ignored</c> that are no column which the site offers; null for none.</summary>
+    public IReadOnlyList<string>? Lacks { get; init; }
+
     /// <summary>What a site with pictures may say.</summary>
     /// <param name="pictures">How it would read them by itself.</param>
     /// <param name="counts">Its pictures of each class; null if the names of the classes do not come from its pictures.</param>

@@ -6,6 +6,9 @@ internal sealed record SiteDecision
     /// <summary>Null from a node that ends because its data do not fit.</summary>
     public Acceptance? Decision { get; init; }
 
+    /// <summary>The run that it has decided on; null if it does not know the run yet.</summary>
+    public string? Run { get; init; }
+
     /// <summary>Why, as a clause about the site, without anything of its rows; null in a message of another kind.</summary>
     public string? Flaw { get; init; }
 }

@@ -28,7 +28,7 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     /// <summary>Says where the site stands on a run that it does not take part in yet, and asks again.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
-        var told = new SiteDecision { Decision = decision.Decision, Flaw = decision.Flaw };
+        var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
             _told = (part.Run, told);
@@ -59,9 +59,13 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
             return null;
         }
 
+        string[] Lacking(Table table) => [.. part.Description?.Data.Ignored.Where(name => !DataRequest.Names(table.Options.Unused, name)) ?? []];
         return part.Data is { Pictures: { } pictures } data ? SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin)
             : part.Data?.Rows?.Table is not { } table ? null
-            : SiteTable.Of(table.Profile, table.Options, rules.CellMin) with { GivesSums = withSums && GivesSums(part) };
+            : SiteTable.Of(table.Profile, table.Options, rules.CellMin) with
+            {
+                GivesSums = withSums && GivesSums(part), Lacks = Lacking(table) is [_, ..] lacking ? lacking : null,
+            };
     }
 
     public static bool GivesSums(SiteRun part) => part.Data?.Rows?.Table.Profile.Rows >= part.Rules.CellMin

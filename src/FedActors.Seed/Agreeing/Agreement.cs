@@ -222,7 +222,10 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         string answer = schema.Label.IsClass ? $"the classes {string.Join(", ", schema.Label.Classes.Take(10))}{(schema.Label.Classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\"" : $"the number \"{schema.Label.Name}\"";
         log.Say(LogLevel.Info, "columns", $"{sites.Count(site => site.Table is not null)} sites agree on {(schema.Picture is { } picture ? $"pictures of {picture}" : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)")} and {answer}",
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", schema.Label.Classes.Count));
-        foreach (string note in draft.Notes)
+        IEnumerable<string> unknown = run.Data.RequestForSites.Ignored
+            .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
+            .Select(name => $"the run ignores \"{name}\", but no site offers such a column. If the name is wrong, the model uses the column that was meant");
+        foreach (string note in draft.Notes.Concat(unknown))
         {
             log.Say(LogLevel.Warning, "columns", note);
         }

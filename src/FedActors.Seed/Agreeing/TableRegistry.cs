@@ -145,6 +145,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         {
             // A site that is told of the run's end has nothing left to decide.
             RunBrief? present = _gate.Read(() => _brief);
+            if (position.Run is { } run && run != present?.Description?.Run)
+            {
+                // The site has yet to learn of the present run.
+                decision = Acceptance.Considering;
+            }
+
             Decisions.Hear(node, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, position.Flaw);
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
