@@ -31,7 +31,8 @@ public sealed class ScarceSeedTests
         first.Kill();
         int committed = first.LastRound();
 
-        HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x3C00000");
+        // Enough for model and sum, but not for anything beside them.
+        HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x4500000");
         Assert.Contains("the memory of this process does not suffice", poor.Until("aggregator-failed").GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.False(poor.HasSaid("round"));
         poor.Kill();

@@ -6,6 +6,7 @@ using FedActors.Bench.Configuration;
 using FedActors.Bench.Learning;
 using FedActors.Bench.Privacy;
 using FedActors.Bench.Protocol;
+using FedActors.Bench.Python;
 using FedActors.Bench.Rounds;
 using FedActors.Bench.SecureAggregation;
 using FedActors.Bench.Simulation;
@@ -24,6 +25,8 @@ internal static class Catalogue
         new("trainer", "local training of a 784-200-200-10 perceptron on one core", TrainerBench.Run, TorchPeer.Run),
         new("dpsgd", "local training with example-level differential privacy beside plain SGD, one core", PrivateTrainerBench.Run),
         new("torch", "the convolutional network in its trainer process, beside PyTorch, on one thread", TorchBench.Speed, TorchBench.Privacy, TorchBench.Pipe, TorchLifeBench.Ends, TorchLifeBench.Tasks, TorchLifeBench.Garbage),
+        new("python", "memory and time beside a Python script: LoRA on 124 and 1,000 million parameters, a whole model of 600 million",
+            PythonBench.SmallLora, PythonBench.LargeLora, PythonBench.Whole),
         new("round", "a FedAvg round on Fashion-MNIST, simulated and on the real scheduler", RoundBench.Simulated, RoundBench.InProcess),
         new("export", "what it costs a round to tell TensorBoard, MLflow and an OpenTelemetry collector of it", ExportBench.Run),
         new("learning", "what is learnt in the settings that strategies, rules and compression were made for, beside FedAvg",

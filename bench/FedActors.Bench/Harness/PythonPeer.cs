@@ -8,14 +8,13 @@ internal static class PythonPeer
     private const string Python = "/usr/bin/python3";
 
     /// <summary>What the script printed, or null where Python or one of its modules is missing.</summary>
-    public static string? Run(string script, params IReadOnlyList<string> arguments)
-    {
-        if (!File.Exists(Python))
-        {
-            return null;
-        }
+    public static string? Run(string script, params IReadOnlyList<string> arguments) =>
+        File.Exists(Python) ? RunWith(Python, script, arguments) : null;
 
-        var start = new ProcessStartInfo(Python, ["-c", script, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
+    /// <summary>The same under another Python.</summary>
+    public static string? RunWith(string python, string script, IReadOnlyList<string> arguments)
+    {
+        var start = new ProcessStartInfo(python, ["-c", script, .. arguments]) { RedirectStandardOutput = true, RedirectStandardError = true };
         start.Environment["OMP_NUM_THREADS"] = "1";
         using Process process = Process.Start(start)!;
 

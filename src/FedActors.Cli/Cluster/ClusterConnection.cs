@@ -82,7 +82,8 @@ internal sealed class ClusterConnection : IDisposable
         if (run.Model.From is { Digest: { } first } from)
         {
             // Seeds have no file of this machine.
-            Ask(client => client.KeepAsync(first, SafetensorsWriter.ToArray(from.Open())));
+            using FileStream file = from.OpenFile();
+            Ask(client => client.KeepAsync(first, new SafetensorsFile(file, from.Path)));
         }
 
         return RunSubmission.Send(run, settings => Ask(client => client.StartAsync(settings)));

@@ -170,9 +170,10 @@ public sealed record RunOptions
 
     /// <summary>The same run, once its model is known.</summary>
     /// <param name="dimension">d.</param>
-    /// <exception cref="MalformedInputException">The model is too large for how updates are to be hidden.</exception>
+    /// <exception cref="MalformedInputException">The model is too large for how updates are compressed, hidden or summed.</exception>
     public RunOptions ForModel(int dimension)
     {
+        ModelLimits.Require(this, dimension);
         if (Encryption is not { } any)
         {
             return this;

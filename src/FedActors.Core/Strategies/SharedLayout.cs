@@ -18,6 +18,14 @@ internal static class SharedLayout
             .. strategy.SharedNumbers.Select(number => ($"{Prefix}{number}", new[] { 1 })),
         ]);
 
+    /// <summary>Why the strategy's vectors do not fit one vector, as a sentence without its end; null if they do.</summary>
+    public static string? SizeFlaw(ModelShape model, Strategy strategy)
+    {
+        int vectors = Math.Max(1 + strategy.SharedVectors.Count, strategy.ServerVectors.Count);
+        int most = (ModelShape.DimensionMax - strategy.SharedNumbers.Count) / vectors;
+        return model.Dimension <= most ? null : $"the model has {model.Dimension} values, and the limit for this strategy is {most}";
+    }
+
     /// <summary>The model with room behind it for what else travels, which begins as zeros.</summary>
     public static ModelVector Extended(ModelVector model, Strategy strategy)
     {

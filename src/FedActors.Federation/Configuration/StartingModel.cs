@@ -81,6 +81,13 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
 
     private T Read<T>(Func<Stream, T> read)
     {
+        using FileStream file = OpenFile();
+        return read(file);
+    }
+
+    /// <exception cref="MalformedInputException">The file is not there any more.</exception>
+    public FileStream OpenFile()
+    {
         if (Stored is null && Name.StartsWith(DigestMark, StringComparison.Ordinal))
         {
             throw new MalformedInputException(
@@ -89,8 +96,7 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
 
         try
         {
-            using FileStream file = File.OpenRead(Path);
-            return read(file);
+            return File.OpenRead(Path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {

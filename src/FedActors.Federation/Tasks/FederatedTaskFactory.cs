@@ -142,7 +142,7 @@ internal static class FederatedTaskFactory
     public static Strategy StrategyFor(FederationOptions options, ModelShape model)
     {
         Strategy strategy = options.Strategy.Create(options.Run.Local);
-        return strategy.Flaw(model) is { } flaw
+        return (strategy.Flaw(model) ?? SharedLayout.SizeFlaw(model, strategy)) is { } flaw
             ? throw new MalformedInputException($"strategy.name = {options.Strategy.Name}", $"{flaw}. Choose another strategy, or another model.")
             : strategy;
     }

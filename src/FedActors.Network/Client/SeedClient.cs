@@ -72,8 +72,10 @@ internal sealed class SeedClient
         Seeds, HttpMethod.Post, AdminPaths.Runs, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), AdminJson.Default.RunRow, cancellation);
 
     /// <summary>Gives the cluster the weights that a run is to start from.</summary>
-    public Task<KeptModel> KeepAsync(Sha256Digest digest, byte[] file, CancellationToken cancellation = default) =>
-        AskAsync(Seeds, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", file, AdminJson.Default.KeptModel, cancellation);
+    public Task<KeptModel> KeepAsync(Sha256Digest digest, SafetensorsFile model, CancellationToken cancellation = default) =>
+        AskEachAsync(Seeds, seed => AskOneAsync(
+            seed, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", () => new ModelContent(model), AdminJson.Default.KeptModel, cancellation),
+            cancellation);
 
     public Task<WishOrder> WishAsync(string run, RunWish wish, CancellationToken cancellation = default) =>
         WishAsync(run, new WishOrder(wish.ToString().ToLowerInvariant()), cancellation);
@@ -97,14 +99,17 @@ internal sealed class SeedClient
 
     /// <summary>Passes a request on to the first seed that can be reached, and gives its answer as it is, a refusal too.</summary>
     public Task<SeedAnswer> PassOnAsync(HttpMethod method, string path, byte[]? body, CancellationToken cancellation = default) =>
-        AskEachAsync(Seeds, seed => SendAsync(seed, method, path, body, isRefusalPassedOn: true, cancellation), cancellation);
+        AskEachAsync(Seeds, seed => SendAsync(seed, method, path, Json(body), isRefusalPassedOn: true, cancellation), cancellation);
 
     private Task<T> AskAsync<T>(string path, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskAsync(Seeds, HttpMethod.Get, path, null, type, cancellation);
 
     private Task<T> AskAsync<T>(
         IReadOnlyList<Uri> seeds, HttpMethod method, string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
-        AskEachAsync(seeds, seed => AskOneAsync(seed, method, path, body, type, cancellation), cancellation);
+        AskEachAsync(seeds, seed => AskOneAsync(seed, method, path, Json(body), type, cancellation), cancellation);
+
+    private static Func<HttpContent>? Json(byte[]? body) =>
+        body is null ? null : () => new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
 
     private async Task<T> AskEachAsync<T>(IReadOnlyList<Uri> seeds, Func<Uri, Task<T>> ask, CancellationToken cancellation)
     {
@@ -132,7 +137,7 @@ internal sealed class SeedClient
     }
 
     private async Task<T> AskOneAsync<T>(
-        Uri seed, HttpMethod method, string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation)
+        Uri seed, HttpMethod method, string path, Func<HttpContent>? body, JsonTypeInfo<T> type, CancellationToken cancellation)
     {
         SeedAnswer answer = await SendAsync(seed, method, path, body, isRefusalPassedOn: false, cancellation);
         try
@@ -145,16 +150,11 @@ internal sealed class SeedClient
         }
     }
 
-    private async Task<SeedAnswer> SendAsync(Uri seed, HttpMethod method, string path, byte[]? body, bool isRefusalPassedOn, CancellationToken cancellation)
+    private async Task<SeedAnswer> SendAsync(Uri seed, HttpMethod method, string path, Func<HttpContent>? body, bool isRefusalPassedOn, CancellationToken cancellation)
     {
-        using var clock = new TransferClock(AnswerTimeout + (UploadTimeout * ((body?.Length ?? 0) / (double)(1 << 20))), cancellation);
-        using var request = new HttpRequestMessage(method, new Uri(seed, path)) { Version = HttpVersion.Version11 };
-        if (body is not null)
-        {
-            request.Content = new ByteArrayContent(body);
-            request.Content.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-        }
-
+        using var request = new HttpRequestMessage(method, new Uri(seed, path)) { Version = HttpVersion.Version11, Content = body?.Invoke() };
+        double mebibytes = (request.Content?.Headers.ContentLength ?? 0) / (double)(1 << 20);
+        using var clock = new TransferClock(AnswerTimeout + (UploadTimeout * mebibytes), cancellation);
         using HttpResponseMessage response = await _transport.Bulk.SendAsync(request, clock.Token);
         if (response.StatusCode != HttpStatusCode.OK && !isRefusalPassedOn)
         {

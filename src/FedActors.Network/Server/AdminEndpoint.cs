@@ -13,13 +13,18 @@ internal sealed class AdminEndpoint(ISeedView view)
     // 60,000 columns with names of some words take two megabytes.
     private const int TableBytesMax = 16 << 20;
 
-    // It is held in memory once, on its way into the store.
-    private const int FirstModelBytesMax = 1 << 30;
+    private const long FirstModelBytesMax = (sizeof(float) * (long)ModelShape.DimensionMax) + SafetensorsHeader.LengthMax;
+
+    // The slowest store that is waited for.
+    private const double StoredBytesPerSecondMin = 1 << 22;
 
     private readonly StoreQuestions _store = new(view);
 
     /// <summary>What nodes say of their tables; null where nobody asks for it.</summary>
     public ITableRegistry? Tables { get; init; }
+
+    /// <summary>The directory in which a first model waits on its way into the store.</summary>
+    public string Uploads { get; init; } = Path.GetTempPath();
 
     internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
 
@@ -88,8 +93,14 @@ internal sealed class AdminEndpoint(ISeedView view)
             return new Problem(404, Reasons.NotFound, $"A first model's address is {AdminPaths.FirstModels}/ and its digest as 64 lower-case hexadecimal digits.", Retryable: false);
         }
 
-        byte[] file = await BodyOf(context, FirstModelBytesMax);
-        return await Ask(context, () => (new KeptModel($"{digest}"), view.Keep(digest, file, NameOf(context))), AdminJson.Default.KeptModel);
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = FirstModelBytesMax;
+        Directory.CreateDirectory(Uploads);
+        await using FileStream file = File.Create(Path.Combine(Uploads, $"{Guid.NewGuid():n}.part"), 1 << 17, FileOptions.DeleteOnClose);
+        await context.Request.Body.CopyToAsync(file, context.RequestAborted);
+        (KeptModel? kept, Problem? problem) = await _store.Ask<KeptModel>(
+            () => (new KeptModel($"{digest}"), view.Keep(digest, file, NameOf(context))), context.RequestAborted,
+            TimeSpan.FromSeconds(file.Length / StoredBytesPerSecondMin));
+        return problem ?? await Tell(context, kept!, AdminJson.Default.KeptModel);
     }
 
     internal async Task<Problem?> Start(HttpContext context) => await Read(context, AdminJson.Default.RunOrder) is { Settings: { } settings }

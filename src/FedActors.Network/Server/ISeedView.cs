@@ -41,7 +41,7 @@ internal interface ISeedView
 
     /// <summary>Keeps the weights that a run is to start from.</summary>
     /// <returns>Why they cannot be kept; null where they are.</returns>
-    Problem? Keep(Sha256Digest digest, byte[] file, string by);
+    Problem? Keep(Sha256Digest digest, Stream file, string by);
 
     /// <summary>Notes what an operator wants of a run; false where there is no such run.</summary>
     /// <param name="by">Who wants it, for the log.</param>

@@ -14,8 +14,10 @@ internal sealed class StoreQuestions(ISeedView view)
     private readonly SemaphoreSlim _asking = new(AtOnceMax);
 
     /// <summary>Asks one.</summary>
+    /// <param name="longer">How much longer than usual the answer may take.</param>
     /// <returns>The answer, or why there is none; neither where there is no such thing.</returns>
-    public async Task<(TAnswer? Answer, Problem? Problem)> Ask<TAnswer>(Func<(TAnswer? Answer, Problem? Problem)> ask, CancellationToken cancellation)
+    public async Task<(TAnswer? Answer, Problem? Problem)> Ask<TAnswer>(
+        Func<(TAnswer? Answer, Problem? Problem)> ask, CancellationToken cancellation, TimeSpan longer = default)
         where TAnswer : class
     {
         if (StoreAway() is { } known)
@@ -29,7 +31,7 @@ internal sealed class StoreQuestions(ISeedView view)
         while (await Task.WhenAny(asked, Task.Delay(LookEvery, cancellation)) != asked)
         {
             cancellation.ThrowIfCancellationRequested();
-            if ((StoreAway() ?? Late(Stopwatch.GetElapsedTime(begun))) is { } problem)
+            if ((StoreAway() ?? Late(Stopwatch.GetElapsedTime(begun) - longer)) is { } problem)
             {
                 // What has not had its turn must not be done after it was refused; what the store has been asked cannot be taken back.
                 await turn.CancelAsync();

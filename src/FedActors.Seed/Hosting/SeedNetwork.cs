@@ -41,7 +41,7 @@ internal sealed partial class SeedNetwork : IDisposable
             Sessions = Sessions,
             Blobs = _blobs,
             Updates = new UpdateEndpoint(Spool, board, Sessions, limits, _metrics, time),
-            Admin = new AdminEndpoint(view) { Tables = Tables },
+            Admin = new AdminEndpoint(view) { Tables = Tables, Uploads = Path.Combine(options.State, "cache") },
             Routes = new PageEndpoint(new Page.PageSource(view, sites, kit, time)).Map,
             Limits = limits,
             Metrics = _metrics,

@@ -83,9 +83,7 @@ internal static class SeedProgram
         }
 
         SeedTask task = FederatedTaskFactory.CreateForSeed(options.Federation);
-
-        // A model that is too large for how updates are hidden is refused here, and not when this seed leads.
-        options.Federation.Run.ForModel(task.Shape.Dimension);
+        ModelSize.Require(options.Federation.Run, task);
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)

@@ -287,12 +287,13 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         }
     }
 
-    public Problem? Keep(Sha256Digest digest, byte[] file, string by)
+    public Problem? Keep(Sha256Digest digest, Stream file, string by)
     {
         try
         {
-            SafetensorsReader.ReadModel(new MemoryStream(file), $"the model of {by}");
-            door.Store.Blobs.Put(digest, blob => blob.Write(file));
+            _ = new SafetensorsFile(file, $"the model of {by}");
+            file.Position = 0;
+            door.Store.Blobs.Put(digest, file.CopyTo);
             return null;
         }
         catch (MalformedInputException error)

@@ -30,7 +30,7 @@ internal static class StartedRuns
         options = options with { Run = options.Run with { StartedBy = by } };
 
         // A model that the settings do not allow is refused now, and not when its turn comes.
-        FederatedTaskFactory.CreateForSeed(options);
+        Hosting.ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
         return runs.Open(new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default));
     }
 

@@ -74,7 +74,7 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return problem is null ? new RunRow(settings, "run", 0, DateTimeOffset.UnixEpoch, "c", "m") : null;
     }
 
-    public Problem? Keep(Sha256Digest digest, byte[] file, string by) => null;
+    public Problem? Keep(Sha256Digest digest, Stream file, string by) => null;
 
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem)
     {

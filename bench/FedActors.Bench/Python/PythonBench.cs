@@ -1,0 +1,114 @@
+using System.Globalization;
+using System.Text.Json;
+using FedActors.Bench.Cluster;
+using FedActors.Bench.Harness;
+
+namespace FedActors.Bench.Python;
+
+/// <summary>The memory and the time that FedActors adds to a Python script with a large model.</summary>
+internal static class PythonBench
+{
+    private const double TrainerExtraMax = 0.15, HostMax = 0.25, TaskSeconds = 10;
+
+    // Both have separate embeddings and heads for 32,000 tokens.
+    private const string Small = """{"hidden_size": 768, "intermediate_size": 1680, "num_hidden_layers": 12, "num_attention_heads": 12}""";
+    private const string Large = """{"hidden_size": 2048, "intermediate_size": 5632, "num_hidden_layers": 17, "num_attention_heads": 16}""";
+
+    public static void SmallLora(BenchReport report)
+    {
+        if (Lacks(report, "LoRA", "torch", "transformers", "peft"))
+        {
+            return;
+        }
+
+        // Rounds 2 and 3 are timed: the first compiles code, and the start of the fourth ends the third.
+        double seconds = report.IsQuick ? 1 : TaskSeconds;
+        using var federation = new ScriptFederation("lora.py", FormattableString.Invariant(
+            $$$"""{"llama": {{{Small}}}, "seconds": {"2": {{{seconds}}}, "3": {{{seconds}}}}}"""));
+        double plain = Plain(federation);
+        federation.Start(rounds: 4);
+        federation.AwaitRounds(1);
+        double before = HostSeconds(federation);
+        federation.AwaitRounds(3);
+        double hosts = (HostSeconds(federation) - before) / 2;
+        federation.AwaitRounds(4);
+        Memory(report, "LoRA on 124 M", federation, plain);
+        Time(report, federation, hosts);
+    }
+
+    public static void LargeLora(BenchReport report)
+    {
+        if (report.IsQuick || Lacks(report, "LoRA", "torch", "transformers", "peft"))
+        {
+            return;
+        }
+
+        using var federation = new ScriptFederation("lora.py", $$$"""{"llama": {{{Large}}}, "seconds": {}}""");
+        double plain = Plain(federation);
+        federation.Start(rounds: 2);
+        federation.AwaitRounds(2);
+        Memory(report, "LoRA on 1,000 M", federation, plain);
+    }
+
+    public static void Whole(BenchReport report)
+    {
+        if (Lacks(report, "whole model", "torch"))
+        {
+            return;
+        }
+
+        int layers = report.IsQuick ? 15 : 150;
+        const int Width = 2000;
+        double megabytes = 4e-6 * layers * Width * Width;
+        using var federation = new ScriptFederation("whole.py", $$"""{"layers": {{layers}}, "width": {{Width}}}""");
+        federation.Start(rounds: 1);
+        federation.AwaitRounds(1);
+
+        // The marks leave 720 MB beside the vectors of 600 M parameters, which would be three times the quick model.
+        string what = $"whole model of {megabytes / 4:0} M", unit = "x its float32 size";
+        double seed = ProcessFacts.Megabytes(federation.Seed, "VmHWM"), node = ProcessFacts.Megabytes(federation.Node, "VmHWM");
+        report.Ours($"{what}: seed", seed / megabytes, unit, atMost: report.IsQuick ? null : 3.3, note: $"{seed:0} MB");
+        report.Ours($"{what}: node", node / megabytes, unit, atMost: report.IsQuick ? null : 1.3, note: $"{node:0} MB");
+        report.Ours($"{what}: trainer", federation.TrainerMegabytes / megabytes, unit, note: $"{federation.TrainerMegabytes:0} MB");
+    }
+
+    private static void Memory(BenchReport report, string what, ScriptFederation federation, double plain)
+    {
+        report.Peer($"{what}: the script without FedActors", plain, "GB");
+        report.Ours($"{what}: trainer", federation.TrainerMegabytes / 1000, "GB", atMost: plain + TrainerExtraMax);
+        report.Ours($"{what}: node", ProcessFacts.Megabytes(federation.Node, "VmHWM") / 1000, "GB", atMost: HostMax);
+        report.Ours($"{what}: seed", ProcessFacts.Megabytes(federation.Seed, "VmHWM") / 1000, "GB", atMost: HostMax);
+    }
+
+    /// <summary>Processor time does not count waiting for a core, so the first row holds on a busy machine.</summary>
+    private static void Time(BenchReport report, ScriptFederation federation, double hosts)
+    {
+        Dictionary<string, double>[] tasks =
+            [.. File.ReadLines(federation.PathOf("tasks.jsonl")).Select(line => JsonSerializer.Deserialize<Dictionary<string, double>>(line)!)];
+        double steps = (tasks[1]["steps"] + tasks[2]["steps"]) / 2, trainer = ((tasks[3]["processor"] - tasks[1]["processor"]) / 2) - steps;
+        double wait = (tasks[2]["began"] - tasks[1]["ended"] + tasks[3]["began"] - tasks[2]["ended"]) / 2;
+        report.Ours($"processor time added to a LoRA task of {steps:0} s", 100 * (hosts + trainer) / steps, "%", atMost: report.IsQuick ? null : 2,
+            note: string.Create(CultureInfo.InvariantCulture, $"seed and node {1000 * hosts:0} ms, trainer {1000 * trainer:0} ms a round"));
+        report.Ours("wait of the script between two tasks", 1000 * wait, "ms",
+            note: string.Create(CultureInfo.InvariantCulture, $"by the clock; load average {Machine.LoadNow():0.0}"));
+    }
+
+    private static double HostSeconds(ScriptFederation federation) =>
+        ProcessFacts.ProcessorSeconds(federation.Seed) + ProcessFacts.ProcessorSeconds(federation.Node);
+
+    /// <summary>The peak of the script alone, in GB.</summary>
+    private static double Plain(ScriptFederation federation) =>
+        1024e-9 * double.Parse(federation.Run(ScriptFederation.Python, "train.py", "--plain"), CultureInfo.InvariantCulture);
+
+    private static bool Lacks(BenchReport report, string what, params string[] modules)
+    {
+        const string Missing = "import importlib.util, sys; print(*(name for name in sys.argv[1:] if not importlib.util.find_spec(name)))";
+        string? missing = PythonPeer.RunWith(ScriptFederation.Python, Missing, modules);
+        if (missing != "")
+        {
+            report.Ours(what, null, "", note: $"{ScriptFederation.Python} lacks {missing}; set FEDACTORS_PYTHON to one that has it");
+        }
+
+        return missing != "";
+    }
+}
