@@ -23,6 +23,7 @@ if sys.version_info < (3, 8):  # noqa: UP036
 from . import _pipe, _session
 from ._files import load
 from ._frameworks import device
+from ._metrics import Mean, Perplexity, Ratio, RootMean, Sum
 from ._serve import tasks
 from ._task import Task
 from .client import FedActorsError, check, connect, run, start
@@ -38,3 +39,4 @@ centres = _session.centres
 
 __all__ = ["PROTOCOL", "Task", "centres", "classes", "device", "features", "load", "picture", "targets", "tasks"]
 __all__ += ["FedActorsError", "check", "connect", "run", "start"]
+__all__ += ["Mean", "Perplexity", "Ratio", "RootMean", "Sum"]

@@ -1,38 +1,153 @@
-"""Built-in evaluation: loss and accuracy."""
+"""Evaluates the global model on one site's test data, with the script's function or the built-in scores."""
 
 from __future__ import annotations
 
-import array
-import math
-from typing import Any
+import contextlib
+import inspect
+import os
+import sys
+import time
+import traceback
+from typing import Any, Callable, Iterator, Mapping
+
+from . import _session as session
+from ._errors import ShareableError
+from ._frameworks import seed_all
+from ._metrics import Metric, MetricSet, number
+from ._pipe import PROGRESS
+from ._test_batches import TestBatches
+from .scoring import OUTPUTS, Scores, score_module, score_rows
+
+#: Keys by which `evaluate` may say how many examples it has used.
+COUNT_KEYS = ("num_examples", "num-examples", "examples")
 
 
-def measure(model: Any, sets: list[Any], wants_answers: bool) -> tuple[dict[str, Any], bytes]:
-    examples, loss, right, answers, width = 0, 0.0, 0, array.array("f"), 0
-    is_class = False
-    for data in sets:
-        parts = (
-            [data]
-            if not isinstance(data, tuple)
-            else [[(data[0][at : at + 1024], data[1][at : at + 1024]) for at in range(0, len(data[1]), 1024)]]
-        )
-        for x, y in (batch for part in parts for batch in part):
-            made, truth = model.answers(x, y)
-            for row, true in zip(made, truth):
-                examples += 1
-                is_class = not isinstance(true, list)
-                if is_class:
-                    width = len(row)
-                    loss -= math.log(max(row[true], 1e-30)) if row[true] == row[true] else math.nan
-                    right += row[true] == max(row)
-                else:
-                    loss += sum((a - b) ** 2 for a, b in zip(row, true)) / len(row)
-                if wants_answers:
-                    answers.extend([true, *row] if is_class else [*true, *row])
-    mean = loss / examples if examples else math.nan
+class Evaluator:
+    """Answers the request `evaluate` for a model that is loaded already."""
+
+    def __init__(self, trained: Any, evaluate: Callable[..., Any] | None = None, outputs: str | None = None) -> None:
+        if evaluate is not None and not callable(evaluate):
+            raise ValueError(f"evaluate= is a {type(evaluate).__name__}. Give the function itself: evaluate=my_function")
+        if outputs is not None and outputs not in OUTPUTS:
+            raise ValueError(f"outputs= is {outputs!r}. Use one of {', '.join(OUTPUTS)}, or give evaluate= instead")
+        if outputs is not None and evaluate is not None:
+            raise ValueError("outputs= describes the model for the built-in evaluation, which evaluate= replaces. Remove one")
+        if evaluate is not None and not _accepts(evaluate, 1) and not _accepts(evaluate, 0):
+            raise ValueError("evaluate= is called with the test batches only. Write evaluate=lambda batches: f(model, batches)")
+        self._trained, self._evaluate, self._outputs = trained, evaluate, outputs
+        torch, model = sys.modules.get("torch"), getattr(trained, "model", None)
+        self._module: Any = model if torch is not None and isinstance(model, torch.nn.Module) else None
+        self._told = time.monotonic()
+
+    def measure(self, data: Any, wants_answers: bool = False, centre: int = 0) -> tuple[dict[str, Any], bytes]:
+        """The text and the numbers of the answer `evaluated`. `data` is None if the site has no test data."""
+        if data is None and self._evaluate is None:
+            return {"examples": 0, "metrics": []}, b""
+        first = None if self._module is None else next(self._module.parameters(), None)
+        batches = TestBatches(data, centre, None if first is None else first.device, self._progress)
+        # Random test transforms must not depend on what this process did before.
+        seed_all(session.start.get("seed", 0))
+        with self._evaluating():
+            if self._evaluate is not None:
+                return {**self._own(self._evaluate, batches), "is_custom": True}, b""
+            if self._module is not None:
+                scores = score_module(self._module, batches, self._outputs, wants_answers)
+            else:
+                scores = score_rows(self._trained, batches, self._outputs, wants_answers)
+        return self._built_in(scores, batches.examples)
+
+    @staticmethod
+    def _built_in(scores: Scores, examples: int) -> tuple[dict[str, Any], bytes]:
+        found = MetricSet("the built-in evaluation")
+        for name, metric in scores.metrics.items():
+            found.add(name, metric, examples)
+        if "loss" not in found.metrics:
+            raise ShareableError(
+                "the loss is not a finite number. Lower the learning rate, and check that the test data have no missing values"
+            )
+        return {**_answer(found, examples), "classes": scores.classes}, scores.answers.tobytes()
+
+    def _own(self, evaluate: Callable[..., Any], batches: TestBatches) -> dict[str, Any]:
+        try:
+            result = evaluate(batches) if _accepts(evaluate, 1) else evaluate()
+        except ShareableError:
+            raise
+        except Exception as error:
+            raise RuntimeError(f"evaluate raised {type(error).__name__}{_place(error)}: {error}") from error
+        if not isinstance(result, Mapping) or not result:
+            kind = "nothing" if result is None or isinstance(result, Mapping) else f"a {type(result).__name__}"
+            raise ShareableError(f'evaluate returned {kind}. Return metrics by name: {{"dice": fedactors.Mean(value, count)}}')
+        values = dict(result)
+        stated = [values.pop(key) for key in COUNT_KEYS if key in values]
+        examples = _stated(stated[0]) if stated else batches.examples or _length(batches)
+        found = MetricSet("evaluate")
+        for name, value in values.items():
+            if examples or stated or isinstance(value, (Metric, tuple)):
+                found.add(name, value, examples)
+            else:
+                found.reject(name, 'has no count. Return fedactors.Mean(value, count), or add "num_examples" to the result')
+        counts = (metric.count for metric in found.metrics.values())
+        return _answer(found, examples or int(min(max(counts, default=0), 2**40)))
+
+    @contextlib.contextmanager
+    def _evaluating(self) -> Iterator[None]:
+        """Evaluation mode without gradients. Each module gets its own mode back, whatever the script's function has set."""
+        if self._module is None:
+            yield
+            return
+        modes = [(module, module.training) for module in self._module.modules()]
+        self._module.eval()
+        try:
+            with sys.modules["torch"].no_grad():
+                yield
+        finally:
+            for module, mode in modes:
+                module.training = mode
+
+    def _progress(self, steps: int) -> None:
+        if session.pipe is not None and time.monotonic() - self._told > 1:
+            self._told = time.monotonic()
+            session.pipe.write(PROGRESS, {"steps": steps})
+
+
+def _answer(found: MetricSet, examples: int) -> dict[str, Any]:
+    loss, accuracy = (found.metrics.get(name) for name in ("loss", "accuracy"))
     return {
         "examples": examples,
-        "loss": mean if math.isfinite(mean) else None,
-        "accuracy": right / examples if is_class else None,
-        "classes": width if is_class else 0,
-    }, answers.tobytes()
+        "loss": loss.value if loss is not None and loss.count else None,
+        # An accuracy in per cent stays a named metric only.
+        "accuracy": accuracy.value if accuracy is not None and 0 <= accuracy.value <= 1 else None,
+        **found.answer(),
+    }
+
+
+def _accepts(function: Callable[..., Any], count: int) -> bool:
+    try:
+        inspect.signature(function).bind(*[None] * count)
+    except TypeError:
+        return False
+    except ValueError:
+        return count == 1
+    return True
+
+
+def _stated(value: Any) -> int:
+    with contextlib.suppress(ShareableError):
+        if 0 <= number(value) <= 2**40:
+            return int(number(value))
+    raise ShareableError('"num_examples" in the result of evaluate is not a count. Give the number of test examples')
+
+
+def _length(batches: TestBatches) -> int:
+    """The size of test data that the script has read by itself; 0 if it is unknown."""
+    try:
+        return len(batches.dataset)
+    except (AttributeError, TypeError, ShareableError):
+        return 0
+
+
+def _place(error: Exception) -> str:
+    """The last line of the script's own code that an exception has passed."""
+    frames = traceback.extract_tb(error.__traceback__)[1:]
+    own = [frame for frame in frames if frame.filename == frames[0].filename]
+    return f" in {os.path.basename(own[-1].filename)}, line {own[-1].lineno}" if own else ""

@@ -3,19 +3,28 @@
 from __future__ import annotations
 
 import sys
-from typing import Any, Iterator
+from typing import Any, Callable, Iterator
 
 from . import _session as session
 from ._batches import count_examples
 from ._errors import ShareableError
-from ._evaluation import measure
+from ._evaluation import Evaluator
 from ._frameworks import seed_all
 from ._pipe import EVALUATED, EXAMPLES, FAILED, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED
 from ._task import Task
 from .models import ArrayModel, LinearModel, TorchModel
 
 
-def tasks(model: Any, data: Any = None, test: Any = None, labels: Any = None, predict: Any = None) -> Iterator[Task]:
+def tasks(
+    model: Any,
+    data: Any = None,
+    test: Any = None,
+    labels: Any = None,
+    predict: Any = None,
+    *,
+    evaluate: Callable[..., Any] | None = None,
+    outputs: str | None = None,
+) -> Iterator[Task]:
     """Gives one Task after the other, for as long as the federation wants; before each, the model gets the weights that arrived.
 
     model    a torch.nn.Module, a linear model of scikit-learn, or a dict of arrays.
@@ -24,6 +33,8 @@ def tasks(model: Any, data: Any = None, test: Any = None, labels: Any = None, pr
     test     the same, for measuring models; None measures on what the node keeps for testing.
     labels   the classes of all centres, for scikit-learn with data of its own.
     predict  for a dict of arrays: a function that gives probabilities, or values, for each example.
+    evaluate a function of the test batches that returns metrics by name; it replaces the built-in evaluation.
+    outputs  what the model returns, for the built-in evaluation: "logits", "probabilities", "values", ... (docs/EVALUATION.md).
     """
     if data is None and not session.features:
         raise ValueError(
@@ -56,6 +67,7 @@ def tasks(model: Any, data: Any = None, test: Any = None, labels: Any = None, pr
         trained.size(session.features or len(own(data, 0)[0][0]))
     if not trained.trained or not trained.shapes():
         raise ValueError("the model has no parameters to train")
+    evaluator = Evaluator(trained, evaluate, outputs)
     if pipe is None:
         options = {
             "round": 1,
@@ -87,7 +99,8 @@ def tasks(model: Any, data: Any = None, test: Any = None, labels: Any = None, pr
             "software": trained.software,
             "parameters": [{"name": name, "shape": shape} for name, shape in trained.shapes()],
             "examples": counts,
-            "has_tests": test is not None,
+            "has_tests": test is not None or evaluate is not None,
+            "tests_per_site": test is None or callable(test),
         },
         trained.save(),
     )
@@ -116,18 +129,9 @@ def tasks(model: Any, data: Any = None, test: Any = None, labels: Any = None, pr
                 task._begin(numbers)
             else:
                 trained.load(numbers)
-                source = data if text["is_training"] or test is None else test
-                wanted = (
-                    [sets[text["set"]]]
-                    if text["set"]
-                    else [
-                        own(source, centre)
-                        for centre in (
-                            range(session.centres) if text["centre"] < 0 and callable(source) else [max(0, text["centre"])]
-                        )
-                    ]
-                )
-                pipe.write(EVALUATED, *measure(trained, wanted, text["wants_answers"]))
+                centre = max(0, text["centre"])
+                wanted = sets[text["set"]] if text["set"] else own(data if text["is_training"] else test, centre)
+                pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
                 continue
         except Exception as error:  # Told as the reason; the process is good for the next task.
             fail(error)

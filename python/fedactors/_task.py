@@ -6,12 +6,13 @@ import math
 import random
 import sys
 import time
-from typing import Any, Iterator
+from typing import Any, Iterator, Mapping
 
 from ._batches import Batches, count_examples
 from ._errors import ShareableError, warn_once
 from ._pipe import PROGRESS, Incoming, Pipe
 from ._tensor_stream import checksums
+from ._reports import Reports
 from .models import TorchModel
 
 
@@ -28,6 +29,7 @@ class Task:
         self._terms: list[tuple[Any, Any, Any]] = []
         self._start: list[int] | None = None
         self.flaw: str | None = None
+        self._reports = Reports()
         self.examples = count_examples(data)
 
     def __getattr__(self, name: str) -> Any:
@@ -125,6 +127,10 @@ class Task:
         if not math.isfinite(loss) and self.flaw is None:
             self.flaw = f"the loss is {loss} in step {self._losses}. Lower the learning rate ({self._options['learning_rate']} now) or check that the features are finite"
 
+    def report(self, metrics: Mapping[str, Any] | None = None, /, **named: Any) -> None:
+        """Reports metrics of training by name: numbers, or fedactors.Mean and the like. Several calls are averaged."""
+        self._reports.add({**(metrics or {}), **named}, self._rows)
+
     def progress(self, steps: int) -> None:
         """Tells that the task goes on: once a second at most."""
         if self._pipe is not None and time.monotonic() - self._told > 1:
@@ -188,4 +194,5 @@ class Task:
             by_id = {id(tensor): self._gradient[name] / seen for name, tensor in self._model.tensors if name in self._gradient}
             numbers = self._model.save(lambda tensor: by_id.get(id(tensor), zeros(tensor)))
         loss = self._loss / self._losses if self._losses else None
-        return {"examples": self.examples, "steps": self._batches or self._backwards or 1, "loss": loss}, numbers
+        steps = self._batches or self._backwards or 1
+        return {"examples": self.examples, "steps": steps, "loss": loss, **self._reports.answer(self.examples)}, numbers

@@ -58,7 +58,7 @@ class TorchModel:
             )
         elif session.classes and width > 1 and made.min() >= 0 and abs(float(made.sum()) - 1) < 1e-4:
             warn_once(
-                "the model's answers add up to 1, as after a softmax. cross_entropy applies one itself, and so does FedActors: return the values before it"
+                "the model's answers add up to 1, as after a softmax. cross_entropy applies one itself: if that is the loss, return the values before it"
             )
 
     def shapes(self) -> list[tuple[str, list[int]]]:
@@ -111,13 +111,3 @@ class TorchModel:
         finally:
             for module in training:
                 module.training = True
-
-    def answers(self, x: Any, y: Any) -> tuple[list[Any], list[Any]]:
-        """Probabilities or values of each example, from outputs as cross_entropy takes them."""
-        made = self.predict(x)
-        if y.is_floating_point():
-            return made.reshape(len(y), -1).tolist(), y.reshape(len(y), -1).tolist()
-        if made.dim() == 1 or made.shape[1] == 1:
-            made = made.reshape(-1, 1)
-            made = self.torch.cat([self.torch.zeros_like(made), made], 1)
-        return self.torch.softmax(made, 1).tolist(), y.tolist()

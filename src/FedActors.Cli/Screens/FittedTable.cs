@@ -23,7 +23,7 @@ internal sealed class FittedTable(params IReadOnlyList<(string Head, int Rank)> 
         table.ShowRowSeparators = false;
         foreach (int column in shown)
         {
-            table.AddColumn(new TableColumn(columns[column].Head).RightAligned().NoWrap());
+            table.AddColumn(new TableColumn(Markup.Escape(Screen.Printable(columns[column].Head))).RightAligned().NoWrap());
         }
 
         foreach (string[] row in _rows)

@@ -39,7 +39,7 @@ internal sealed class LiveDisplay
             case RunEvent.RoundCommitted:
                 _stragglers += _log.Rows[^1].Stragglers;
                 _dropouts += _log.Rows[^1].Dropouts;
-                _note = "";
+                _note = _log.Rows[^1].Problem ?? "";
                 break;
             case RunEvent.RoundFailed failed: _note = $"round {failed.Round.Value}, attempt {failed.Attempt} failed: {failed.Reason}"; break;
             case RunEvent.JournalTrouble trouble: _note = $"round {trouble.Round.Value}: the store did not take it: {trouble.Reason} It is tried again."; break;
@@ -70,6 +70,11 @@ internal sealed class LiveDisplay
             new Markup($"members {now.Members}   updates {now.Counted}/{now.Wanted}   stragglers [yellow]{now.Stragglers}[/]   dropouts [red]{now.Dropouts}[/]   failed attempts {now.Failed}"),
             new Markup($"{virtualTime}real [bold]{Figures.Seconds(wall)}[/]   ETA {left}   [grey]Ctrl-C stops[/]"),
         ];
+        if (now.Last?.NamedMetrics is { } named)
+        {
+            lines.Insert(3, new Text(Screen.Printable(MetricWords.Named(named, "   "))));
+        }
+
         if (_note is { Length: > 0 } note)
         {
             lines.Add(new Markup($"[yellow]{Markup.Escape(Screen.Printable(note))}[/]"));

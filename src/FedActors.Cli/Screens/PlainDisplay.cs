@@ -34,7 +34,7 @@ internal sealed class PlainDisplay
     {
         switch (happened)
         {
-            case RunEvent.RoundCommitted committed when IsShown(committed.Record.Round.Value): WriteRow(_log.Rows[^1]); break;
+            case RunEvent.RoundCommitted: OnCommitted(_log.Rows[^1]); break;
             case RunEvent.RoundFailed failed when _log.Failures.Count <= FailureLinesMax && (failed.Round, failed.Reason) != _saidFailure:
                 _saidFailure = (failed.Round, failed.Reason);
                 Write($"round {failed.Round.Value}, attempt {failed.Attempt} failed: {failed.Reason}");
@@ -50,6 +50,19 @@ internal sealed class PlainDisplay
         }
     }
 
+    private void OnCommitted(ReportedRound row)
+    {
+        if (IsShown(row.Round))
+        {
+            WriteRow(row);
+        }
+
+        if (row.Problem is { } problem && _log.ShownProblems.Count < FailureLinesMax && _log.ShownProblems.Add(problem))
+        {
+            Write($"warning in round {row.Round}: {problem}");
+        }
+    }
+
     private bool IsShown(int round) => round == 1 || round == _job.Rounds || round % _stride == 0;
 
     private void WriteRow(ReportedRound row)
@@ -58,6 +71,7 @@ internal sealed class PlainDisplay
         string time = _job.IsVirtualTime ? $"  virtual {Figures.Seconds(row.ClosedSeconds)}" : "";
         string left = RunProgress.Remaining(row.Round, _job.CommittedBefore, _job.Rounds, row.WallSeconds) is { } rest && row.Round < _job.Rounds ? $"  ETA {Figures.Seconds(rest)}" : "";
         Write($"round {row.Round.ToString().PadLeft(width)} of {_job.Rounds}  {Figures.Quality(row.Accuracy, row.Loss)}" +
+            (row.Named is null ? "" : $"  {MetricWords.Named(row.NamedMetrics, "  ")}") +
             $"  counted {row.Counted}{(row.Carried > 0 ? $"+{row.Carried}" : "")}/{row.Asked}  late {row.Stragglers}  vanished {row.Dropouts}  members {row.Members}{(row.Epsilon is { } epsilon ? $"  epsilon {Figures.Epsilon(epsilon)}" : "")}" +
             $"{time}  real {Figures.Seconds(row.WallSeconds)}{left}");
     }

@@ -20,6 +20,16 @@ internal static class RunEnding
         Say($"{summary.Scenario}: {detail} ({summary.EndReason}; {summary.CommittedRounds} of {summary.Rounds} rounds)");
         Say(CentreWords.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricWords.Basis(summary)));
         PrintMetrics(console, summary.Metrics, Say);
+        if (summary.Named.Tested().ByLabel() is { } named)
+        {
+            Say($"{MetricWords.Named(named)} on test data, {MetricWords.Model(summary.Best?.Round ?? summary.CommittedRounds)}");
+        }
+
+        if (summary.EvaluationProblem is { } problem && !log.ShownProblems.Contains(problem))
+        {
+            Say($"warning: {problem}");
+        }
+
         if (summary.Leak is { } leak)
         {
             Say($"warning: {leak}");
@@ -136,6 +146,9 @@ internal static class RunEnding
             columns.Insert(columns.Count - 1, ("virtual", 5));
         }
 
+        const int NamedAt = 3;
+        IReadOnlyList<string> labels = MetricWords.Labels(rows);
+        columns.InsertRange(NamedAt, labels.Select((label, place) => (label, place == 0 ? 1 : 5)));
         var table = new FittedTable(columns);
         foreach (ReportedRound row in Figures.Spread(rows.Count, RowsMax).Select(i => rows[i]))
         {
@@ -151,6 +164,7 @@ internal static class RunEnding
                 cells.Insert(cells.Count - 1, Figures.Seconds(row.ClosedSeconds));
             }
 
+            cells.InsertRange(NamedAt, labels.Select(label => Figures.Metric(row.Named?.FirstOrDefault(metric => metric.Label == label)?.Value)));
             table.Add([.. cells]);
         }
 

@@ -846,8 +846,16 @@ public sealed class ClientMachine
     }
 
     /// <summary>What leaves beside the update is what both this site's policy and the run's promises name.</summary>
-    private LocalUpdate.Ready Released(LocalUpdate.Ready update) =>
-        update with { Note = Metrics.Within(_task!.MayBeTold).Release(update.Note, Secrets) };
+    private LocalUpdate.Ready Released(LocalUpdate.Ready update)
+    {
+        UpdateNote note = Metrics.Within(_task!.MayBeTold).Release(update.Note, Secrets);
+        if (_task.MayMaskMetrics && Metrics.Release(update.Note, Secrets) is var masked)
+        {
+            note = note with { Metrics = masked.Metrics, HasMetricProblem = masked.HasMetricProblem };
+        }
+
+        return update with { Note = note };
+    }
 
     private ReceiptSeal? Seal() => !_task!.IsKept && _task.Terms is { Receipts: not ReceiptDemand.Off } terms && Trust is { } trust && Secrets is { } secrets
         ? ReceiptSeal.Sign(terms.RunId, _task.Key, _client, _task.Model, Outgoing.Note, secrets, trust)

@@ -23,7 +23,9 @@ internal static class LocalRound
         }
 
         // Before training, which may take longer than the round lasts: what is measured is the model that was received.
-        SiteScore? score = task.Local.Measure is { } measure && centre.Tests is { } tests && strategy.HasGlobalModel && measure.Of(tests, model.Memory) is { } value
+        IEvaluator? tests = strategy.HasGlobalModel ? centre.Tests : null;
+        Evaluation? tested = task.Local.WantsMetrics ? tests?.Evaluate(model.Memory) : null;
+        SiteScore? score = task.Local.Measure is { } measure && tests is not null && measure.Of(tests, model.Memory, tested) is { } value
             ? new SiteScore(measure, value) : null;
         float[] update = LargeVectors.Allocate<float>(model.Dimension);
         TrainingOutcome outcome = strategy.Train(new CentreWork(strategy, centre.Trainer, task, model, update, centre.Memory, cancellation));
@@ -60,7 +62,11 @@ internal static class LocalRound
             trained.GlobalModel?.Loss,
             trained.GlobalModel?.Accuracy,
             task.Local.TellWithinClip ? isWithinClip : null,
-            Score: score))
+            Score: score)
+        {
+            Metrics = (tested?.Metrics).Tested().Concat(trained.Metrics.Trained()).OrNull(),
+            HasMetricProblem = tested?.Problem is not null || trained.HasMetricProblem,
+        })
         {
             Coded = coded, Travels = task.Local.Compression.PlainValues,
         };

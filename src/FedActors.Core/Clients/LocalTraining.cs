@@ -77,6 +77,10 @@ public sealed record LocalTraining
     /// <summary>What to measure of the received model on the examples that a site keeps for testing; null measures nothing.</summary>
     public ModelMeasure? Measure { get; init; }
 
+    /// <summary>Whether a site has its script evaluate the received model on its test data, and reports the named metrics.</summary>
+    [DefaultValue(false)]
+    public bool WantsMetrics { get; init; }
+
     /// <summary>How many optimiser steps this asks of a centre with so many examples, one or more.</summary>
     public int StepsOn(long examples)
     {

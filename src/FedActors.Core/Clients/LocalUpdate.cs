@@ -18,6 +18,9 @@ public abstract record LocalUpdate
 
         public bool IsHidden { get; init; }
 
+        /// <summary>The metrics within a hidden update, for the site's log.</summary>
+        internal IReadOnlyList<NamedMetric>? HiddenMetrics { get; init; }
+
         /// <summary>How many bytes travel, the file's head aside.</summary>
         public long BodyBytes => Coded?.Plan.Bytes ?? (long)Values.Length * Travels.Bytes();
     }

@@ -123,6 +123,9 @@ public sealed record MaskingOrder(LocalUpdate.Ready Update, long Weight, CohortC
         Span<byte> bytes = MemoryMarshal.AsBytes(body.AsSpan()), ring = setting.IsMasked ? bytes : new byte[setting.RingLength];
         RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;
         Span<byte> elements = ring[(setting.CountsClip ? setting.Encoding.ElementLength : 0)..];
+        IReadOnlyList<NamedMetric>? metrics = setting.MetricSlots > 0 ? Update.Note.Metrics : null;
+        setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), elements);
+        elements = elements[(setting.MetricElements * setting.Encoding.ElementLength)..];
         if (Update.Note.Region is { } share)
         {
             // The sum of a region is in the ring's own units already.
@@ -152,6 +155,10 @@ public sealed record MaskingOrder(LocalUpdate.Ready Update, long Weight, CohortC
             return null;
         }
 
-        return new LocalUpdate.Ready(body, new UpdateNote(Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null) { Region = Update.Note.Region }) { IsHidden = true };
+        var note = new UpdateNote(Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
+        {
+            Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(metrics), HasMetricProblem = Update.Note.HasMetricProblem,
+        };
+        return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = metrics };
     }
 }

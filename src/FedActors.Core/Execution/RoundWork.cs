@@ -215,7 +215,8 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         double norm = RoundClose.Run(ports.Strategy, sum, model.Values, next.Values, plan.Denominator, round, _memory.Begin(), plan.Local.SendsModel), rounded = norm;
         CodedUpdate? step = before is null ? null : ModelStep.Round(options.Download, before, next, options.Seed, plan.Round, out rounded);
         Evaluation? evaluation = ports.Strategy.HasGlobalModel ? ports.Evaluator?.Evaluate(next.Memory) : null;
-        double? measure = evaluation is null ? null : options.BestBy?.Of(ports.Evaluator!, next.Memory, evaluation);
+        double? measure = evaluation is null || options.Goal is not { } goal ? null
+            : evaluation.Metrics.ValueOf(goal.Name) ?? options.BestBy?.Of(ports.Evaluator!, next.Memory, evaluation);
         Sha256Digest stored = default, summed = default;
         Sha256Digest? kept = null;
 
@@ -232,7 +233,10 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
             ports.Stepped?.Invoke(plan.Model, stored, step);
         }
 
-        return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure);
+        return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure)
+        {
+            MetricSums = (sum as SecAggSum)?.MetricSums,
+        };
     }
 
     /// <summary>The exact sum, unmasked where updates are masked.</summary>

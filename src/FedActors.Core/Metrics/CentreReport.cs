@@ -15,6 +15,10 @@ public sealed record CentreReport(int Round, double? Accuracy = null, double? Lo
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public long? Rows { get; init; }
 
+    /// <summary>A script's metrics of the global model; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
     /// <summary><see cref="Scores"/> in JSON, if they have a confusion matrix or are of a regression.</summary>
     [JsonInclude, JsonPropertyName("scores"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     internal PackedScores? WholeScores { get => Scores?.Detail == ScoreDetail.Histograms ? null : Scores; init => Scores ??= value; }
@@ -32,6 +36,7 @@ public sealed record CentreReport(int Round, double? Accuracy = null, double? Lo
         : new[] { Loss, PersonalLoss }.Any(loss => loss is { } value && !double.IsFinite(value)) ? "a loss is not finite."
         : Rows is < 1 or > 1L << 40 ? $"rows is {Rows}; wanted is 1 to 2^40."
         : Scores is not null && Scores.Open() is null ? "the scores are none that a model could have."
+        : NamedMetrics.Validate(Metrics) is { } flaw ? $"{flaw}."
         : null;
 }
 

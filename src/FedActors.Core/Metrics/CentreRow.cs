@@ -42,6 +42,10 @@ internal sealed record CentreRow
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
+    /// <summary>A script's metrics of the last model on these examples, by name; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
+
     /// <summary>Accuracy of the centre's own model on the same examples; null where the strategy gives it none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public double? PersonalAccuracy { get; init; }

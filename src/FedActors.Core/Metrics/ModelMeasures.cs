@@ -12,7 +12,7 @@ internal static class ModelMeasures
     /// <summary>Whether it is a measure of models that tell classes; null where it is one of any model.</summary>
     public static bool? IsOfClasses(this ModelMeasure measure) => measure switch
     {
-        ModelMeasure.Loss => null,
+        ModelMeasure.Loss or ModelMeasure.Named => null,
         ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 => false,
         _ => true,
     };
@@ -26,6 +26,7 @@ internal static class ModelMeasures
         {
             ModelMeasure.Loss => (known ?? evaluator.Evaluate(model)).Loss,
             ModelMeasure.Accuracy => (known ?? evaluator.Evaluate(model)).Accuracy,
+            ModelMeasure.Named => null,
             _ => evaluator.Score(model) is { } counts ? measure.In(ModelMetrics.Of(counts)) : null,
         };
         return value is { } found && double.IsFinite(found) ? found : null;
@@ -40,10 +41,11 @@ internal static class ModelMeasures
         ModelMeasure.Recall => metrics.Recall,
         ModelMeasure.F1 => metrics.F1,
         ModelMeasure.MeanAbsoluteError => metrics.MeanAbsoluteError,
-        _ => metrics.R2,
+        ModelMeasure.R2 => metrics.R2,
+        _ => null,
     };
 
-    public static string Name(this ModelMeasure measure) => Names[(int)measure];
+    public static string Name(this ModelMeasure measure) => measure == ModelMeasure.Named ? "named" : Names[(int)measure];
 }
 
 /// <summary>One number that tells better models from worse ones.</summary>
@@ -72,10 +74,27 @@ public enum ModelMeasure
 
     /// <summary>The share of the true values' variance that is explained.</summary>
     R2,
+
+    /// <summary>A metric that a script names; a <see cref="MetricGoal"/> says which.</summary>
+    Named,
 }
 
 /// <summary>How a model does on a set of examples.</summary>
 /// <param name="Examples">How many examples were used, one or more.</param>
 /// <param name="Loss">Mean loss per example, in nats for cross-entropy; NaN if the model has diverged.</param>
 /// <param name="Accuracy">Share of examples classified correctly in [0, 1], or null for regression.</param>
-public sealed record Evaluation(long Examples, double Loss, double? Accuracy);
+public sealed record Evaluation(long Examples, double Loss, double? Accuracy)
+{
+    /// <summary>A script's metrics; null for other models. If it is not null, a loss that is NaN was not measured.</summary>
+    public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
+    /// <summary>Why the evaluation failed or a metric is left out, as a sentence; null if nothing is missing.</summary>
+    public string? Problem { get; init; }
+
+    /// <summary>The loss; null if it was not measured.</summary>
+    internal double? MeasuredLoss => Metrics is not null && double.IsNaN(Loss) ? null : Loss;
+
+    /// <summary>The metrics that <see cref="Loss"/> and <see cref="Accuracy"/> do not repeat.</summary>
+    internal IEnumerable<NamedMetric> FurtherMetrics =>
+        Metrics?.Where(metric => metric.Name != "loss" && (metric.Name != "accuracy" || Accuracy is null) && double.IsFinite(metric.Value)) ?? [];
+}

@@ -72,7 +72,7 @@ public sealed class ScoreCounts
     }
 
     /// <summary>Counts one example of a known class.</summary>
-    /// <param name="probabilities">What the model gives each class, in [0, 1]; the first of the greatest is its answer.</param>
+    /// <param name="probabilities">What the model gives each class, in [0, 1]; the greatest is its answer, and a tie is a wrong one.</param>
     /// <exception cref="ArgumentException">The class is none, or the probabilities are not one for each class.</exception>
     public void Add(int truth, ReadOnlySpan<double> probabilities)
     {
@@ -82,7 +82,7 @@ public sealed class ScoreCounts
         for (int i = 0; i < probabilities.Length; i++)
         {
             ThrowUnless(probabilities[i] is >= 0 and <= 1, $"The probability of class {i} is {probabilities[i]}; it must lie in 0 to 1.");
-            answer = probabilities[i] > probabilities[answer] ? i : answer;
+            answer = probabilities[i] > probabilities[answer] || (probabilities[i] == probabilities[answer] && answer == truth) ? i : answer;
         }
 
         _sums[(truth * Classes) + answer]++;

@@ -33,7 +33,7 @@ internal static class ScoreDisclosure
         }
 
         CentreReport limited = report with { Scores = Limit(counts, cellMin) is { } left ? PackedScores.Of(left) : null };
-        limited = TellsCell(counts, report.Accuracy, cellMin) ? limited with { Accuracy = null, Loss = null } : limited;
+        limited = TellsCell(counts, report.Accuracy, cellMin) ? limited with { Accuracy = null, Loss = null, Metrics = null } : limited;
         return TellsCell(counts, report.PersonalAccuracy, cellMin) ? limited with { PersonalAccuracy = null, PersonalLoss = null } : limited;
     }
 

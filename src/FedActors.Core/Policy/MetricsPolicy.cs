@@ -52,7 +52,46 @@ public sealed record MetricsPolicy
         Score: note.Score is { } score && Blur(score.By, score.Value, secrets) is { } told ? new SiteScore(score.By, told) : null)
     {
         Region = note.Region,
+        Metrics = Release(note.Metrics, secrets),
+        HasMetricProblem = note.HasMetricProblem && Allows(SiteMetrics.NamedMetrics),
     };
+
+    /// <summary>A script's test loss and accuracy need the same entries of the policy as those of any other model.</summary>
+    internal bool Allows(NamedMetric metric) => Allows(metric switch
+    {
+        { IsOfTraining: false, Name: "loss" } => SiteMetrics.TestLoss,
+        { IsOfTraining: false, Name: "accuracy" } => SiteMetrics.TestAccuracy,
+        { Kind: MetricKind.Sum } => SiteMetrics.NamedMetrics | SiteMetrics.Examples,
+        _ => SiteMetrics.NamedMetrics,
+    });
+
+    /// <summary>Whether a metric rests on too small a count, or is one.</summary>
+    internal bool IsSmall(NamedMetric metric) => CellMin > 1
+        && (metric.Kind == MetricKind.Sum ? double.IsInteger(metric.Total) && metric.Total > 0 && metric.Total < CellMin
+            : metric.Count < CellMin);
+
+    internal IReadOnlyList<NamedMetric>? Release(IReadOnlyList<NamedMetric>? metrics, ISecretRandomness? secrets) => metrics
+        ?.Where(metric => Allows(metric) && !IsSmall(metric) && (Noise == 0 || metric.Kind != MetricKind.Sum))
+        .Select(metric => Blur(metric, secrets)).OrNull();
+
+    /// <summary>Without <see cref="SiteMetrics.Examples"/> the count is 1, so that sites weigh the same.</summary>
+    private NamedMetric Blur(NamedMetric metric, ISecretRandomness? secrets)
+    {
+        if (metric.Kind == MetricKind.Sum || metric.Count == 0)
+        {
+            return metric with { Total = metric.Kind == MetricKind.Sum || Noise == 0 ? metric.Total : 0 };
+        }
+
+        double mean = metric.Total / metric.Count, count = Allows(SiteMetrics.Examples) ? metric.Count : 1;
+        bool isLoss = metric.Name == "loss" || metric.Kind == MetricKind.Perplexity;
+        bool isShare = metric.Name is "accuracy" or "dice" or "micro-f1";
+
+        // The range of any other metric is unknown, so it is cut only where noise needs a bound.
+        double told = Noise == 0 ? (isLoss ? Math.Min(mean, Bound) : mean)
+            : isLoss || isShare || metric.Kind == MetricKind.RootMean ? Blur(SiteMetrics.None, mean, isShare ? 1 : Bound, secrets)!.Value
+            : Blur(SiteMetrics.None, mean + Bound, 2 * Bound, secrets)!.Value - Bound;
+        return told == mean && count == metric.Count ? metric : metric with { Total = told * count, Count = count };
+    }
 
     public CentreReport Release(CentreReport report, ISecretRandomness? secrets) => new(
         report.Round,
@@ -63,6 +102,7 @@ public sealed record MetricsPolicy
     {
         Scores = Allows(SiteMetrics.TestScores) ? report.Scores : null,
         Rows = Allows(SiteMetrics.Examples) ? report.Rows : null,
+        Metrics = Release(report.Metrics, secrets),
     };
 
     /// <summary>Losses and errors have the bound of losses, everything else that of accuracies.</summary>
@@ -124,6 +164,9 @@ public enum SiteMetrics
     /// </summary>
     TestScores = 512,
 
+    /// <summary>The metrics that a script names in its evaluation and its training, apart from test loss and accuracy.</summary>
+    NamedMetrics = 1024,
+
     /// <summary>Everything: what leaves a site that has no policy.</summary>
-    All = TrainLoss | GlobalLoss | GlobalAccuracy | Examples | Steps | TestLoss | TestAccuracy | Columns | ColumnSums | TestScores,
+    All = TrainLoss | GlobalLoss | GlobalAccuracy | Examples | Steps | TestLoss | TestAccuracy | Columns | ColumnSums | TestScores | NamedMetrics,
 }

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Protocol;
@@ -18,6 +19,10 @@ public sealed record Capabilities(
     public const int ClassesMax = 4096;
 
     private const int CoresMax = 1 << 16, TrainersMax = 16, TrainerNameMax = 64;
+
+    /// <summary>Whether the node can put named metrics into a masked update; nodes of earlier releases cannot.</summary>
+    [DefaultValue(false)]
+    public bool MasksMetrics { get; init; }
 
     /// <summary>Why these claims are not kept, as a sentence; null where they are.</summary>
     public string? Validate() =>

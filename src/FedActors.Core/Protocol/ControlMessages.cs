@@ -58,6 +58,10 @@ public abstract record ClientMessage
             : Local.ExamplePrivacy is not null ? SiteMetrics.Examples | SiteMetrics.Steps | SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy
             : SiteMetrics.All;
 
+        /// <summary>Whether named metrics may leave under the update's masks. They get no noise, so a private run has none.</summary>
+        internal bool MayMaskMetrics =>
+            Masked is { NoiseDeviation: null, Setting.MetricSlots: > 0 } && !IsKept && Terms?.Privacy is null && Local.ExamplePrivacy is null;
+
         public RoundNumber TrainedFor => Deferred?.Round ?? Key.Round;
 
         public Sha256Digest TrainedFrom => Deferred?.Model ?? Model;

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Protocol;
@@ -24,6 +25,14 @@ public sealed record UpdateNote(
     /// <summary>What a region's sum consists of; null for the update of a centre.</summary>
     public RegionShare? Region { get; init; }
 
+    /// <summary>A script's metrics of its training and of the received model; null for none. Beside a masked update, only their names.</summary>
+    [MaxLength(MetricDigits.SlotsMax)]
+    public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
+    /// <summary>Whether the evaluation failed or a metric was not a number. The reason stays at the site.</summary>
+    [DefaultValue(false)]
+    public bool HasMetricProblem { get; init; }
+
     /// <summary>Why this note cannot be admitted, as a sentence; null where it can.</summary>
     /// <param name="examplesMax">The examples its centre announced.</param>
     public string? Validate(long examplesMax)
@@ -38,7 +47,7 @@ public sealed record UpdateNote(
             : GlobalLoss is { } global && !double.IsFinite(global) ? $"the loss of the received model is {global}; it must be finite"
             : GlobalAccuracy is { } accuracy && accuracy is not (>= 0 and <= 1) ? $"the accuracy of the received model is {accuracy}; it must lie in 0 to 1"
             : Score is { } score && !double.IsFinite(score.Value) ? $"the {score.By.Name()} of the received model is {score.Value}; it must be finite"
-            : null;
+            : NamedMetrics.Validate(Metrics);
     }
 }
 

@@ -3,25 +3,39 @@ namespace FedActors.Core.Rounds;
 /// <summary>The best committed model up to a round. Every record has it, so that whoever goes on with the run knows it from the last one.</summary>
 public sealed record BestModel(ModelMeasure By, RoundNumber Round, Sha256Digest Model, double Value)
 {
+    /// <summary>The script's metric, if <see cref="By"/> is <see cref="ModelMeasure.Named"/>; else null.</summary>
+    public MetricGoal? Metric { get; init; }
+
+    internal MetricGoal Goal => Metric ?? MetricGoal.Of(By);
+
     /// <summary>The best one once a round has closed; the earlier of two that are equal.</summary>
     /// <param name="before">The best one before; null where there was none.</param>
-    /// <param name="by">What to compare; null compares nothing.</param>
-    /// <param name="result">What it made, measured where the aggregator has test examples.</param>
-    /// <param name="notes">What sites say of the model that the round started from; heard where the aggregator measures nothing.</param>
-    internal static BestModel? After(BestModel? before, ModelMeasure? by, RoundPlan plan, CloseResult result, IEnumerable<SiteScore?> notes)
+    /// <param name="goal">What to compare; null compares nothing.</param>
+    /// <param name="found">The model that the round has measured; null if there is none.</param>
+    internal static BestModel? After(BestModel? before, MetricGoal? goal, BestModel? found)
     {
-        BestModel? found = Found(by, plan, result, notes);
-
-        // Another measure than before begins anew: its numbers are not comparable.
-        BestModel? held = before?.By == by ? before : null;
-        return found is null || (held is not null && !found.By.IsBetter(found.Value, held.Value)) ? held : found;
+        // Values of another measure or direction are not comparable.
+        BestModel? held = before?.Goal == goal ? before : null;
+        return found is null || (held is not null && !found.Goal.IsBetter(found.Value, held.Value)) ? held : found;
     }
 
     /// <summary>The model that was measured as a round closed, whether it is the best or not; null where none was.</summary>
-    internal static BestModel? Found(ModelMeasure? by, RoundPlan plan, CloseResult result, IEnumerable<SiteScore?> notes) => by is not { } measure ? null
-        : result.Measure is { } value ? new BestModel(measure, plan.Round, result.NextModel, value)
-        : plan.Round.Value > 1 && Median(measure, notes) is { } said ? new BestModel(measure, new RoundNumber(plan.Round.Value - 1), plan.Model, said)
-        : null;
+    /// <param name="result">What the round made, measured if the aggregator has test examples.</param>
+    /// <param name="scores">What sites say of the model that the round started from; used if the aggregator measures nothing.</param>
+    /// <param name="metrics">The sites' pooled metrics of that model; used if they send no scores.</param>
+    internal static BestModel? Found(RunOptions options, RoundPlan plan, CloseResult result, IEnumerable<SiteScore?> scores, RoundMetrics metrics)
+    {
+        if (options is not { BestBy: { } by, Goal: { } goal })
+        {
+            return null;
+        }
+
+        BestModel? found = result.Measure is { } value ? new BestModel(by, plan.Round, result.NextModel, value)
+            : plan.Round.Value > 1 && (Median(by, scores) ?? metrics.Named.ValueOf(goal.Name)) is { } said
+                ? new BestModel(by, new RoundNumber(plan.Round.Value - 1), plan.Model, said)
+            : null;
+        return found is not null && by == ModelMeasure.Named ? found with { Metric = goal } : found;
+    }
 
     /// <summary>
     /// One vote a site, and the worse of the two in the middle: what sites say is a claim, and a minority must neither name the best model nor end the run by

@@ -10,4 +10,8 @@ namespace FedActors.Core.Rounds;
 /// <param name="Measure">The new model's measure by which the run keeps its best one, where the aggregator took it; else null.</param>
 public sealed record CloseResult(
     Sha256Digest NextModel, Sha256Digest SumDigest, double UpdateNorm, Evaluation? Evaluation, double? NextClipNorm = null, Sha256Digest? ServerVectors = null,
-    double? Measure = null);
+    double? Measure = null)
+{
+    /// <summary>The unmasked sum of the sites' <see cref="MetricDigits"/>; null if there is none.</summary>
+    internal long[]? MetricSums { get; init; }
+}

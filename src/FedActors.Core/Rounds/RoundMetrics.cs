@@ -29,6 +29,18 @@ public sealed record RoundMetrics(
     /// </summary>
     public double? Measure { get; init; }
 
+    /// <summary>The scripts' metrics over all sites, of training and of evaluation; null for none.</summary>
+    public IReadOnlyList<NamedMetric>? Named { get; init; }
+
+    /// <summary>
+    /// How many sites evaluated the model that the round started from, which the test metrics in <see cref="Named"/> are then of.
+    /// Null if they are of the new model, or there are none.
+    /// </summary>
+    public int? TestedSites { get; init; }
+
+    /// <summary>Why the evaluation failed or a metric is missing; null if nothing is.</summary>
+    public string? Problem { get; init; }
+
     /// <summary>The accuracy to show: evaluated, else the centres' own; null where nobody measured.</summary>
     public double? Accuracy => EvaluatedAccuracy ?? LocalAccuracy;
 

@@ -31,6 +31,7 @@ internal static class RoundPlanner
         }
 
         FixedPointScale scale = ScaleOf(options, setting.Strategy, privacy, weightMax, weightTotal);
+        MaskedTask? masked = MaskedOf(options, round, attempt, model, slots.Length, privacy, scale, slots.Sum(slot => slot.Region?.Centres ?? 1));
         return new RoundPlan
         {
             Round = round,
@@ -46,8 +47,17 @@ internal static class RoundPlanner
             Denominator = privacy?.Denominator,
             Privacy = privacy,
             Local = Clipped(options.Local, privacy),
-            Masked = MaskedOf(options, round, attempt, model, slots.Length, privacy, scale, slots.Sum(slot => slot.Region?.Centres ?? 1)),
+            Masked = options.Local.WantsMetrics && masked is not null ? WithMetrics(masked, slots, members) : masked,
         };
+    }
+
+    /// <summary>Makes room for named metrics, unless a member would not know the longer vector. Paillier sums are short.</summary>
+    private static MaskedTask WithMetrics(MaskedTask masked, PlannedSlot[] slots, RunMembers members)
+    {
+        const int PaillierSlots = 8;
+        SecAggSetting setting = masked.Setting with { MetricSlots = masked.Setting.IsMasked ? MetricDigits.SlotsMax : PaillierSlots };
+        bool isKnown = slots.All(slot => slot.Region is null && members.CapabilitiesOf(slot.Client) is not { MasksMetrics: false });
+        return isKnown && setting.Validate() is null ? masked with { Setting = setting } : masked;
     }
 
     /// <summary>The same round as the run above asks it of this region.</summary>

@@ -25,7 +25,9 @@ internal static class RoundRecordFactory
 
         // What centres measured has no noise on it: it stays out of the record of a private round.
         notes = privacy is null && plan.Masked is null ? notes : [];
-        IEnumerable<SiteScore?> scores = notes.Select(note => note.Score);
+        RoundMetrics metrics = RoundNamedMetrics.AddTo(Measure(notes, result), plan, [.. own.Select(update => slots.NoteOf(update.Key.Slot)!)], result);
+        BestModel? found = BestModel.Found(setting.Options, plan, result, notes.Select(note => note.Score), metrics);
+        metrics = metrics with { Measure = found?.Value };
         return new RoundRecord
         {
             RunId = setting.Options.RunId,
@@ -49,8 +51,8 @@ internal static class RoundRecordFactory
             Sized = [.. plan.Slots.Index().Where(slot => slot.Item.Local is not null).Select(slot => new SizedSlot(
                 slot.Index, slot.Item.Local!.StepsMax, slot.Item.Local.BatchSize == plan.Local.BatchSize ? null : slot.Item.Local.BatchSize))],
             Privacy = privacy,
-            Metrics = Measure(notes, result) with { Measure = BestModel.Found(setting.Options.BestBy, plan, result, scores)?.Value },
-            Best = BestModel.After(setting.Best, setting.Options.BestBy, plan, result, scores),
+            Metrics = metrics with { Problem = metrics.Problem ?? RoundNamedMetrics.MissingGoal(setting.Options.Goal, plan, metrics, result) },
+            Best = BestModel.After(setting.Best, setting.Options.Goal, found),
             Previous = setting.Previous,
         };
     }
@@ -61,7 +63,12 @@ internal static class RoundRecordFactory
         UpdateNote[] notes = [.. slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => slots.NoteOf(slot)!)];
         RoundMetrics metrics = Measure(plan.Masked is null ? notes : [], new CloseResult(default, default, 0, null));
         return new UpdateNote(default, notes.Sum(note => note.Examples), notes.Max(note => note.Steps), metrics.TrainLoss, metrics.LocalLoss, metrics.LocalAccuracy,
-            plan.Local.TellWithinClip ? 2 * notes.Count(note => note.WithinClip == true) >= notes.Length : null);
+            plan.Local.TellWithinClip ? 2 * notes.Count(note => note.WithinClip == true) >= notes.Length : null)
+        {
+            Metrics = plan.Masked is null && NamedMetrics.Pool(notes.Select(note => note.Metrics), out _) is var pooled
+                && NamedMetrics.Validate(pooled) is null ? pooled : null,
+            HasMetricProblem = notes.Any(note => note.HasMetricProblem),
+        };
     }
 
     private static RoundMetrics Measure(IEnumerable<UpdateNote> notes, CloseResult result)
@@ -83,7 +90,7 @@ internal static class RoundRecordFactory
             examples == 0 ? null : lossTotal / examples,
             measured == 0 ? null : localLoss / measured,
             scored == 0 ? null : localAccuracy / scored,
-            result.Evaluation?.Loss,
+            result.Evaluation?.MeasuredLoss,
             result.Evaluation?.Accuracy,
             result.UpdateNorm,
             localLosses.Count == 0 ? null : UpperMedian(localLosses));

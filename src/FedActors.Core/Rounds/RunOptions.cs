@@ -96,6 +96,21 @@ public sealed record RunOptions
     /// <summary>By what the best committed model is told and kept; null keeps the last ones only.</summary>
     public ModelMeasure? BestBy { get; init; }
 
+    /// <summary>The name of the script's metric, if <see cref="BestBy"/> is <see cref="ModelMeasure.Named"/>.</summary>
+    public string? BestMetric { get; init; }
+
+    /// <summary>Which end of that metric is best; null only for a name whose direction is known.</summary>
+    public MetricDirection? BestDirection { get; init; }
+
+    /// <summary>Stop once the best model has this value or a better one; null for never.</summary>
+    public double? Target { get; init; }
+
+    /// <summary>What the best model is chosen by; null if none is kept, or the direction is unknown.</summary>
+    internal MetricGoal? Goal => BestBy is not { } by ? null
+        : by != ModelMeasure.Named ? MetricGoal.Of(by)
+        : BestMetric is { } name && (BestDirection ?? MetricGoal.DirectionOf(name)) is { } direction
+            ? new MetricGoal(name, direction == MetricDirection.Max) : null;
+
     /// <summary>Stop when the best model has not been surpassed for so many rounds; 0 for never.</summary>
     public int Patience { get; init; }
 
@@ -214,6 +229,8 @@ public sealed record RunOptions
         Require(MembersMin >= 1, "members-min", MembersMin, "1 or more");
         Require(TargetAccuracy is null or (> 0 and <= 1), "target accuracy", TargetAccuracy ?? 0, "above 0, at most 1");
         Require(TargetLoss is null || double.IsFinite(TargetLoss.Value), "target loss", TargetLoss ?? 0, "any finite number");
+        Require(BestBy is null || Goal is not null, "best-direction", "not set", "max or min, for the metric that best-by names");
+        Require(Target is null || (BestBy is not null && double.IsFinite(Target.Value)), "target", Target, "a finite number, with best-by");
         Require(Patience >= 0, "patience", Patience, "0 (never) or more");
         Require(Patience == 0 || BestBy is not null, "patience", Patience, "0 without best-by, which says what is to improve");
         Require(TimeBudget is null || TimeBudget > TimeSpan.Zero, "time budget", TimeBudget ?? default, "more than zero");

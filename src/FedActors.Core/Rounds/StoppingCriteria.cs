@@ -29,10 +29,15 @@ internal static class StoppingCriteria
             return (RunEndReason.TargetReached, $"loss {reached:0.####} reached the target {loss:0.####}");
         }
 
-        if (options.Patience > 0 && record.Best is { } best && best.By == options.BestBy && record.Round.Value - best.Round.Value >= options.Patience)
+        if (options.Target is { } target && record.Best is { } leader && !leader.Goal.IsBetter(target, leader.Value))
+        {
+            return (RunEndReason.TargetReached, $"{leader.Goal.Name} {leader.Value:0.####} of round {leader.Round} reached the target {target:0.####}");
+        }
+
+        if (options.Patience > 0 && record.Best is { } best && best.Goal == options.Goal && record.Round.Value - best.Round.Value >= options.Patience)
         {
             return (RunEndReason.NoImprovement,
-                $"{best.By.Name()} has not improved for {record.Round.Value - best.Round.Value} rounds: the model of round {best.Round} is the best, with {best.Value:0.####}{(metrics.EvaluatedLoss is null ? " as the median of the sites" : "")}");
+                $"{best.Goal.Name} has not improved for {record.Round.Value - best.Round.Value} rounds: the model of round {best.Round} is the best, with {best.Value:0.####}{(metrics.EvaluatedLoss is null && metrics.Named.ValueOf(best.Goal.Name) is null ? " as the median of the sites" : "")}");
         }
 
         return record.Round.Value < options.RoundsMax ? null

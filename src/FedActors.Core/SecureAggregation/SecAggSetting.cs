@@ -54,10 +54,15 @@ public sealed record SecAggSetting
     /// <summary>Whether an element before the update says if it was within the clip bound: only the noisy count is ever seen.</summary>
     public bool CountsClip { get; init; }
 
+    /// <summary>How many named metrics have room before the update; 0 for none.</summary>
+    public int MetricSlots { get; init; }
+
+    internal int MetricElements => MetricSlots * MetricDigits.SlotLength;
+
     public bool IsMasked => KeyBits == 0;
 
-    /// <summary>How many elements a client's vector has: count, update and weight.</summary>
-    public int Elements => checked(Dimension + 1 + (CountsClip ? 1 : 0));
+    /// <summary>How many elements a client's vector has: count, metrics, update and weight.</summary>
+    public int Elements => checked(Dimension + 1 + (CountsClip ? 1 : 0) + MetricElements);
 
     /// <summary>The length of a client's vector in bytes, before it is encrypted.</summary>
     public int RingLength => checked(Elements * Encoding.ElementLength);
@@ -91,6 +96,7 @@ public sealed record SecAggSetting
         RunId.Length is 0 or > RunIdLengthMax || Round.Value < 1 || Attempt < 1
             ? Refused($"The run's name has {RunId.Length} characters (1 to {RunIdLengthMax}), round {Round}, attempt {Attempt} (1 or more).")
         : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are possible.")
+        : MetricSlots is < 0 or > MetricDigits.SlotsMax ? Refused($"There is room for {MetricSlots} metrics; 0 to {MetricDigits.SlotsMax} are possible.")
         : Encoding.Validate(CohortMax) is { } ring ? ring
         : Dimension < 1 || Dimension >= (Array.MaxLength / Encoding.ElementLength) - 1
             ? Refused($"The update has {Dimension} elements; 1 to {(Array.MaxLength / Encoding.ElementLength) - 2} are possible.")
@@ -136,7 +142,7 @@ public sealed record SecAggSetting
         hash.AppendData(CohortContext.Bytes(Model));
 
         // What masks of an update alone have no use for is not part of their digest, which is that of releases before there was such a thing.
-        long[] more = IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
+        long[] more = MetricSlots > 0 ? [KeyBits, CountsClip ? 1 : 0, MetricSlots] : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
         foreach (long number in (long[])[Round.Value, Attempt, Dimension, Encoding.RingBits, BitConverter.SingleToInt32Bits(Encoding.ValueMax),
             Encoding.WeightMax, Encoding.Exponent, Encoding.NoiseMax, CohortMax, Degree, Threshold, SurvivorsMin, ColludersMax, .. more])
         {

@@ -9,7 +9,7 @@ internal sealed class SecAggSum : IClosedSum
 
     private readonly ReadOnlyMemory<byte> _update;
 
-    /// <param name="ring">The elements of the setting: the count where there is one, d elements, the weight.</param>
+    /// <param name="ring">The elements of the setting: the count where there is one, the metrics, d elements, the weight.</param>
     /// <param name="survivors">Whose updates are in it, in rising order.</param>
     internal SecAggSum(SecAggSetting setting, ReadOnlyMemory<byte> ring, IReadOnlyList<int> survivors)
     {
@@ -19,7 +19,15 @@ internal sealed class SecAggSum : IClosedSum
         _update = ring.Slice(ring.Length - ((Dimension + 1) * element), Dimension * element);
         TotalWeight = Element(ring[^element..]);
         WithinClip = setting.CountsClip ? (double)Element(ring[..element]) / NoiseShare.CountUnits : null;
+        if (setting.MetricSlots > 0)
+        {
+            MetricSums = new long[setting.MetricElements];
+            Encoding.Read(ring.Span.Slice(setting.CountsClip ? element : 0, MetricSums.Length * element), MetricSums);
+        }
     }
+
+    /// <summary>The sum of the survivors' <see cref="MetricDigits"/>; null if the setting has no room for them.</summary>
+    public long[]? MetricSums { get; }
 
     public RingEncoding Encoding { get; }
 

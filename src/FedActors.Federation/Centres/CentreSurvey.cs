@@ -43,7 +43,7 @@ internal static class CentreSurvey
         {
             Metrics = scored[centre],
             PersonalAccuracy = adapted[centre]?.Accuracy,
-            PersonalLoss = adapted[centre]?.Loss,
+            PersonalLoss = adapted[centre]?.MeasuredLoss,
         })];
         return summary.With(rows, isKept ? "test" : "train") with { Metrics = all.Metrics(task.ClassNames) };
     }
@@ -54,7 +54,8 @@ internal static class CentreSurvey
         return CentreRow.Of(centre, task.ExamplesOf(new ClientId(centre)), known.Of(centre)) with
         {
             Accuracy = evaluation?.Accuracy,
-            Loss = evaluation?.Loss,
+            Loss = evaluation?.MeasuredLoss,
+            NamedMetrics = evaluation?.FurtherMetrics.ByLabel(),
             LossGain = worth?.LossGain,
             AccuracyGain = worth?.AccuracyGain,
         };

@@ -42,7 +42,14 @@ internal static class FederationReader
         {
             GradientOnly = options.Strategy.IsFedSgd,
             // Who has no test examples asks those who have.
-            Measure = !isNode && options.Data.Source == DataSource.Declared ? options.Run.BestBy : null,
+            Measure = isNode ? null : (options.Data.Source, options.Run.BestBy) switch
+            {
+                (_, ModelMeasure.Named) or (DataSource.None, ModelMeasure.Loss or ModelMeasure.Accuracy) => null,
+                (DataSource.Declared or DataSource.None, var by) => by,
+                _ => null,
+            },
+            WantsMetrics = !isNode && options is { Model.IsOfScript: true, DrawsUpdates: false, Run.Privacy: null }
+                && options.Run is { Versions: null } or { Encryption: null },
         };
         RunOptions run = options.Run with
         {

@@ -47,7 +47,8 @@ internal static class PolicySettings
             (o, v) => o with { Allowed = Metrics.Where(each => v.Contains(Kebab(each))).Aggregate(SiteMetrics.None, (all, each) => all | each) },
             "What may leave beside the update: train-loss, global-loss, global-accuracy, examples, steps; test-loss and test-accuracy, which models have on the "
             + "examples that are kept for testing here; test-scores, how many of these each model took for which class and how sure it was, from which AUC, recall "
-            + "and the like follow; columns (their names, kinds and words) and column-sums (only in sums over all sites), by which sites agree on a schema. Without "
+            + "and the like follow; columns (their names, kinds and words) and column-sums (only in sums over all sites), by which sites agree on a schema; "
+            + "named-metrics, which a script reports by evaluate= and task.report. Without "
             + "examples the node counts as if it had one; only its own log says why a training failed, unless train-loss is allowed and cell-min is 1.")
         .Set("metrics-bound", Number(above: 0, max: 1e12), o => o.Bound, "Losses above this leave as this.")
         .Set("metrics-noise", Number(0, 1000).Unless(v => v is 0 or >= 0.001 ? null : $"found {v}; wanted is 0 for none, or 0.001 to 1000: less hides nothing."),

@@ -5,6 +5,13 @@ namespace FedActors.Federation.Configuration;
 
 internal static class RunSettings
 {
+    private static readonly SettingType<string?> BestByName = TextOrNull.Unless(name => name is null || NamedMetric.IsName(name) ? null
+        : $"a metric's name has 1 to {NamedMetric.NameBytesMax} bytes and no control characters, for example best-by = dice.") with
+    {
+        Words = $"{string.Join(", ", ModelMeasures.Names)}, a script's metric, or null",
+        Text = name => name is null || ModelMeasures.Names.Contains(name) ? name ?? "null" : TextOrNull.Text(name),
+    };
+
     private static readonly TimeSpan Millisecond = TimeSpan.FromMilliseconds(1);
 
     // Timers count milliseconds in 32 bits; a month is within them.
@@ -112,10 +119,16 @@ internal static class RunSettings
         .Set("time-budget", Duration(Millisecond, TimeSpan.FromDays(3650)).OrNull(default), o => o.TimeBudget,
             "Stop once this much time has passed since the run's first round began: an open round is finished, a failed one is not tried again, and waiting for "
             + "members ends too. Counts on over restarts of the aggregator. null never stops for it.").CountsNever().In(TheRun)
-        .Set("best-by", OneOf<ModelMeasure>().OrNull(ModelMeasure.Auc), o => o.BestBy,
-            "Keep the best committed model by this measure, on the test examples: loss, accuracy, auc, precision, recall, f1, mean-absolute-error or r2. It is what "
+        .Set("best-by", BestByName, o => o.BestMetric ?? o.BestBy?.Name(), WithBestBy,
+            "Keep the best committed model by this measure, on the test examples: loss, accuracy, auc, precision, recall, f1, mean-absolute-error, r2, or a metric "
+            + "of a script's evaluation, such as dice or perplexity. It is what "
             + "the run leaves and what is exported, however long ago its round was. A seed without test examples takes the median of what the sites find on those "
             + "that they keep. null leaves the last model.").CountsNever().In(TheRun)
+        .Set("best-direction", OneOf<MetricDirection>().OrNull(MetricDirection.Max), o => o.BestDirection,
+            "Whether the greatest (max) or the smallest (min) value of best-by is best. A script's own metric needs it; "
+            + "null is enough for the built-in measures, dice, micro-f1 and perplexity.").CountsNever().In(TheRun)
+        .Set("target", Number().OrNull(0), o => o.Target,
+            "With best-by, stop once the best model has this value or a better one; null never stops for it.").CountsNever().In(TheRun)
         .Set("patience", Whole(0), o => o.Patience, "With best-by, stop when no better model came for so many rounds; 0 never stops for it.").CountsNever()
             .In(TheRun)
         .Set("update-value-max", Number(above: 0, max: 1e12), o => o.UpdateValueMax,
@@ -131,6 +144,11 @@ internal static class RunSettings
             ? o
             : throw section.Error("uploads-min",
                 $"found {o.UploadsMin}, more than the cohort of {o.CohortSize}, so that no round could be committed; wanted is 1 to {o.CohortSize}."));
+
+    private static RunOptions WithBestBy(RunOptions options, string? name) =>
+        name is null ? options with { BestBy = null, BestMetric = null }
+        : ModelMeasures.Names.ToList().IndexOf(name) is >= 0 and var index ? options with { BestBy = (ModelMeasure)index, BestMetric = null }
+        : options with { BestBy = ModelMeasure.Named, BestMetric = name };
 }
 
 internal enum RunMode { Rounds, Fedbuff, Fedasync }

@@ -16,6 +16,10 @@ internal static class Figures
         { } l => $"{l:0.0000}",
     };
 
+    /// <summary>The value of a named metric: as a loss, but whole numbers and thousands in full.</summary>
+    public static string Metric(double? value) =>
+        value is { } number && Math.Abs(number) < 1e9 && (Math.Abs(number) >= 1000 || double.IsInteger(number)) ? $"{number:0}" : Loss(value);
+
     /// <summary>How good a model is: its accuracy, where somebody has measured one, and its loss.</summary>
     public static string Quality(double? accuracy, double? loss, string between = "  ") => $"{(accuracy is null ? "" : $"accuracy {Percent(accuracy)}{between}")}loss {Loss(loss)}";
 

@@ -40,6 +40,14 @@ internal static class MetricWords
         return $"AUC {(metrics.Auc is null ? "" : about)}{Score(metrics.Auc)}, {byClass}{few}";
     }
 
+    /// <summary>Named metrics as "dice 0.8123, train_f1 0.5"; empty if there are none.</summary>
+    public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, string between = ", ") =>
+        string.Join(between, (metrics ?? []).Select(metric => $"{metric.Key} {Figures.Metric(metric.Value)}"));
+
+    /// <summary>The labels of the named metrics in these rounds, those of evaluation first.</summary>
+    public static IReadOnlyList<string> Labels(IEnumerable<ReportedRound> rows) =>
+        [.. rows.SelectMany(row => row.Named ?? []).OrderBy(metric => metric.IsOfTraining).Select(metric => metric.Label).Distinct()];
+
     /// <summary>The AUC for a table, with a tilde if it is approximate.</summary>
     public static string Auc(ModelMetrics? metrics) => $"{(metrics is { IsApproximate: true, Auc: not null } ? "~" : "")}{Score(metrics?.Auc)}";
 

@@ -5,14 +5,17 @@ internal static class ReportTables
 {
     public static string RoundsCsv(IReadOnlyList<ReportedRound> rows)
     {
-        var text = new StringBuilder(
-            "round,attempt,started_seconds,closed_seconds,members,asked,counted,carried,stragglers,dropouts,refused," +
-            "train_loss,local_loss,local_accuracy,evaluated_loss,evaluated_accuracy,update_norm,wall_seconds,next_model\n");
+        const string Head = "round,attempt,started_seconds,closed_seconds,members,asked,counted,carried,stragglers,dropouts,refused," +
+            "train_loss,local_loss,local_accuracy,evaluated_loss,evaluated_accuracy,update_norm,wall_seconds,next_model";
+        IReadOnlyList<string> labels = MetricWords.Labels(rows);
+        var text = new StringBuilder(Head).AppendJoin("", labels.Select(label => $",{ColumnOf(label, Head.Split(','))}")).Append('\n');
         foreach (ReportedRound r in rows)
         {
             text.Append($"{r.Round},{r.Attempt},{r.StartedSeconds},{r.ClosedSeconds},{r.Members},{r.Asked},{r.Counted},{r.Carried},");
             text.Append($"{r.Stragglers},{r.Dropouts},{r.Refused},{r.TrainLoss},{r.LocalLoss},{r.LocalAccuracy},");
-            text.Append($"{r.EvaluatedLoss},{r.EvaluatedAccuracy},{r.UpdateNorm},{r.WallSeconds},{r.NextModel}\n");
+            text.Append($"{r.EvaluatedLoss},{r.EvaluatedAccuracy},{r.UpdateNorm},{r.WallSeconds},{r.NextModel}");
+            IReadOnlyDictionary<string, double>? named = r.NamedMetrics;
+            text.AppendJoin("", labels.Select(label => named?.TryGetValue(label, out double value) == true ? $",{value}" : ",")).Append('\n');
         }
 
         return text.ToString();
@@ -43,6 +46,13 @@ internal static class ReportTables
         }
 
         return text.ToString();
+    }
+
+    /// <summary>A name that another column has, or that a spreadsheet would take for a formula, gets a prefix.</summary>
+    private static string ColumnOf(string label, string[] taken)
+    {
+        string name = taken.Contains(label) || label.TrimStart()[0] is '=' or '+' or '-' or '@' ? $"metric_{label}" : label;
+        return name.AsSpan().ContainsAny(',', '"') ? Quote(name) : name;
     }
 
     internal static string Quote(string? field) => field is null ? "" : $"\"{field.Replace("\"", "\"\"")}\"";

@@ -55,6 +55,17 @@ internal sealed record ReportedRound
     /// <summary>What the run keeps its best model by; null where nobody measured it.</summary>
     public double? Measure { get; init; }
 
+    /// <summary>The scripts' metrics of this round's training and of the model that it made; null for none.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<NamedMetric>? Named { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetrics => Named.ByLabel();
+
+    /// <summary>Why the evaluation failed or a metric is missing; null if nothing is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Problem { get; init; }
+
     /// <summary>Euclidean norm of new minus old model.</summary>
     public required double UpdateNorm { get; init; }
 

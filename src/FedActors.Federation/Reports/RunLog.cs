@@ -46,6 +46,9 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     /// <summary>Attempts that failed, with the reason.</summary>
     public IReadOnlyList<(int Round, int Attempt, string Reason)> Failures => _failures;
 
+    /// <summary>The problems with metrics that a display has written for good, and that the ending need not repeat.</summary>
+    public HashSet<string> ShownProblems { get; } = [];
+
     /// <summary>The open round's plan, or null between rounds.</summary>
     public RoundPlan? OpenRound => _plan;
 
@@ -97,7 +100,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             }
 
             Seconds = _earlierSeconds = (record.ClosedAt - origin).TotalSeconds;
-            _rows.Add(RowOf(record, (record.StartedAt - origin).TotalSeconds, _earlierSeconds) with { WallSeconds = 0 });
+            Add(record, RowOf(record, (record.StartedAt - origin).TotalSeconds, _earlierSeconds) with { WallSeconds = 0 });
             Participation.Enter(record);
             Best = record.Best;
             _stragglers += record.Stragglers.Count;
@@ -136,7 +139,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
                 _plan = null;
                 break;
             case RunEvent.RoundCommitted committed:
-                _rows.Add(RowOf(committed.Record, SecondsOf(committed.Record.StartedAt), SecondsOf(committed.Record.ClosedAt)));
+                Add(committed.Record, RowOf(committed.Record, SecondsOf(committed.Record.StartedAt), SecondsOf(committed.Record.ClosedAt)));
                 if (committed.Record.Round.CompareTo(Participation.Last) > 0)
                 {
                     // An aggregator that takes over may tell of a round again.
@@ -161,6 +164,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Accuracy = Reported?.Accuracy,
         Loss = Reported?.Loss,
         MeasuredOn = Reported?.MeasuredOn,
+        Named = Reported?.Named,
+        EvaluationProblem = _rows.LastOrDefault(row => row.Problem is not null)?.Problem,
 
         // Centres measure the model that a round starts from.
         MeasuredRound = Reported is { MeasuredOn: { } on } row ? row.Round - (on == "test" ? 0 : 1) : null,
@@ -176,7 +181,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         FailedAttempts = _failures.Count,
         Joins = Joins,
         ModelDigest = end.Model.ToString(),
-        Best = Best is { } best ? new BestRound(best.By.Name(), best.Round.Value, best.Model.ToString(), best.Value) : null,
+        Best = Best is { } best ? new BestRound(best.Goal.Name, best.Round.Value, best.Model.ToString(), best.Value) : null,
         EndReason = end.Reason switch
         {
             RunEndReason.RoundsDone => "rounds-done",
@@ -229,6 +234,17 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             _invited.Remove(ended.Client, out double invited) ? invited : SecondsOf(plan.StartedAt), Seconds, ended.Outcome, ended.Detail));
     }
 
+    /// <summary>Sites evaluate the model that a round starts from, so their test metrics go into the row that made it.</summary>
+    private void Add(RoundRecord record, ReportedRound row)
+    {
+        if (record.Metrics.TestedSites is not null && _rows is [.., var last] && last.Round == record.TestedRound)
+        {
+            _rows[^1] = last with { Named = record.Metrics.Named.Tested().Concat(last.Named.Trained()).OrNull() };
+        }
+
+        _rows.Add(row);
+    }
+
     private ReportedRound RowOf(RoundRecord record, double startedSeconds, double closedSeconds)
     {
         int carried = record.Accepted.Count(update => update.Key.Round != record.Round || update.Key.Attempt != record.Attempt);
@@ -252,6 +268,8 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             EvaluatedLoss = record.Metrics.EvaluatedLoss,
             EvaluatedAccuracy = record.Metrics.EvaluatedAccuracy,
             Measure = record.Metrics.Measure,
+            Named = record.Metrics.TestedSites is null ? record.Metrics.Named : record.Metrics.Named.Trained().OrNull(),
+            Problem = record.Metrics.Problem,
             UpdateNorm = record.Metrics.UpdateNorm,
             WallSeconds = wallSeconds(),
             NextModel = record.NextModel.ToString(),

@@ -33,6 +33,22 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
+    /// <summary>The scripts' metrics of the model that the run leaves, and of the round that made it; null for none.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<NamedMetric>? Named { get; init; }
+
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetrics => Named.ByLabel();
+
+    /// <summary>The count behind each of them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetricCounts =>
+        Named?.DistinctBy(metric => metric.Label).ToDictionary(metric => metric.Label, metric => metric.Count);
+
+    /// <summary>The last reason why an evaluation failed or a metric was missing; null if there was none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? EvaluationProblem { get; init; }
+
     /// <summary>What the population's privacy has been charged, at <see cref="Delta"/>; null where none was promised.</summary>
     public double? Epsilon { get; init; }
 

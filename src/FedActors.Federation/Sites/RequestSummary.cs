@@ -116,6 +116,11 @@ internal static class RequestSummary
             yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}";
         }
 
+        if (run.Method.WantsMetrics && Allows(SiteMetrics.NamedMetrics))
+        {
+            yield return $"the metrics that the script names, of its training and of each round's model on the test data{masked}";
+        }
+
         yield return request.CellMin > 1 ? $"no name or figure that rests on fewer than {request.CellMin} rows leaves unmasked"
             : "names and figures may rest on a single row (node.policy.cell-min = 1)";
     }

@@ -24,6 +24,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
             BestBy = run.Local.Measure?.Name(),
+            WantsMetrics = run.Local.WantsMetrics,
         };
         return new RunDescription(options.Name, options.Data.RequestForSites, method, RunProtection.Of(run))
         {
@@ -66,6 +67,10 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     [JsonIgnore]
     public bool IsEvaluation => Strategy == EvaluationOnly.Terms.Name;
 
+    /// <summary>Whether a site's script evaluates each round's model on its test data, and reports named metrics.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WantsMetrics { get; init; }
+
     /// <inheritdoc cref="RunDescription.Violation"/>
     public string? Violation(ClientMessage.TrainTask task)
     {
@@ -76,6 +81,7 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
             : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"
             : local.Epochs > Epochs || local.BatchSize != BatchSize ? $"it asks for {local.Epochs} epochs in batches of {local.BatchSize}"
             : local.Measure is { } measure && measure.Name() != BestBy ? $"it asks for the {measure.Name()} on the test rows"
+            : local.WantsMetrics && !WantsMetrics ? "it asks the script to evaluate each round's model"
             : null;
     }
 }

@@ -26,7 +26,7 @@ internal static unsafe class LossKernel
                     break;
                 case Loss.BinaryCrossEntropy:
                     sum += BinaryCrossEntropy(z[0], targets.Labels[row], d, share);
-                    correct += z[0] > 0 == (targets.Labels[row] == 1) && !float.IsNaN(z[0]) ? 1 : 0;
+                    correct += (targets.Labels[row] == 1 ? z[0] > 0 : z[0] < 0) ? 1 : 0;
                     break;
                 default:
                     sum += SquaredError(z, new ReadOnlySpan<float>(targets.Values + ((nint)row * count), count), d, scale);
@@ -68,7 +68,8 @@ internal static unsafe class LossKernel
             d[label] -= scale;
         }
 
-        hit = best == label && !float.IsNaN(sum);
+        // A tie is not a right answer; best is the first of the greatest.
+        hit = best == label && !float.IsNaN(sum) && !z[(label + 1)..].Contains(z[label]);
         return Math.Log(sum) + z[best] - z[label];
     }
 

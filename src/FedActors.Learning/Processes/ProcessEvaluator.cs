@@ -5,40 +5,100 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
     /// <summary>Stands for a trainer's own examples, whose values are in nobody's units.</summary>
     internal static readonly ExampleSet Plain = ExampleSet.Regression([], 1, [], 1);
 
-    private Evaluation Unknown => new(Math.Max(1, examples?.Count ?? 1), double.NaN, null);
-
-    /// <remarks>A process that fails gives a loss that is no number, so that rounds go on.</remarks>
-    public Evaluation Evaluate(ReadOnlyMemory<float> model) => Try(lease => Measure(lease, centre, isTraining, examples, model.Span)) ?? Unknown;
+    /// <remarks>If the process fails, the result has a problem and no loss, so that rounds go on.</remarks>
+    public Evaluation Evaluate(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: false).Measured;
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => EvaluateAndScore(model).Scores;
 
-    public (Evaluation Measured, ScoreCounts? Scores) EvaluateAndScore(ReadOnlyMemory<float> model) => Try<Tuple<Evaluation, ScoreCounts?>>(lease =>
+    public (Evaluation Measured, ScoreCounts? Scores) EvaluateAndScore(ReadOnlyMemory<float> model) => Pooled(model, wantsAnswers: true);
+
+    /// <summary>Evaluates the received model on the training examples, for a task that needs its loss.</summary>
+    /// <exception cref="TrainerException">There is no loss.</exception>
+    internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model)
     {
-        (TrainerMessage.Evaluated found, float[] answers) = lease.Process.Evaluate(Question(lease, centre, isTraining) with { WantsAnswers = true }, model.Span);
-        return new(EvaluationOf(found, examples), CountsOf(found, answers, examples ?? Plain));
-    }) is var (measured, scores) ? (measured, scores) : (Unknown, null);
+        const string NoLoss = "the run needs the loss of the received model (training.evaluate-first, or its strategy). Return \"loss\" from evaluate";
+        TrainerMessage.Evaluated found = lease.Process.Evaluate(Question(lease, centre, isTraining), model).Result;
+        return found is { IsCustom: true, Loss: null } ? throw new TrainerException(NoLoss, isOver: false, NoLoss) : EvaluationOf(found, examples);
+    }
 
-    internal static Evaluation Measure(TrainerLease lease, int centre, bool isTraining, ExampleSet? examples, ReadOnlySpan<float> model) =>
-        EvaluationOf(lease.Process.Evaluate(Question(lease, centre, isTraining), model).Result, examples);
+    private static Evaluation EvaluationOf(TrainerMessage.Evaluated found, ExampleSet? examples)
+    {
+        var measured = new Evaluation(Math.Max(1, found.Examples), found.Loss ?? double.NaN, found.Accuracy);
+        measured = found.IsCustom ? measured : Evaluations.InUnitsOf(examples ?? Plain, measured);
+        if (found.Metrics is null)
+        {
+            return found.Loss is not null ? measured
+                : measured with { Metrics = [], Problem = "The loss is not a finite number: the model has diverged. Lower the learning rate." };
+        }
 
-    private static Evaluation EvaluationOf(TrainerMessage.Evaluated found, ExampleSet? examples) =>
-        Evaluations.InUnitsOf(examples ?? Plain, new Evaluation(Math.Max(1, found.Examples), found.Loss ?? double.NaN, found.Accuracy));
+        (IReadOnlyList<NamedMetric>? metrics, string? problem) = ScriptMetrics.Admit(found.Metrics, found.Problem);
+        return measured with { Metrics = [.. (metrics ?? []).Select(InUnits)], Problem = problem };
+
+        NamedMetric InUnits(NamedMetric metric) => metric is { Name: "loss", Kind: MetricKind.Mean } && found.Loss is { } loss && loss != measured.Loss
+            ? metric with { Total = measured.Loss * metric.Count } : metric;
+    }
 
     private static TrainerMessage.Evaluate Question(TrainerLease lease, int centre, bool isTraining) => new() { Set = lease.Set, Centre = centre, IsTraining = isTraining };
 
-    private T? Try<T>(Func<TrainerLease, T?> work)
-        where T : class
+    /// <summary>For all centres (-1), asks each one that has test data of its own and adds up what they find.</summary>
+    private (Evaluation Measured, ScoreCounts? Scores) Pooled(ReadOnlyMemory<float> model, bool wantsAnswers)
     {
+        if (centre >= 0 || examples is not null || !processes.Ready.TestsPerSite)
+        {
+            return Ask(centre, model, wantsAnswers);
+        }
+
+        List<Evaluation> sites = [];
+        ScoreCounts? sum = null;
+        bool isCounted = true;
+        for (int site = 0; site < processes.Centres; site++)
+        {
+            (Evaluation measured, ScoreCounts? scores) = Ask(site, model, wantsAnswers);
+            if (measured is { Metrics: [], Problem: null })
+            {
+                continue;
+            }
+
+            sites.Add(measured);
+            isCounted &= scores is not null && (sum is null || (sum.Classes, sum.Outputs) == (scores.Classes, scores.Outputs));
+            if (isCounted)
+            {
+                sum?.Add(scores!.Sums);
+                sum ??= scores;
+            }
+        }
+
+        IReadOnlyList<NamedMetric> metrics = NamedMetrics.Pool(sites.Select(site => site.Metrics), out string? problem) ?? [];
+        long rows = sites.Where(site => site.Metrics is not []).Sum(site => site.Examples);
+        double? accuracy = metrics.ValueOf("accuracy") is >= 0 and <= 1 and var share ? share : null;
+        return (new Evaluation(Math.Max(1, rows), metrics.ValueOf("loss") ?? double.NaN, accuracy)
+        {
+            Metrics = metrics, Problem = sites.Select(site => site.Problem).FirstOrDefault(each => each is not null) ?? problem,
+        }, isCounted ? sum : null);
+    }
+
+    private (Evaluation Measured, ScoreCounts? Scores) Ask(int site, ReadOnlyMemory<float> model, bool wantsAnswers)
+    {
+        Evaluation measured;
+        ScoreCounts? scores = null;
         try
         {
             using TrainerLease lease = processes.Take(examples, CancellationToken.None);
-            return work(lease);
+            (TrainerMessage.Evaluated found, float[] answers) =
+                lease.Process.Evaluate(Question(lease, site, isTraining) with { WantsAnswers = wantsAnswers }, model.Span);
+            (measured, scores) = (EvaluationOf(found, examples), CountsOf(found, answers, examples ?? Plain));
         }
         catch (TrainerException error)
         {
-            processes.Tell("A model could not be measured", error);
-            return null;
+            processes.Failed(error);
+            measured = new Evaluation(Math.Max(1, examples?.Count ?? 1), double.NaN, null)
+            {
+                Metrics = [], Problem = $"A model could not be measured: {error.Message.TrimEnd('.')}.",
+            };
         }
+
+        processes.WarnOnce(measured.Problem);
+        return (measured, scores);
     }
 
     /// <summary>Null where the answers are no probabilities or values: then only loss and accuracy are known.</summary>

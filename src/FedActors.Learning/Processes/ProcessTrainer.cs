@@ -44,10 +44,15 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             LargeVectors.Subtract(update, model);
         }
 
+        (IReadOnlyList<NamedMetric>? metrics, string? problem) = ScriptMetrics.Admit(trained.Metrics, trained.Problem);
+        processes.WarnOnce(problem, toOutput: true);
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
             : !TensorPrimitives.IsFiniteAll<float>(update) ? Diverged("a parameter is no number")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} has used no example. Look at the batches of the script.")
-            : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received));
+            : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)
+            {
+                Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,
+            });
 
         TrainingOutcome.Failed Diverged(string found) => new($"{what} diverged: {found}. Lower the learning rate ({local.LearningRate} now) or check that the features and the model are finite.");
     }

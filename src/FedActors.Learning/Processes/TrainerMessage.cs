@@ -54,6 +54,9 @@ public static class TrainerMessage
         /// <summary>Whether it has examples of its own to measure models on.</summary>
         public bool HasTests { get; init; }
 
+        /// <summary>Whether those differ between centres, so that each centre is asked and the results are pooled.</summary>
+        public bool TestsPerSite { get; init; }
+
         /// <summary>The number of an open file that is memory for vectors, if FedActors maps it, too; null where they go through the pipe.</summary>
         public int? SharedFile { get; init; }
     }
@@ -157,7 +160,14 @@ public static class TrainerMessage
     /// <param name="Examples">How many examples it trained on.</param>
     /// <param name="Steps">Steps taken.</param>
     /// <param name="Loss">Mean loss over them; null where the trainer does not know it.</param>
-    public sealed record Trained(long Examples, int Steps, double? Loss);
+    public sealed record Trained(long Examples, int Steps, double? Loss)
+    {
+        /// <summary>Named metrics of the training; null for none.</summary>
+        public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
+        /// <summary>Why a metric is left out; null if none is.</summary>
+        public string? Problem { get; init; }
+    }
 
     /// <summary>A model to be measured; it follows.</summary>
     public sealed record Evaluate
@@ -192,6 +202,15 @@ public static class TrainerMessage
 
         /// <summary>Classes that answers are told of; 0 where they are values.</summary>
         public int Classes { get; init; }
+
+        /// <summary>Named metrics, with loss and accuracy among them if they are known; null from trainers that have none.</summary>
+        public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
+        /// <summary>Why a metric is left out; null if none is.</summary>
+        public string? Problem { get; init; }
+
+        /// <summary>Whether the script's own function has measured, so that the loss need not be a squared error.</summary>
+        public bool IsCustom { get; init; }
     }
 
     /// <summary>Ends a task early.</summary>

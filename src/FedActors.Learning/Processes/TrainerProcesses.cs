@@ -16,6 +16,7 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly List<TrainerProcess> _resting = [];
     private readonly long _examplesBytesMax;
     private readonly ModelShape? _whole;
+    private readonly HashSet<string> _warned = [];
     private readonly FailureStreak _failures;
     private float[] _first;
     private ModelPart? _part;
@@ -56,6 +57,8 @@ internal sealed class TrainerProcesses : IDisposable
 
     public ModelShape Shape => _part?.Shape ?? _whole!;
 
+    public int Centres => _start.Centres;
+
     public TrainerOutput Output { get; } = new();
 
     /// <summary>Told now and then how far a long task is.</summary>
@@ -83,14 +86,32 @@ internal sealed class TrainerProcesses : IDisposable
         }
     }
 
-    /// <summary>What is said of a task without a result beyond this site.</summary>
-    internal string Tell(string what, TrainerException error)
+    /// <summary>Logs a problem with metrics at this site, once for each text.</summary>
+    /// <param name="toOutput">Whether it goes with the trainer's output if no node takes it, because no result will carry it.</param>
+    internal void WarnOnce(string? problem, bool toOutput = false)
+    {
+        const int WarningsMax = 100;
+        lock (_warned)
+        {
+            if (problem is not null && _warned.Count < WarningsMax && _warned.Add(problem))
+            {
+                (Troubled ?? (toOutput ? Output.Heard : null))?.Invoke(problem);
+            }
+        }
+    }
+
+    internal void Failed(TrainerException error)
     {
         if (error.IsOver)
         {
             _failures.Add(error);
         }
+    }
 
+    /// <summary>What is said of a task without a result beyond this site.</summary>
+    internal string Tell(string what, TrainerException error)
+    {
+        Failed(error);
         if (Troubled is not { } troubled)
         {
             return $"{what}: {error.Message.TrimEnd('.')}.";

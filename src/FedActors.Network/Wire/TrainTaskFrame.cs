@@ -59,7 +59,8 @@ internal sealed record MaskedTerms(
     [property: Range(1, long.MaxValue)] long? NoiseDeviation,
     [property: DefaultValue(NoiseKind.DiscreteGaussian)] NoiseKind Noise,
     [property: Range(1, long.MaxValue)] long? CountDeviation,
-    [property: DefaultValue(0), Range(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax)] int KeyBits)
+    [property: DefaultValue(0), Range(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax)] int KeyBits,
+    [property: DefaultValue(0), Range(0, MetricDigits.SlotsMax)] int MetricSlots = 0)
 {
     public static MaskedTerms Of(ClientMessage.TrainTask task)
     {
@@ -67,7 +68,8 @@ internal sealed record MaskedTerms(
         Invariant.Require(setting.Round == task.Key.Round && setting.Attempt == task.Key.Attempt && setting.Model == task.Model);
         return new MaskedTerms(
             setting.RunId, setting.Dimension, ring.RingBits, ring.ValueMax, ring.WeightMax, ring.Exponent, ring.NoiseMax, setting.CohortMax, setting.Degree, setting.Threshold,
-            setting.SurvivorsMin, setting.ColludersMax, task.Masked.NoiseDeviation, task.Masked.Noise, task.Masked.CountDeviation, setting.KeyBits);
+            setting.SurvivorsMin, setting.ColludersMax, task.Masked.NoiseDeviation, task.Masked.Noise, task.Masked.CountDeviation, setting.KeyBits,
+            setting.MetricSlots);
     }
 
     public MaskedTask Of(TaskKey task, Sha256Digest model) => new(
@@ -85,6 +87,7 @@ internal sealed record MaskedTerms(
             SurvivorsMin = SurvivorsMin,
             ColludersMax = ColludersMax,
             KeyBits = KeyBits,
+            MetricSlots = MetricSlots,
             CountsClip = CountDeviation is not null,
         },
         NoiseDeviation, Noise, CountDeviation);

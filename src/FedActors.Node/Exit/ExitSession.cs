@@ -177,7 +177,8 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
             Bytes = update?.BodyBytes,
             Digest = update is null ? null : note.Body.ToString(),
             Masked = update?.IsHidden,
-            Values = sum?.Values is { } values ? SiteExit.ElementOf(values) : null,
+            Values = sum?.Values is { } values ? SiteExit.ElementOf(values)
+                : (update?.HiddenMetrics ?? note.Metrics) is { } named ? SiteExit.ElementOf(ReleaseText.Of(named)) : null,
         };
         bool isWritten = exit.Record(entry, first: part.PrepareUpdate);
         _uploaded = isWritten ? (part, key, note.Body) : default;

@@ -31,7 +31,11 @@ internal static partial class Outbound
         note.WithinClip,
         note.Seal,
         note.Score is { } score && metrics.Allows(score.By.IsMoreBetter() ? SiteMetrics.TestAccuracy : SiteMetrics.TestLoss)
-            ? new SiteScore(score.By, score.Value) : null);
+            ? new SiteScore(score.By, score.Value) : null)
+    {
+        Metrics = note.Metrics?.Where(metrics.Allows).OrNull(),
+        HasMetricProblem = note.HasMetricProblem && metrics.Allows(SiteMetrics.NamedMetrics),
+    };
 
     private static Capabilities? Of(Capabilities? claims, long examples, MetricsPolicy metrics)
     {
@@ -42,7 +46,10 @@ internal static partial class Outbound
 
         long[]? perClass = metrics.Allows(SiteMetrics.Examples) ? claims.ExamplesPerClass?.ToArray() : null;
         SmallCells.Suppress(perClass, examples, metrics.CellMin);
-        return new Capabilities(claims.Cores, claims.MemoryBytes, claims.Trainers, perClass, claims.DownloadBytesPerSecond, claims.UploadBytesPerSecond);
+        return new Capabilities(claims.Cores, claims.MemoryBytes, claims.Trainers, perClass, claims.DownloadBytesPerSecond, claims.UploadBytesPerSecond)
+        {
+            MasksMetrics = claims.MasksMetrics,
+        };
     }
 
     /// <summary>An exception from outside the trainer, such as one of a user's strategy, may quote a row too.</summary>

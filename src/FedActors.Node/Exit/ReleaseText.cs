@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace FedActors.Node.Exit;
 
 /// <summary>The figures of session messages in words, for the site's log.</summary>
@@ -14,7 +16,16 @@ internal static class ReleaseText
         note.GlobalLoss is { } before ? $", loss of the received model {before}" : null,
         note.GlobalAccuracy is { } accuracy ? $", accuracy of the received model {accuracy}" : null,
         note.WithinClip is { } isWithin ? (isWithin ? ", within the clip bound" : ", clipped") : null,
-        note.Score is { } score ? $", test {score.By.Name()} {score.Value}" : null);
+        note.Score is { } score ? $", test {score.By.Name()} {score.Value}" : null,
+        note.Metrics is { } metrics ? $", metrics {string.Join(", ", metrics.Select(metric => metric.Label))}" : null,
+        note.HasMetricProblem ? ", that a metric could not be computed" : null);
+
+    /// <summary>Named metrics for the values of a log entry.</summary>
+    public static JsonObject Of(IEnumerable<NamedMetric> metrics) => new(metrics.DistinctBy(metric => metric.Label).Select(metric =>
+        KeyValuePair.Create(metric.Label, (JsonNode?)new JsonObject
+        {
+            ["value"] = double.IsFinite(metric.Value) ? metric.Value : null, ["total"] = metric.Total, ["count"] = metric.Count,
+        })));
 
     public static string Of(SecAggReply reply) => reply switch
     {

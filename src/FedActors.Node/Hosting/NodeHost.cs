@@ -65,9 +65,10 @@ internal sealed class NodeHost : IAsyncDisposable
         var centre = new LocalCentre(trainer)
         {
             ClipNorm = task.ClipNorm,
-            Tests = task.Evaluator is { } tests && rules.CellMin > 1 ? new TestRowGuard(tests, rules.CellMin) : task.Evaluator,
             EvaluationFlaw = task.Evaluator is not null ? null
                 : "this site has no test examples to evaluate the model on: set data.test-share, or give fedactors.tasks test=...",
+            Tests = task.Evaluator is { } tests && rules.CellMin > 1
+                ? new TestRowGuard(tests, rules.CellMin) { Withheld = _processes is null ? null : why => _processes.WarnOnce(why) } : task.Evaluator,
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,
         };
@@ -282,7 +283,10 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
         return new Capabilities(
-            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null);
+            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null)
+        {
+            MasksMetrics = true,
+        };
     }
 
     private static string Setting(NodeOptions options, long examples, ClientId number) =>

@@ -155,7 +155,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         if (last?.Best is { } best)
         {
             problem = KeptModels.Missing(known, best.Round.Value, best.Model, journal, [.. door.Store.ListBlobs()]);
-            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.By.Name(), best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null) { Whole = known.WholeModel?.ToString() };
+            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name, best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null) { Whole = known.WholeModel?.ToString() };
         }
 
         RoundRecord? record = round switch

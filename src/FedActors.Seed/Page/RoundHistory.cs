@@ -37,7 +37,7 @@ internal sealed class RoundHistory
                 _measuresOfSeed.UnionWith(round.Measures(isOfOperator: false));
             }
 
-            Best = read is [.., { Best: { } best }] ? new PageBest(best.By.Name(), best.Round.Value, best.Value) : Best;
+            Best = read is [.., { Best: { } best }] ? new PageBest(best.Goal.Name, best.Round.Value, best.Value) : Best;
         }
         while (read.Count == ReadMax);
     }

@@ -321,6 +321,6 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     }
 
     private static Capabilities? Claims(SimulatedCluster cluster) => cluster.Options.DescribesMachines
-        ? new Capabilities(1, cluster.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind])
+        ? new Capabilities(1, cluster.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind]) { MasksMetrics = true }
         : null;
 }

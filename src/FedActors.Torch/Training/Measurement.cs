@@ -32,7 +32,7 @@ internal static class Measurement
                 {
                     TensorPrimitives.SoftMax(found, probabilities);
                     loss -= LogOf(found, (int)truth[0]);
-                    right += TensorPrimitives.IndexOfMax(found) == (int)truth[0] ? 1 : 0;
+                    right += TensorPrimitives.IndexOfMax(found) == (int)truth[0] && found.Count(found[(int)truth[0]]) == 1 ? 1 : 0;
                     found = probabilities;
                 }
                 else

@@ -35,6 +35,8 @@ public sealed class MetricsPolicyTests
         [nameof(UpdateNote.Seal)] = SiteMetrics.None,
         [nameof(UpdateNote.Score)] = SiteMetrics.TestAccuracy,
         [nameof(UpdateNote.Region)] = SiteMetrics.All,
+        [nameof(UpdateNote.Metrics)] = SiteMetrics.NamedMetrics,
+        [nameof(UpdateNote.HasMetricProblem)] = SiteMetrics.NamedMetrics,
     };
 
     private static readonly Dictionary<string, SiteMetrics> OfReports = new()
@@ -46,6 +48,7 @@ public sealed class MetricsPolicyTests
         [nameof(CentreReport.PersonalLoss)] = SiteMetrics.TestLoss,
         [nameof(CentreReport.Scores)] = SiteMetrics.TestScores,
         [nameof(CentreReport.Rows)] = SiteMetrics.Examples,
+        [nameof(CentreReport.Metrics)] = SiteMetrics.NamedMetrics,
     };
 
     [Fact]
@@ -54,6 +57,9 @@ public sealed class MetricsPolicyTests
         var seal = new ReceiptSeal(Guid.Empty, Measured.Body, [1], [1]);
         UpdateNote note = Measured with { WithinClip = true, Seal = seal, Score = new SiteScore(ModelMeasure.Auc, 0.75), Region = new RegionShare(2, 600) };
         var report = new CentreReport(3, 0.5, 2.5, 0.75, 0.25) { Scores = new PackedScores(2, 0, "AQID"), Rows = 9 };
+
+        NamedMetric[] named = [new("dice", MetricKind.Mean, 0.5, 1)];
+        (note, report) = (note with { Metrics = named, HasMetricProblem = true }, report with { Metrics = named });
 
         AssertDecided(OfNotes, note, policy => policy.Release(note, null));
         AssertDecided(OfReports, report, policy => policy.Release(report, null));
@@ -69,7 +75,8 @@ public sealed class MetricsPolicyTests
             Assert.NotNull(measured);
             Assert.All(Enum.GetValues<SiteMetrics>(), allowed => Assert.Equal(
                 decisions[field.Name] is SiteMetrics.All || (decisions[field.Name] is not SiteMetrics.None && allowed.HasFlag(decisions[field.Name])),
-                measured.Equals(field.GetValue(release(new MetricsPolicy { Allowed = allowed, Bound = 1000 })))));
+                field.GetValue(release(new MetricsPolicy { Allowed = allowed, Bound = 1000 })) is var told
+                    && (told is IEnumerable<NamedMetric> list ? list.SequenceEqual((NamedMetric[])measured) : measured.Equals(told))));
         }
     }
 

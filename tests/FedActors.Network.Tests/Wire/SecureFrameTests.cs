@@ -140,7 +140,7 @@ public sealed class SecureFrameTests
     [Fact]
     public void A_setting_that_the_codec_does_not_know_is_noticed()
     {
-        Assert.Equal(13, typeof(SecAggSetting).GetProperties().Count(property => property.CanWrite));
+        Assert.Equal(14, typeof(SecAggSetting).GetProperties().Count(property => property.CanWrite));
         Assert.Equal(5, typeof(RingEncoding).GetProperties().Count(property => property.CanWrite));
     }
 

@@ -136,6 +136,15 @@ internal static class WireSamples
         ["share-secrets.letter"] = SecureSamples.FromSeed(new SecAggAsk.Share(new NeighbourKeys(SecureSamples.Context, []), []), new AttachmentNote(Model, 9)),
         ["sign-survivors.letter"] = SecureSamples.FromSeed(new SecAggAsk.Sign(new SurvivorList(SecureSamples.Context, [])), new AttachmentNote(Model, 9)),
         ["reveal-shares.letter"] = SecureSamples.FromSeed(new SecAggAsk.Reveal(new UnmaskRequest(SecureSamples.Context, [1], [], [])), new AttachmentNote(Model, 9)),
+        ["hello.metrics"] = FromNode(new AggregatorMessage.Hello(600, null, new Capabilities(2, 1024, ["managed"]) { MasksMetrics = true })),
+        ["train-task.metrics"] = FromSeed(new ClientMessage.TrainTask(
+            new TaskKey(SecureSamples.Masked.Setting.Round, SecureSamples.Masked.Setting.Attempt, 1), SecureSamples.Masked.Setting.Model, 7,
+            new LocalTraining { WantsMetrics = true }, TimeSpan.FromSeconds(30),
+            Masked: SecureSamples.Masked with { Setting = SecureSamples.Masked.Setting with { MetricSlots = 64 } })),
+        ["update-ready.metrics"] = FromNode(new AggregatorMessage.UpdateReady(Key, new UpdateNote(Body, 6000, 600, null, null, null)
+        {
+            Metrics = [new NamedMetric("größe/mm", MetricKind.RootMean, 12.5, 50) { IsOfTraining = true }], HasMetricProblem = true,
+        })),
     };
 
     /// <summary>JSON as the protocol writes it.</summary>
@@ -170,6 +179,11 @@ internal static class WireSamples
                 Assert.Equal(a.ExamplesPerClass, b.ExamplesPerClass);
                 Assert.Equal(a with { Trainers = b.Trainers, ExamplesPerClass = b.ExamplesPerClass }, b);
                 Assert.Equal(first with { Capabilities = b }, second);
+                break;
+            case (WireMessage.FromNode { Message: AggregatorMessage.UpdateReady { Note.Metrics: { } a } first },
+                WireMessage.FromNode { Message: AggregatorMessage.UpdateReady { Note.Metrics: { } b } second }):
+                Assert.Equal(a, b);
+                Assert.Equal(first with { Note = first.Note with { Metrics = b } }, second);
                 break;
             case (WireMessage.Welcome a, WireMessage.Welcome b):
                 Assert.Equal(a.Terms.Seeds, b.Terms.Seeds);
