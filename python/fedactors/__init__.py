@@ -14,6 +14,7 @@ It needs Python 3.8 and your framework: PyTorch, scikit-learn, or neither.
 from __future__ import annotations
 
 import sys
+from typing import Any
 
 if sys.version_info < (3, 8):  # noqa: UP036
     raise ImportError(
@@ -36,6 +37,14 @@ features, classes, targets = _session.features, _session.classes, _session.targe
 picture = _session.picture
 #: The number of sites that this run simulates; 1 at a node.
 centres = _session.centres
+
+
+def __getattr__(name: str) -> Any:
+    """`settings` is the dict of `model.settings`; `site` and `centre` are the site's name and number."""
+    if name not in ("settings", "site", "centre"):
+        raise AttributeError(f"module 'fedactors' has no attribute {name!r}")
+    return getattr(_session, name)
+
 
 __all__ = ["PROTOCOL", "Task", "centres", "classes", "device", "features", "load", "picture", "targets", "tasks"]
 __all__ += ["FedActorsError", "check", "connect", "run", "start"]

@@ -3,14 +3,52 @@
 import os
 import runpy
 import sys
+import traceback
 
 
 def main() -> None:
-    sys.argv = sys.argv[1:]
+    script = sys.argv[1]
     # The package's parent comes before the script's folder, so that an older copy beside the script is not imported.
     here = os.path.dirname(os.path.abspath(__file__))
-    sys.path[:] = [os.path.dirname(here), os.path.dirname(os.path.abspath(sys.argv[0])), *(p for p in sys.path if p != here)]
-    runpy.run_path(sys.argv[0], run_name="__main__")
+    sys.path[:] = [os.path.dirname(here), os.path.dirname(os.path.abspath(script)), *(p for p in sys.path if p != here)]
+    # This import takes over standard output, before the script can print anything.
+    from fedactors import _session as session
+
+    sys.argv = session.Arguments([script, *(session.start.get("arguments") or sys.argv[2:])])
+    first_process = os.getpid()
+    try:
+        runpy.run_path(script, run_name="__main__")
+        code = 0
+    except SystemExit as error:
+        code = error.code if isinstance(error.code, int) else int(error.code is not None)
+        if code:
+            explain(error)
+    except Exception as error:
+        traceback.print_exc()
+        explain(error)
+        code = 1
+    if os.getpid() != first_process:
+        # Exit handlers would delete temporary files that the other sites' processes still use.
+        os._exit(code)
+    sys.exit(code)
+
+
+def explain(error: BaseException) -> None:
+    """Prints the last line of a failed script, and tells a node if the script only lacks a run's settings."""
+    from fedactors import _pipe
+    from fedactors import _session as session
+
+    reason = f"{type(error).__name__}: {error}"
+    if isinstance(error, SystemExit):
+        reason = f"it ended with exit code {error.code}" if isinstance(error.code, int) else str(error.code)
+        if not isinstance(error.code, int):
+            print(reason, file=sys.stderr)
+    elif isinstance(error, KeyError) and "settings" in session.read:
+        known = ", ".join(session.settings) or "nothing"
+        print(f"{reason}. If that is a setting, add it to model.settings, which has {known}", file=sys.stderr)
+    may_pass = session.read & {"settings", "arguments"} and not isinstance(error, (ImportError, SyntaxError))
+    if may_pass and session.pipe is not None and session.start.get("is_trial") and not session.is_ready:
+        session.pipe.write(_pipe.FAILED, {"reason": reason, "needs_settings": True})
 
 
 if __name__ == "__main__":

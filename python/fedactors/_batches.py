@@ -1,15 +1,20 @@
-"""The batches of a task, and the size of a data source."""
+"""A site's training data: its batches, and how many examples it has."""
 
 from __future__ import annotations
 
-from typing import Any, Callable
+import random
+import sys
+from typing import Any, Callable, Iterator, Mapping
+
+LABEL_KEYS = ("labels", "label", "y", "target", "targets")
 
 
 class Batches:
-    """What loops over a data loader ask of it: batches, how many there are, and how many examples."""
+    """What a loop needs of a data loader: the batches, their number, and `dataset` for the number of examples."""
 
-    def __init__(self, made: Any, count: Callable[[], int], examples: int) -> None:
-        self._made, self._count, self.dataset = made, count, range(examples)
+    def __init__(self, made: Iterator[Any], count: Callable[[], int], examples: int | None) -> None:
+        self._made, self._count = made, count
+        self.dataset = None if examples is None else range(examples)
 
     def __iter__(self) -> Batches:
         return self
@@ -21,10 +26,158 @@ class Batches:
         return self._count()
 
 
-def count_examples(data: Any) -> int:
-    """How many examples there are in a pair of arrays, a data loader, or a list of batches."""
-    if data is None:
-        return 0
-    if isinstance(data, tuple):
-        return len(data[1])
-    return len(data.dataset) if hasattr(data, "dataset") else sum(len(y) for _, y in data)
+class SiteData:
+    """The `data` of `fedactors.tasks` for one site. It holds either rows, which are batched here, or ready batches."""
+
+    def __init__(self, source: Any, centre: int) -> None:
+        self._source, self._centre, self._is_used = source, centre, False
+        self.data = of_site(source, centre)
+        is_dataset = _is_torch(self.data, "Dataset") and not _is_torch(self.data, "IterableDataset")
+        self._is_dataset = is_dataset or hasattr(self.data, "column_names") and hasattr(self.data, "__len__")
+        self.has_rows = self._is_dataset or isinstance(self.data, (tuple, Mapping))
+        #: The examples of one pass; None if only a pass can tell.
+        self.size = self._size()
+
+    def batches_per_pass(self, batch_size: int) -> int:
+        if self.has_rows and self.size is not None:
+            return -(-self.size // (batch_size or self.size or 1))
+        try:
+            return len(self.data)
+        except TypeError:
+            raise TypeError("task.batches() has no length, because the data given to fedactors.tasks have none") from None
+
+    def one_pass(self, model: Any, batch_size: int, seed: int) -> Iterator[Any]:
+        if self.data is None:
+            raise ValueError("task.batches() needs data: pass them to fedactors.tasks(model, data=...), or set data.source")
+        if self.has_rows:
+            order = list(range(self.size or 0))
+            random.Random(seed).shuffle(order)
+            size = batch_size or len(order) or 1
+            return (self._take(model, order[at : at + size]) for at in range(0, len(order), size))
+        if isinstance(self.data, Iterator):
+            if self.data is self._source:
+                raise ValueError("data is a generator, which gives its batches only once. Pass data=lambda centre: generator()")
+            if self._is_used:
+                self.data = of_site(self._source, self._centre)
+            self._is_used = True
+        return iter(self.data)
+
+    def count(self) -> int | None:
+        """Counts the examples of a pass that was not observed, if that is sure to end."""
+        if _is_torch(self.data, "DataLoader"):
+            if _is_torch(self.data.dataset, "IterableDataset"):
+                return _length(self.data.dataset)
+            if self.data.batch_sampler is not None:
+                return None if _length(self.data) is None else sum(len(batch) for batch in self.data.batch_sampler)
+        if self.data is None or isinstance(self.data, Iterator) or _is_torch(self.data, "IterableDataset"):
+            return None
+        return _total(self.data)
+
+    def _size(self) -> int | None:
+        data = self.data
+        if self._is_dataset:
+            return len(data)
+        if self.has_rows:
+            sizes = sorted({_first_size(leaf) for leaf in _columns(data)})
+            if len(sizes) != 1:
+                raise ValueError(f"the arrays in data must have one row for each example; they have {sizes} rows")
+            return sizes[0]
+        if _is_torch(data, "DataLoader"):
+            batches = data.batch_sampler
+            if type(batches) is not sys.modules["torch"].utils.data.BatchSampler or _is_torch(data.dataset, "IterableDataset"):
+                return None
+            size = _length(batches.sampler)
+            return size - size % batches.batch_size if size is not None and batches.drop_last else size
+        return _total(data) if isinstance(data, list) else _length(getattr(data, "dataset", None))
+
+    def _take(self, model: Any, chosen: list[int]) -> Any:
+        if not self._is_dataset:
+            return _map(self.data, lambda rows: _select(model, rows, chosen))
+        batch = __import__("torch").utils.data.default_collate([self.data[row] for row in chosen])
+        return _map(batch, lambda rows: _select(model, rows, list(range(len(chosen)))) if hasattr(rows, "device") else rows, list)
+
+
+def of_site(source: Any, centre: int) -> Any:
+    """The data of one site, if the script has given a function of the site's number."""
+    return source(centre) if callable(source) and not hasattr(source, "dataset") else source
+
+
+def rows_of(batch: Any) -> int | None:
+    """The number of examples in a batch of any structure; None if the structure does not tell."""
+    if isinstance(getattr(batch, "num_graphs", None), int):
+        return int(batch.num_graphs)
+    if hasattr(batch, "shape"):
+        return int(batch.shape[0]) if len(batch.shape) else None
+    if isinstance(batch, Mapping):
+        parts, label = list(batch.values()), next((batch[key] for key in LABEL_KEYS if key in batch), None)
+    elif isinstance(batch, (tuple, list)):
+        parts, label = list(batch), batch[1] if len(batch) == 2 else None
+    elif hasattr(batch, "__dict__"):
+        return rows_of(vars(batch))
+    else:
+        return None
+    sizes = {size for size in map(_part_rows, parts) if size is not None}
+    return sizes.pop() if len(sizes) == 1 else _part_rows(label)
+
+
+def _part_rows(part: Any) -> int | None:
+    """A list in a batch has either one item for each example, or several inputs of the whole batch."""
+    if isinstance(part, (tuple, list)) and not (part and all(hasattr(item, "shape") for item in part)):
+        return len(part)
+    if isinstance(part, (tuple, list)):
+        # Images of a detection batch have three dimensions each, and two views of a batch have four.
+        sizes = {rows_of(item) for item in part}
+        return sizes.pop() if len(sizes) == 1 and None not in sizes and len(part[0].shape) != 3 else len(part)
+    return rows_of(part)
+
+
+def _total(batches: Any) -> int | None:
+    total = 0
+    for batch in batches:
+        rows = rows_of(batch)
+        if rows is None:
+            return None
+        total += rows
+    return total
+
+
+def _columns(data: Any) -> list[Any]:
+    found: list[Any] = []
+    _map(data, found.append)
+    return found
+
+
+def _map(data: Any, change: Callable[[Any], Any], *sequences: type) -> Any:
+    """The same structure with each array changed. A tuple of plain values, such as labels, is an array."""
+    if isinstance(data, Mapping):
+        return {key: _map(value, change, *sequences) for key, value in data.items()}
+    if isinstance(data, (tuple, *sequences)) and not any(isinstance(part, (int, float, str)) for part in data):  # type: ignore[attr-defined]
+        parts = [_map(part, change, *sequences) for part in data]  # type: ignore[attr-defined]
+        return getattr(data, "_make", tuple)(parts)
+    return change(data)
+
+
+def _select(model: Any, rows: Any, chosen: list[int]) -> Any:
+    if isinstance(rows, (list, tuple)):
+        return [rows[row] for row in chosen]
+    if hasattr(rows, "iloc"):
+        return rows.iloc[chosen]
+    if hasattr(model, "torch") and not isinstance(rows, model.torch.Tensor):
+        return model.take(model.torch.as_tensor(rows[chosen]), list(range(len(chosen))))
+    return model.take(rows, chosen)
+
+
+def _first_size(rows: Any) -> int:
+    return int(rows.shape[0]) if hasattr(rows, "shape") else len(rows)
+
+
+def _length(sized: Any) -> int | None:
+    try:
+        return len(sized)
+    except (TypeError, NotImplementedError):
+        return None
+
+
+def _is_torch(data: Any, kind: str) -> bool:
+    module = sys.modules.get("torch.utils.data")
+    return module is not None and isinstance(data, getattr(module, kind))

@@ -6,14 +6,14 @@ import sys
 
 
 class ShareableError(ValueError):
-    """Why there is no result, in words that have nothing of the data: they may leave the site."""
+    """A reason for failure that contains nothing of the site's data, and so may leave the site."""
 
 
 _warned: set[str] = set()
 
 
 def warn_once(text: str) -> None:
-    """Tells what looks wrong, once."""
+    """Prints a warning once in this process."""
     if text not in _warned:
         _warned.add(text)
         print("fedactors:", text, file=sys.stderr)

@@ -10,7 +10,7 @@ from typing import Any
 
 
 def device() -> str:
-    """Where a PyTorch model is to train, as the run says (training.device): model.to(fedactors.device()). Batches come to where the model is."""
+    """The device that `training.device` names, for `model.to(fedactors.device())`."""
     wanted = os.environ.get("FEDACTORS_DEVICE", "auto")
     torch = optional_module("torch")
     return wanted if wanted != "auto" else "cuda" if torch is not None and torch.cuda.is_available() else "cpu"
@@ -33,7 +33,7 @@ def seed_all(number: int) -> None:
 
 
 class SeedAtImport:
-    """Seeds a framework that is imported after this file, so that the first model follows from the run's seed in any order of imports."""
+    """Seeds a framework when it is imported, so that the first model follows from the run's seed in any order of imports."""
 
     def __init__(self, number: int) -> None:
         self._number, self._names = number, {"numpy", "torch"} - set(sys.modules)

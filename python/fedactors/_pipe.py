@@ -116,8 +116,10 @@ class Pipe:
             left = left[os.write(self._out, left[: 1 << 30]) :]
 
     def _close(self) -> None:
-        os.close(self._in)
-        os.close(self._out)
+        if self._in >= 0:
+            os.close(self._in)
+            os.close(self._out)
+            self._in = self._out = -1
 
     def _listen(self) -> None:
         turn: dict[str, Any] = {}

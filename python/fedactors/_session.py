@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
-from typing import Any
+from typing import Any, Iterator
 
 from ._frameworks import SeedAtImport, seed_all
 from ._pipe import Pipe
@@ -17,7 +17,55 @@ classes: int = start.get("classes", 0)
 targets: int = start.get("targets", 0)
 picture: list[int] | None = start.get("picture")
 centres: int = start.get("centres", 1)
+#: Whether this process may be asked to train for several sites.
+is_shared: bool = centres > 1 and not start.get("is_alone")
+
+#: Which of "settings", "arguments", "site" and "centre" the script has read.
+read: set[str] = set()
+#: `task.state` of the last task in this process.
+state: dict[Any, Any] = {}
+#: Whether FedActors has been told the model.
+is_ready = False
+
+_values = {"settings": start.get("settings") or {}, "site": start.get("site") or "client-0", "centre": start.get("centre", 0)}
 
 if pipe is not None:
     sys.meta_path.insert(0, SeedAtImport(start["seed"]))
     seed_all(start["seed"])
+
+
+def __getattr__(name: str) -> Any:
+    """`settings`, `site` and `centre`. Reading the last two before the first task ties this process to one site."""
+    if name not in _values:
+        raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
+    read.add(name)
+    return _values[name]
+
+
+def enter(text: dict[str, Any]) -> None:
+    """Notes the site that a task or a forked process is for."""
+    _values.update(site=text.get("site") or f"client-{text['centre']}", centre=text["centre"])
+
+
+class Arguments(list):  # type: ignore[type-arg]
+    """`sys.argv`, which notes whether the script has looked beyond its own name."""
+
+    def __getitem__(self, index: Any) -> Any:
+        if index != 0:
+            read.add("arguments")
+        return super().__getitem__(index)
+
+    def __iter__(self) -> Iterator[Any]:
+        read.add("arguments")
+        return super().__iter__()
+
+    def __len__(self) -> int:
+        read.add("arguments")
+        return super().__len__()
+
+    def __contains__(self, value: object) -> bool:
+        read.add("arguments")
+        return super().__contains__(value)
+
+    def __reduce__(self) -> Any:
+        return list, (list(super().__iter__()),)

@@ -61,6 +61,14 @@ internal sealed partial class ConfigSection
     /// <summary>The setting with all that is in it as JSON, for readers of their own; null where it is absent.</summary>
     public string? Json(string name) => Find(name, out _)?.ToCanonicalJson();
 
+    /// <summary>A section with any keys as JSON, with numbers as they are written; null where it is absent.</summary>
+    public string? FreeSection(string name) => Find(name, out var path) switch
+    {
+        null => null,
+        HoconObject map => map.ToJson(),
+        var other => throw Wrong(other, path, "a section in braces", $"{name} {{ gamma = 2 }}"),
+    };
+
     public bool HasList(string name) => Find(name, out _) is HoconArray;
 
     /// <summary>Where the setting's value was written; this section's own place where it is absent.</summary>

@@ -79,7 +79,7 @@ internal static class LocalRound
     /// <param name="change">As long as that, receives the difference; only that of the model counts.</param>
     public static TrainingOutcome Personalise(
         LocalCentre centre, Strategy strategy, TrainingTask task, ModelVector model, float[] change, CancellationToken cancellation) =>
-        strategy.Personalise(new CentreWork(strategy, centre.Trainer, task, model, change, centre.Memory, cancellation));
+        strategy.Personalise(new CentreWork(strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
 
     /// <summary>Whom the task names, or plain training where it names nobody.</summary>
     private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? flaw)

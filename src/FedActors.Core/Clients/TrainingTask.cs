@@ -16,6 +16,12 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     /// <summary>Which order of the examples: trainings of one round with other numbers see other batches.</summary>
     public int Draw { get; init; }
 
+    /// <summary>Where a trainer keeps the site's state from round to round; null if nothing is kept.</summary>
+    internal ICentreMemory? Memory { get; init; }
+
+    /// <summary>Whether this only makes the site's own model. It is no part of a round, so a trainer's state must not change.</summary>
+    internal bool IsPersonalising { get; init; }
+
     /// <summary>What is asked of a region, whose training is one round of its centres; null for a centre.</summary>
     internal RegionTask? Region { get; init; }
 }

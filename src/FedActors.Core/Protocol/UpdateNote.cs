@@ -22,6 +22,12 @@ public sealed record UpdateNote(
     ReceiptSeal? Seal = null,
     SiteScore? Score = null)
 {
+    /// <summary>
+    /// What a site announces if it counts its examples only while it trains. An announcement is an upper bound that the sum leaves
+    /// room for; the weight is the count in the update.
+    /// </summary>
+    internal const long ExamplesOpen = (1 << 20) - 1;
+
     /// <summary>What a region's sum consists of; null for the update of a centre.</summary>
     public RegionShare? Region { get; init; }
 

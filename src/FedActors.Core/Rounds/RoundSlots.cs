@@ -146,7 +146,9 @@ internal sealed class RoundSlots
         // Where privacy rests on a secret draw, nobody may learn who was drawn.
         bool isSecret = plan.Privacy?.Mechanism == PrivacyMechanism.Central;
         string first = declined < 0 ? "" : $" First reason given{(isSecret ? "" : $", by {plan.Slots[declined].Client}")}: {_slots[declined].Detail}";
-        return $"Slots: {string.Join(", ", counts)}.{first}";
+        string late = Array.Exists(_slots, slot => slot.Outcome == SlotOutcome.Straggler)
+            ? " Stragglers had not delivered by the deadline; if training takes longer, raise run.deadline." : "";
+        return $"Slots: {string.Join(", ", counts)}.{late}{first}";
     }
 
     private static string Word(SlotOutcome outcome) => outcome switch

@@ -270,7 +270,10 @@ public sealed record RunOptions
     /// Whether each task says which update of its centre was the last to count: what a centre keeps for itself, a control variate or what compression left
     /// over, is that of this update, whatever became of the answers to later ones. Where updates may count in later rounds, the answers say it.
     /// </summary>
-    public bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse && (Local.Strategy is not null || Local.Compression.ErrorFeedback);
+    public bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse && (Local.Strategy is not null || Local.Compression.ErrorFeedback || SitesKeepState);
+
+    /// <summary>Whether the sites' trainers may keep state from round to round, as scripts do.</summary>
+    internal bool SitesKeepState { get; init; }
 
     /// <summary>Whether the run's machine must know who took part in earlier rounds.</summary>
     public bool KeepsBook => Selection.Learns || TellsLastCounted;

@@ -95,7 +95,7 @@ public sealed class CentreWork
     /// <param name="local">How to train; null as the task says.</param>
     /// <param name="draw">Which order of the examples: trainings with other numbers see other batches. 0 is that of the plain training.</param>
     public TrainingOutcome Train(ReadOnlySpan<float> start, Span<float> change, LocalObjective? objective = null, LocalTraining? local = null, int draw = 0) =>
-        _trainer.Train(Task with { Local = local ?? Task.Local, Objective = objective, Draw = draw }, start, change, _cancellation);
+        _trainer.Train(Task with { Local = local ?? Task.Local, Objective = objective, Draw = draw, Memory = Memory }, start, change, _cancellation);
 }
 
 /// <summary>How much local training is in an update: the sum of the weights with which its gradients enter it, FedNova's |a|.</summary>

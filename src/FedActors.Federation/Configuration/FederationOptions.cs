@@ -3,6 +3,9 @@ namespace FedActors.Federation.Configuration;
 /// <summary>A federated run as its configuration describes it: validated, complete with defaults, free of contradictions.</summary>
 internal sealed record FederationOptions
 {
+    /// <summary>Nodes of earlier releases would ignore <c>model.settings</c>. They do not announce <see cref="ScriptKind"/>.</summary>
+    public const string ProcessKind = "process", ScriptKind = "script-with-settings";
+
     public string Name { get; init; } = "quickstart";
 
     public string Description { get; init; } = "";
@@ -24,6 +27,12 @@ internal sealed record FederationOptions
 
     public TrainerOptions Trainer { get; init; } = new();
 
+    /// <summary>Null if this process trains for all sites.</summary>
+    public LocalSite? Site { get; init; }
+
+    /// <summary>The training settings that the file states, by their names in a task, even if they have their defaults.</summary>
+    public IReadOnlyList<string> StatedTraining { get; init; } = [];
+
     public DataOptions Data { get; init; } = new();
 
     public PartitionOptions Partition { get; init; } = new();
@@ -43,7 +52,7 @@ internal sealed record FederationOptions
     /// <summary>The kind of trainer that the run's tasks need and its nodes have, as they announce it.</summary>
     public string TrainerKind
     {
-        get => field ?? (DrawsUpdates ? "synthetic" : Model.IsOfProcess ? "process" : "managed");
+        get => field ?? (DrawsUpdates ? "synthetic" : !Model.IsOfProcess ? "managed" : Model.HasScriptInputs ? ScriptKind : ProcessKind);
         init;
     }
 

@@ -6,6 +6,8 @@ namespace FedActors.Federation.Configuration;
 /// </summary>
 internal static class FederationReader
 {
+    private static readonly string[] ScriptTraining = ["learning-rate", "epochs", "batch-size"];
+
     public static IReadOnlyList<string> SimulatorSections { get; } = ["cluster", "devices", "network", "membership", "faults", "table"];
 
     /// <summary>Reads a configuration that no one else reads: the simulator's sections are passed over, unknown settings are refused.</summary>
@@ -58,6 +60,7 @@ internal static class FederationReader
             Local = options.Strategy.Create(local) is { TrainsPlainly: true, HasPersonalModels: false } ? local
                 : local with { Strategy = local.Strategy ?? options.Strategy.Terms },
             Population = options.Data.Centres,
+            SitesKeepState = options.Model.IsOfScript,
             ServerSchedule = options.Strategy.Schedule.Over(options.Run.RoundsMax),
             HeartbeatInterval = options.Clients.HeartbeatInterval,
             Privacy = options.Run.Privacy is { } promise ? PrivacySettings.Complete(root.Section("privacy"), promise, options.Run, options.Data.Centres) : null,
@@ -68,6 +71,10 @@ internal static class FederationReader
             Run = isNode
                 ? run with { Rule = null, Privacy = null, Encryption = null, Selection = new() }
                 : RuleSettings.WithQuorum(run, isSet: root.Section("run").HasValue("uploads-min")),
+        };
+        options = isNode || !options.Model.IsOfScript ? options : options with
+        {
+            StatedTraining = [.. ScriptTraining.Where(name => root.HasValue($"training.{name}")).Select(name => name.Replace('-', '_'))],
         };
         Contradictions.Refuse(root, options, isNode);
         options.Run.Validated();

@@ -70,6 +70,12 @@ internal static class HostSettings
             string file = error.Path switch { "node" => "a node's file", "seed-node" => "a seed's file", "akka" => "the file of a seed or node", _ => "operator.conf" };
             throw root.Error(error.Path, $"found a section that has no effect here; it belongs in {file}.");
         }
+        catch (HoconException error) when (error.Path is { } path && root.String("model.kind", "") is "python" or "flower" or "nvflare"
+            && (!path.Contains('.') || path.StartsWith("training.", StringComparison.Ordinal) || path.StartsWith("model.", StringComparison.Ordinal)))
+        {
+            throw root.Error(path, $"{error.Problem} A value for your script belongs in model.settings, for example "
+                + $"model.settings.{path[(path.LastIndexOf('.') + 1)..]}; the script reads it from fedactors.settings.");
+        }
     }
 
     private static string? ValidateEndpoint(string written, int example) => System.Net.IPEndPoint.TryParse(written, out _) && written.Contains(':', StringComparison.Ordinal)

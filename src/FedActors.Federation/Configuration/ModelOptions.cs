@@ -3,6 +3,8 @@ namespace FedActors.Federation.Configuration;
 /// <summary>The model; its inputs and outputs come from the data.</summary>
 internal sealed record ModelOptions
 {
+    public const string NoSettings = "{}";
+
     public Normalisation Normalisation { get; init; }
 
     public int Groups { get; init; } = 4;
@@ -18,6 +20,13 @@ internal sealed record ModelOptions
     public StartingModel? From { get; init; }
 
     public string? Script { get; init; }
+
+    /// <summary>The script's own settings, as a JSON object.</summary>
+    public string Settings { get; init; } = NoSettings;
+
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    public bool HasScriptInputs => Settings != NoSettings || Arguments.Count > 0;
 
     public string? Assembly { get; init; }
 
@@ -84,9 +93,21 @@ internal sealed record TrainerOptions
 {
     public string Python { get; init; } = "python3";
 
+    /// <summary>This site's own settings for the script, as a JSON object. They override the run's.</summary>
+    public string Settings { get; init; } = ModelOptions.NoSettings;
+
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    public long? ExamplesMax { get; init; }
+
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
 
     public long? MemoryBytesMax { get; init; }
 }
+
+/// <summary>The one site that a node trains for.</summary>
+/// <param name="Centre">Its part of the data, from 0.</param>
+/// <param name="IsTrial">Whether the script is started before any run is known.</param>
+internal sealed record LocalSite(int Centre, string? Name, bool IsTrial);
 
 internal enum TrainingDevice { Auto, Cpu, Cuda }

@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using static FedActors.Federation.Configuration.Scopes;
 using static FedActors.Federation.Configuration.SettingType;
 
@@ -29,6 +30,20 @@ internal static class ModelSettings
         Read = (section, name, usual) => section.HasValue(name) ? Path.GetFullPath(Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf(name)), section.RequiredString(name))) : usual,
     };
 
+    /// <summary>A section with any keys, as JSON. Numbers stay as they are written, because Python tells 2 from 2.0.</summary>
+    public static SettingType<string> FreeSection { get; } = new(
+        "section with any keys",
+        (section, name, usual) => section.FreeSection(name) is { } json ? JsonNode.Parse(json)!.ToJsonString() : usual,
+        value => JsonNode.Parse(value),
+        value => value);
+
+    public static SettingScope Script { get; } = When("model.kind = python, flower or nvflare", o => o.Model.IsOfScript);
+
+    private static readonly SettingScope ForScripts = RunOrRegion with
+    {
+        Advice = use => use.Place == SettingPlace.Node ? "A site's own values belong in trainer.settings and trainer.arguments." : null,
+    };
+
     private static readonly SettingType<IReadOnlyList<string>> Layers = Texts.Unless(FlawOf);
 
     // A node needs a first model only for the tensors that are not trained.
@@ -48,6 +63,13 @@ internal static class ModelSettings
         .Set("script", OwnFile, o => o.Script,
             "The Python file that trains, with kind = python or nvflare; the app's pyproject.toml, with flower; the network that PyTorch has saved, with torchscript. Only nodes need it, and runs in one process: seeds take the first model from model.from.").CountsNever()
             .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
+        .Set("settings", FreeSection, o => o.Settings,
+            "Values for the script, with any keys and nesting: it reads them as the dict fedactors.settings. A site's policy may "
+            + "bound them (node.policy.settings).")
+            .In(ForScripts & Script)
+        .Set("arguments", Texts, o => o.Arguments,
+            "The script's command line (sys.argv), such as [\"--epochs\", 2]. A site's policy may bound it (node.policy.arguments).")
+            .In(ForScripts & Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("assembly", OwnFile, o => o.Assembly, "The .dll with your module of TorchSharp, with kind = module. Its code runs with the rights of this program.").CountsNever()
             .In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class,
@@ -103,6 +125,15 @@ internal static class TrainerSettings
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,
             "The command that runs the script of model.kind = python, flower or nvflare, such as that of a virtual environment.")
             .In(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare))
+        .Set("settings", ModelSettings.FreeSection, o => o.Settings,
+            "This site's own values for the script, such as the path of its data. They override those of model.settings.")
+            .In(ModelSettings.Script)
+        .Set("arguments", Texts, o => o.Arguments, "This site's own arguments for the script. They follow those of model.arguments.")
+            .In(Model(ModelKind.Python, ModelKind.Nvflare))
+        .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
+            "The most examples that the script may count in a task (task.count). null: the size of its data, or 1048575 if it "
+            + "counts them itself. A larger bound makes sums coarser.")
+            .In(ModelSettings.Script)
         .Set("silence-max", RunSettings.Wait, o => o.SilenceMax, "A process that neither takes a step nor answers for so long is ended, and its task declined.")
             .In(Process)
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,

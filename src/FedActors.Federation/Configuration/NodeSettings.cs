@@ -22,6 +22,9 @@ internal sealed record NodeOptions
 
     public int? Centre { get; init; }
 
+    /// <summary>The name in the node's certificate; null until the kit is read.</summary>
+    public string? SiteName { get; init; }
+
     public bool TellsExamplesPerClass { get; init; }
 
     public bool ExitWhenRunEnds { get; init; }

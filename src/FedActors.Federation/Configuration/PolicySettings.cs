@@ -60,6 +60,12 @@ internal static class PolicySettings
             (o, v) => o with { Models = [.. v.Where(IsDigest).Select(Sha256Digest.Parse)], Dimensions = [.. v.Select(DimensionOf).OfType<int>()] },
             "Models allowed: by SHA-256 (the run may be joined only at one of them, and is followed from there) or by number of parameters; none allows any. Rule: "
             + "models.")
+        .Set("settings", Texts, o => o.ScriptSettings, (o, v) => o with { ScriptSettings = v },
+            "The model.settings that a run may pass to this site's script. A name, such as loss.gamma, allows numbers, true and false; a "
+            + "text needs name=value, such as \"optimizer=adam\". * stands for any characters. Rule: settings.")
+        .Set("arguments", Texts, o => o.ScriptArguments, (o, v) => o with { ScriptArguments = v },
+            "The model.arguments that a run may pass to this site's script. Each must be listed, apart from numbers after a listed "
+            + "option such as \"--epochs\". * stands for any characters. Rule: arguments.")
         .Set("cohort-min", Whole(1), o => o.CohortMin,
             "The fewest updates among which this node's may be released: of the round's slots, run.uploads-min and the masks' survivors, the least counts. Rule: "
             + "cohort-min.")

@@ -147,7 +147,8 @@ internal sealed class InProcessFederation : IDisposable
     private LocalCentre CentreOf(ClientId client)
     {
         var centre = new LocalCentre(_task.TrainerOf(client)) { Strategies = _options.Strategy.Catalogue };
-        return _task.Strategy.NeedsMemory(_options.Run.Local) ? centre with { Memory = _journal.MemoryOf(client) } : centre;
+        return _task.Strategy.NeedsMemory(_options.Run.Local) || _options.Run.SitesKeepState
+            ? centre with { Memory = _journal.MemoryOf(client) } : centre;
     }
 
     private IInbox<ClientInput> SpawnClient(ClientId id, IInbox<RunInput> aggregator)

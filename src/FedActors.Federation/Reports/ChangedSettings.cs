@@ -11,7 +11,8 @@ internal static class ChangedSettings
     private static readonly JsonSerializerOptions Legible = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     // What a task does not say: how updates are made, weighed and hidden.
-    private static readonly string[] OfRegions = ["strategy.", "compression.", "aggregation.encryption", "privacy.mechanism", "run.examples-max", "run.receipts"];
+    private static readonly string[] OfRegions = ["strategy.", "compression.", "aggregation.encryption", "privacy.mechanism", "run.examples-max", "run.receipts",
+        "model.settings", "model.arguments"];
 
     /// <summary>For example <c>training.learning-rate = 0.1 (here 0.05)</c>. Settings that a run may change on its way are left out.</summary>
     public static string Between(RegisteredRun run, FederationOptions here)

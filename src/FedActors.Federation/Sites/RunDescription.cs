@@ -23,6 +23,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             ModelTerms.Of(options.Model), run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
             run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
         {
+            Script = ScriptInputs.Of(options.Model),
             BestBy = run.Local.Measure?.Name(),
             WantsMetrics = run.Local.WantsMetrics,
         };
@@ -70,6 +71,9 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     /// <summary>Whether a site's script evaluates each round's model on its test data, and reports named metrics.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WantsMetrics { get; init; }
+
+    /// <summary>What the run passes to the site's script; null for nothing.</summary>
+    public ScriptInputs? Script { get; init; }
 
     /// <inheritdoc cref="RunDescription.Violation"/>
     public string? Violation(ClientMessage.TrainTask task)

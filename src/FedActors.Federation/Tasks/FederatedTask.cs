@@ -55,6 +55,9 @@ internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, S
 
     public long ExamplesOf(ClientId client) => Sites.ExamplesOf(client);
 
+    /// <summary>What is known before training, if <see cref="ExamplesOf"/> is only a bound.</summary>
+    public long ExpectedExamplesOf(ClientId client) => Sites is ProcessCentres own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
+
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => Sites.ExamplesPerClassOf(client);
 }
 

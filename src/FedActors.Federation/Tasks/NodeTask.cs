@@ -33,7 +33,8 @@ internal sealed record NodeTask(
         new(trainer, SharedLayout.ModelOf(FederatedTaskFactory.CreateForSeed(options.Federation).Shape)) { ClipNorm = options.Federation.Run.Local.ClipNorm, AddsNoise = trainer is IPrivateTrainer };
 
     /// <exception cref="MalformedInputException">The data are missing, damaged, cannot be divided so, or have no such part.</exception>
-    public static NodeTask Create(NodeOptions options, ClientId client)
+    /// <param name="isTrial">Whether no run is known yet, so that a script may lack settings that it needs.</param>
+    public static NodeTask Create(NodeOptions options, ClientId client, bool isTrial = false)
     {
         FederationOptions federation = options.Federation;
         int parts = federation.Data.Centres;
@@ -47,6 +48,7 @@ internal sealed record NodeTask(
                 + "or name a part in node.centre.");
         }
 
+        federation = federation with { Site = new LocalSite(part, options.SiteName, isTrial) };
         FederatedTask task = FederatedTaskFactory.Create(federation, null, new TrainingSecrets(_ => SystemRandomness.Instance, options.Rules.TellsLosses));
         var centre = new ClientId(part);
         return new NodeTask(task.TrainerOf(centre), SharedLayout.ModelOf(task.Shape), task.ExamplesPerClassOf(centre))

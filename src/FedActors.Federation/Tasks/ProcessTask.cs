@@ -27,6 +27,12 @@ internal static class ProcessTask
             Picture = like?.Picture?.ToArray(),
             Classes = like?.ClassCount ?? 0,
             Targets = like?.TargetCount ?? 0,
+            Settings = SettingsOf(options),
+            Arguments = [.. options.Model.Arguments, .. options.Trainer.Arguments],
+            Centre = options.Site?.Centre ?? 0,
+            Site = options.Site?.Name,
+            IsAlone = options.Site is not null,
+            IsTrial = options.Site?.IsTrial == true,
         };
         if (options.Model.IsBuiltInNetwork)
         {
@@ -39,7 +45,12 @@ internal static class ProcessTask
             return Drawn(options, examples!);
         }
 
-        var processes = new TrainerProcesses(CommandOf(options), start, Math.Min(options.ThreadCount, options.Data.Centres), TimeProvider.System);
+        var processes = new TrainerProcesses(CommandOf(options), start, ProcessesMaxOf(options), TimeProvider.System)
+        {
+            ExamplesMax = options.Model.IsOfScript ? options.Trainer.ExamplesMax : null,
+            Rounds = () => options.Run.RoundsMax,
+            Stated = options.StatedTraining,
+        };
         try
         {
             float[] drawn = processes.TakeFirst();
@@ -130,6 +141,14 @@ internal static class ProcessTask
         }
     }
 
+    // A node's script has one process, so that its variables last from round to round.
+    private static int ProcessesMaxOf(FederationOptions options) =>
+        options is { Site: not null, Model.IsOfScript: true } ? 1 : Math.Min(options.ThreadCount, options.Data.Centres);
+
+    /// <summary>The run's settings, and the site's own over them.</summary>
+    private static JsonElement SettingsOf(FederationOptions options) => JsonElement.Parse(new ConfigSection(
+        HoconDocument.ParseText($"all = {options.Model.Settings}\nall = {options.Trainer.Settings}", "model.settings")).FreeSection("all")!);
+
     private static TrainerCommand CommandOf(FederationOptions options)
     {
         TrainerCommand command = options.Model.Kind switch
@@ -184,7 +203,9 @@ internal sealed class ProcessCentres(TrainerProcesses processes, CentreExamples?
     /// <summary>Measures models on the test examples of all; null where there are none.</summary>
     public IEvaluator? Pooled(int length) => On(-1, examples?.Test, isTraining: false) is { } evaluator ? new ModelPartEvaluator(evaluator, length) : null;
 
-    public long ExamplesOf(ClientId client) => examples?.Train[client.Value].Count ?? processes.Ready.Examples[client.Value];
+    public long ExamplesOf(ClientId client) => processes.ExamplesMax ?? ExpectedExamplesOf(client);
+
+    public long ExpectedExamplesOf(ClientId client) => examples?.Train[client.Value].Count ?? processes.Ready.Examples[client.Value];
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => examples?.Train[client.Value] is { IsClassification: true } own
         ? [.. Enumerable.Range(0, own.ClassCount).Select(label => (long)own.Labels.Count(label))]

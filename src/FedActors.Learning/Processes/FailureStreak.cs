@@ -54,4 +54,7 @@ internal sealed class TrainerException(string message, bool isOver, string? told
 
     /// <summary>What of it may leave the site; null for nothing.</summary>
     public string? Told { get; } = told;
+
+    /// <summary>Whether a script has failed at a trial start after it asked for settings or arguments.</summary>
+    public bool NeedsSettings { get; init; }
 }

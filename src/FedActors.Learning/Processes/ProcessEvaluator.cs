@@ -83,7 +83,7 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         ScoreCounts? scores = null;
         try
         {
-            using TrainerLease lease = processes.Take(examples, CancellationToken.None);
+            using TrainerLease lease = processes.Take(examples, CancellationToken.None, site);
             (TrainerMessage.Evaluated found, float[] answers) =
                 lease.Process.Evaluate(Question(lease, site, isTraining) with { WantsAnswers = wantsAnswers }, model.Span);
             (measured, scores) = (EvaluationOf(found, examples), CountsOf(found, answers, examples ?? Plain));

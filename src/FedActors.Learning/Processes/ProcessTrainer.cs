@@ -5,7 +5,7 @@ namespace FedActors.Learning.Processes;
 /// <summary>Has a trainer process train on the examples of one centre.</summary>
 internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, ExampleSet? examples, TrainingSecrets secrets) : ITrainer
 {
-    public long Examples => examples?.Count ?? processes.Ready.Examples[centre];
+    public long Examples => processes.ExamplesMax ?? examples?.Count ?? processes.Ready.Examples[centre];
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
     {
@@ -18,13 +18,21 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
 
         try
         {
-            using TrainerLease lease = processes.Take(examples, cancellation);
+            using TrainerLease lease = processes.Take(examples, cancellation, centre, trains: true);
+            var state = new TrainerState(task);
             Evaluation? received = task.Local.EvaluateFirst && tells ? ProcessEvaluator.Measure(lease, centre, isTraining: true, examples, model) : null;
             TrainerMessage.Trained trained = lease.Process.Train(MessageOf(task, lease.Set), model, task.Objective?.Anchor, task.Objective?.Correction, update,
-                taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough);
+                taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
+            lease.IsStateless = trained.IsStateless;
             processes.Succeeded();
             cancellation.ThrowIfCancellationRequested();
-            return Checked(what, task.Local, trained, received, model, update);
+            TrainingOutcome outcome = Checked(what, task.Local, trained, received, model, update);
+            if (outcome is TrainingOutcome.Trained)
+            {
+                state.Save();
+            }
+
+            return outcome;
         }
         catch (TrainerException error)
         {
@@ -49,6 +57,9 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
             : !TensorPrimitives.IsFiniteAll<float>(update) ? Diverged("a parameter is no number")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} has used no example. Look at the batches of the script.")
+            : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
+                $"{what} has used more examples than the site announced, so the round's sum has no room for its weight. "
+                + "Set trainer.examples-max to the most that a task can use.")
             : Evaluations.InUnitsOf(examples ?? ProcessEvaluator.Plain, new TrainingOutcome.Trained(trained.Examples, local.GradientOnly ? 0 : trained.Steps, trained.Loss, received)
             {
                 Metrics = metrics?.Select(metric => metric with { IsOfTraining = true }).OrNull(), HasMetricProblem = problem is not null,
@@ -60,6 +71,8 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
     /// <summary>What a process cannot do, as a sentence without its end.</summary>
     private string? FlawOf(TrainingTask task) => task.Local is var local && local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } unknown ? $"it asks for example privacy (training.example-privacy), and of this model the gradients of single examples are not known: {unknown}. Use privacy.mechanism, or another model"
         : local.ExamplePrivacy is not null && task.Objective is not null ? "its strategy adds a term to the loss, which training with example privacy does not know"
+        : local.Strategy?.Name == "perfedavg" && processes.ExamplesMax is not null
+            ? "perfedavg takes its number of steps from the size of the data, which this script counts only while it trains. Use another strategy"
         : local.ClassWeights is not { } weights ? null
         : examples is not null ? ClassWeighting.FlawOf(weights, examples, local)
         : weights.IsBalanced ? "training.class-weights = balanced needs to know the classes, and the script has its own examples. Name a weight for each class" : null;
@@ -79,6 +92,10 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             Set = set,
             Centre = centre,
             Round = task.Round.Value,
+            Rounds = processes.Rounds(),
+            Site = processes.NameOf(centre),
+            Strategy = local.Strategy?.Name,
+            Stated = processes.Stated,
             Seed = new SeededRandom(task.RunSeed + ((ulong)task.Draw << 32), task.Round.Value, task.Client.Value, RandomPurpose.BatchOrder).NextUInt32(),
             Epochs = local.Epochs,
             BatchSize = local.BatchSize,

@@ -31,6 +31,27 @@ public static class TrainerMessage
 
         /// <summary>Values of each example; 0 where they have classes, or there are none.</summary>
         public int Targets { get; init; }
+
+        /// <summary>The script's own settings, as an object; null for none.</summary>
+        public JsonElement? Settings { get; init; }
+
+        /// <summary>The script's command line.</summary>
+        public IReadOnlyList<string>? Arguments { get; init; }
+
+        /// <summary>The centre that the process is started for.</summary>
+        public int Centre { get; init; }
+
+        /// <summary>The name of that centre's site.</summary>
+        public string? Site { get; init; }
+
+        /// <summary>Whether it is a node's process, which serves only that centre.</summary>
+        public bool IsAlone { get; init; }
+
+        /// <summary>Whether no run is known yet, so that settings and arguments may be missing.</summary>
+        public bool IsTrial { get; init; }
+
+        /// <summary>The process id of FedActors.</summary>
+        public int Parent { get; init; }
     }
 
     /// <summary>What a trainer trains.</summary>
@@ -59,6 +80,18 @@ public static class TrainerMessage
 
         /// <summary>The number of an open file that is memory for vectors, if FedActors maps it, too; null where they go through the pipe.</summary>
         public int? SharedFile { get; init; }
+
+        /// <summary>Whether it knows its examples only after training. <see cref="Examples"/> are estimates then.</summary>
+        public bool CountsLater { get; init; }
+
+        /// <summary>Whether a task can leave state in the process, which no other site may then use.</summary>
+        public bool HasState { get; init; }
+
+        /// <summary>Whether it answers <see cref="FrameKind.Fork"/>.</summary>
+        public bool Forks { get; init; }
+
+        /// <summary>Whether it has used <see cref="Start.Site"/> or <see cref="Start.Centre"/>, and so serves no other site.</summary>
+        public bool IsOfSite { get; init; }
     }
 
     /// <summary>One tensor.</summary>
@@ -89,6 +122,18 @@ public static class TrainerMessage
 
         /// <summary>The round.</summary>
         public required int Round { get; init; }
+
+        /// <summary>How many rounds the run has; null if its seeds do not say it.</summary>
+        public int? Rounds { get; init; }
+
+        /// <summary>The name of the centre's site.</summary>
+        public string? Site { get; init; }
+
+        /// <summary>The name of the strategy, if it does more at the site than train.</summary>
+        public string? Strategy { get; init; }
+
+        /// <summary>Which of learning_rate, epochs and batch_size the run has set.</summary>
+        public IReadOnlyList<string>? Stated { get; init; }
 
         /// <summary>What batches and everything else are drawn from: another one for each round, centre and draw.</summary>
         public required uint Seed { get; init; }
@@ -167,6 +212,9 @@ public static class TrainerMessage
 
         /// <summary>Why a metric is left out; null if none is.</summary>
         public string? Problem { get; init; }
+
+        /// <summary>Whether the process holds nothing that the site's next task needs.</summary>
+        public bool IsStateless { get; init; }
     }
 
     /// <summary>A model to be measured; it follows.</summary>
@@ -213,6 +261,14 @@ public static class TrainerMessage
         public bool IsCustom { get; init; }
     }
 
+    /// <summary>Asks for a copy of the process.</summary>
+    /// <param name="Files">Its standard input, output and error.</param>
+    /// <param name="Released">Earlier copies that may be reaped.</param>
+    public sealed record Fork(IReadOnlyList<string> Files, IReadOnlyList<int> Released);
+
+    /// <summary>The copy's process id.</summary>
+    public sealed record Forked(int Id);
+
     /// <summary>Ends a task early.</summary>
     /// <param name="Keep">true: what is done is the task's result. false: nobody wants it any more.</param>
     public sealed record Stop(bool Keep);
@@ -223,5 +279,8 @@ public static class TrainerMessage
         /// <summary>Whether the reason has nothing of the data, so that it may leave the site.</summary>
         [JsonPropertyName("is_tellable")]
         public bool IsShareable { get; init; }
+
+        /// <summary>At a trial start: whether the script had asked for settings or arguments before it failed.</summary>
+        public bool NeedsSettings { get; init; }
     }
 }

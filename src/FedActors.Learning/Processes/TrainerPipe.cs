@@ -183,4 +183,10 @@ public enum FrameKind : uint
 
     /// <summary>To the trainer, before any task: which tensors are trained, and the whole first model. From then on vectors have only these. <see cref="Taken"/> answers it.</summary>
     Part = 12,
+
+    /// <summary>A site's state, as opaque bytes: to the trainer before <see cref="Train"/>, from it before <see cref="Trained"/>.</summary>
+    State = 20,
+
+    /// <summary>To a trainer that forks: make a process for one site. From it: that process's id.</summary>
+    Fork = 21,
 }

@@ -12,7 +12,7 @@ internal sealed class TrainerProcess : IDisposable
 
     private readonly TimeProvider _time;
     private TrainerCommand _command;
-    private readonly Process _process;
+    private readonly ChildProcess _process;
     private readonly TrainerPipe _pipe;
     private readonly TrainerWords _words;
     private readonly SharedVectors? _shared;
@@ -20,17 +20,22 @@ internal sealed class TrainerProcess : IDisposable
     // What it has of the data, those that were needed last at the end, and the numbers that it knows them by.
     private readonly List<(ExampleSet Examples, int Set)> _held = [];
     private readonly Stack<int> _free = new();
+    private readonly ConcurrentQueue<int> _released = new();
+    private TrainerState? _state;
 
     /// <summary>Starts it and has it describe its model.</summary>
+    /// <param name="origin">The process that it is forked from; null starts the command.</param>
     /// <param name="keepsFirst">Whether its first model is wanted.</param>
     /// <exception cref="TrainerException">It does not start, or has nothing to train.</exception>
-    public TrainerProcess(TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time, bool keepsFirst = true)
+    public TrainerProcess(
+        TrainerCommand command, TrainerMessage.Start start, Action<string>? printed, TimeProvider time, bool keepsFirst = true,
+        TrainerProcess? origin = null)
     {
         _command = command with { SilenceMax = command.SilenceMax > StartMin ? command.SilenceMax : StartMin };
         _time = time;
-        _process = Begin(command);
-        _words = new TrainerWords(_process.StandardError, printed, command.Directory);
-        _pipe = new TrainerPipe(_process.StandardOutput.BaseStream, _process.StandardInput.BaseStream);
+        _process = origin?.Fork() ?? new ChildProcess(Begin(command));
+        _words = new TrainerWords(_process.Errors, printed, command.Directory);
+        _pipe = new TrainerPipe(_process.Output, _process.Input);
         try
         {
             (Ready, First) = Ask(FrameKind.Start, JsonSerializer.SerializeToUtf8Bytes(start, TrainerJson.Default.Start), FrameKind.Ready, TrainerJson.Default.Ready, keepsNumbers: keepsFirst);
@@ -53,6 +58,8 @@ internal sealed class TrainerProcess : IDisposable
 
     /// <summary>Whether it was left in the middle of something, so that it is of no use any more.</summary>
     public bool IsBusy { get; private set; }
+
+    public long MemoryOwned => _process.MemoryOwned();
 
     public bool Has(ExampleSet examples) => _held.Exists(held => ReferenceEquals(held.Examples, examples));
 
@@ -111,11 +118,18 @@ internal sealed class TrainerProcess : IDisposable
     /// <param name="progressed">Told now and then how many steps have been taken.</param>
     /// <param name="cancellation">Nobody wants the result any more.</param>
     public TrainerMessage.Trained Train(
-        TrainerMessage.Train task, ReadOnlySpan<float> model, float[]? anchor, float[]? correction, Span<float> result, Action<int> progressed, CancellationToken cancellation, CancellationToken enough)
+        TrainerMessage.Train task, ReadOnlySpan<float> model, float[]? anchor, float[]? correction, Span<float> result, Action<int> progressed, CancellationToken cancellation, CancellationToken enough,
+        TrainerState? state = null)
     {
         using TrainerWatch watch = Watch(cancellation, enough);
         try
         {
+            _state = state;
+            if (Ready.HasState && state?.Before is { } kept)
+            {
+                _pipe.Write(FrameKind.State, "{}"u8.ToArray(), kept);
+            }
+
             _pipe.Write(FrameKind.Train, JsonSerializer.SerializeToUtf8Bytes(task, TrainerJson.Default.Train), model, anchor, correction);
             (TrainerMessage.Trained trained, int floats) = Answer(watch, FrameKind.Trained, TrainerJson.Default.Trained, progressed);
             if (floats != result.Length)
@@ -124,7 +138,7 @@ internal sealed class TrainerProcess : IDisposable
             }
 
             _pipe.ReadFloats(result);
-            IsBusy = false;
+            (IsBusy, _state) = (false, null);
             return trained;
         }
         catch (Exception error) when (error is IOException or JsonException)
@@ -141,10 +155,10 @@ internal sealed class TrainerProcess : IDisposable
     {
         try
         {
-            _process.StandardInput.Close();
+            _process.Input.Close();
             if (!_process.WaitForExit(EndMax))
             {
-                _process.Kill(entireProcessTree: true);
+                _process.Kill();
             }
         }
         catch (Exception error) when (error is IOException or InvalidOperationException or Win32Exception)
@@ -179,6 +193,18 @@ internal sealed class TrainerProcess : IDisposable
             throw new TrainerException($"\"{command}\" cannot be started: {error.Message.TrimEnd('.')}", isOver: true);
         }
     }
+
+    private ForkedProcess Fork() => ForkedProcess.Start(files =>
+    {
+        var released = new List<int>();
+        while (_released.TryDequeue(out int id))
+        {
+            released.Add(id);
+        }
+
+        byte[] text = JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Fork(files, released), TrainerJson.Default.Fork);
+        return Ask(FrameKind.Fork, text, FrameKind.Fork, TrainerJson.Default.Forked).Text.Id;
+    }, _released.Enqueue);
 
     private TrainerWatch Watch(CancellationToken cancellation = default, CancellationToken enough = default)
     {
@@ -215,12 +241,18 @@ internal sealed class TrainerProcess : IDisposable
             {
                 TrainerMessage.Failed failed = JsonSerializer.Deserialize(frame.Text, TrainerJson.Default.Failed)!;
                 IsBusy = false;
-                throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null);
+                throw new TrainerException(failed.Reason, isOver: false, failed.IsShareable ? failed.Reason : null) { NeedsSettings = failed.NeedsSettings };
             }
 
             if (frame.Kind == wanted)
             {
                 return (JsonSerializer.Deserialize(frame.Text, type)!, frame.Floats);
+            }
+
+            if (frame.Kind == FrameKind.State && _state is not null)
+            {
+                _pipe.ReadFloats(_state.After = new float[frame.Floats]);
+                continue;
             }
 
             if (frame.Kind != FrameKind.Progress)
@@ -245,7 +277,7 @@ internal sealed class TrainerProcess : IDisposable
         string? reason = watch.Reason is { } ended ? $"was ended: {ended}" : null;
         if (reason is null && !_process.WaitForExit(error is EndOfStreamException ? ExitMax : EndMax))
         {
-            _process.Kill(entireProcessTree: true);
+            _process.Kill();
             reason = $"was ended: {(error is EndOfStreamException ? "it closed its output" : error.Message)}";
         }
 

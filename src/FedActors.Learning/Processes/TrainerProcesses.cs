@@ -1,8 +1,9 @@
 namespace FedActors.Learning.Processes;
 
 /// <summary>
-/// The trainer processes of one run at one site. Each is used from task to task; one that breaks costs its task, and the next task gets another. Any of them can serve any centre:
-/// examples are sent to a process when it first needs them, over the pipe, so that no second copy of a site's data lies in a file.
+/// The trainer processes of one run. Each is used from task to task; one that breaks costs its task, and the next task gets another.
+/// Examples are sent to a process when it first needs them, so that no second copy of a site's data lies in a file. A script can keep
+/// state in its variables, so a process in which a simulated site has left any serves no other site.
 /// </summary>
 internal sealed class TrainerProcesses : IDisposable
 {
@@ -14,12 +15,18 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _places;
     private readonly List<TrainerProcess> _resting = [];
+    private readonly Dictionary<int, (TrainerProcess Process, long Bytes)> _own = [];
+    private readonly ConcurrentDictionary<int, SemaphoreSlim> _turns = new();
+    private readonly Lock _forking = new();
     private readonly long _examplesBytesMax;
     private readonly ModelShape? _whole;
     private readonly HashSet<string> _warned = [];
     private readonly FailureStreak _failures;
     private float[] _first;
     private ModelPart? _part;
+
+    // The process that the others are forked from. It never trains.
+    private TrainerProcess? _origin;
     private int _started;
     private bool _isOver;
 
@@ -27,7 +34,7 @@ internal sealed class TrainerProcesses : IDisposable
     /// <exception cref="MalformedInputException">The process does not start, or has nothing to train.</exception>
     public TrainerProcesses(TrainerCommand command, TrainerMessage.Start start, int processesMax, TimeProvider time)
     {
-        (_command, _start, _time, _failures) = (command, start, time, new FailureStreak(time));
+        (_command, _start, _time, _failures) = (command, start with { Parent = Environment.ProcessId }, time, new FailureStreak(time));
         _places = new SemaphoreSlim(processesMax, processesMax);
 
         // All processes together may come to hold every centre's, so that this bound has to be far below that of a single one.
@@ -36,14 +43,26 @@ internal sealed class TrainerProcesses : IDisposable
         {
             TrainerProcess first = Begin();
             (Ready, _first, first.First) = (first.Ready, first.First, []);
-            _resting.Add(first);
+            if (SeparatesSites && Ready.Forks)
+            {
+                _origin = first;
+            }
+            else if (SeparatesSites && Ready.IsOfSite)
+            {
+                _own[start.Centre] = (first, 0);
+            }
+            else
+            {
+                _resting.Add(first);
+            }
+
             _whole = ModelDescription.ShapeOf(Ready);
         }
         catch (TrainerException error)
         {
             Dispose();
             string advice = error.Message.Contains("No module named", StringComparison.Ordinal) ? " Install it there, or name the Python that has it in trainer.python." : "";
-            throw new MalformedInputException($"{command}", $"{error.Message}.{advice}");
+            throw new MalformedInputException($"{command}", $"{error.Message}.{advice}") { Data = { [typeof(TrainerProcesses)] = error } };
         }
 
         if (ModelDescription.Validate(Ready, _first, start) is { } flaw)
@@ -58,6 +77,20 @@ internal sealed class TrainerProcesses : IDisposable
     public ModelShape Shape => _part?.Shape ?? _whole!;
 
     public int Centres => _start.Centres;
+
+    /// <summary>The most examples that a task may count, if that is not the size of the site's data; else null.</summary>
+    public long? ExamplesMax { get => field ?? (Ready.CountsLater ? Core.Protocol.UpdateNote.ExamplesOpen : null); init; }
+
+    /// <summary>How many rounds the run has; null if that is not known.</summary>
+    public Func<int?> Rounds { get; set; } = () => null;
+
+    /// <inheritdoc cref="TrainerMessage.Train.Stated"/>
+    public IReadOnlyList<string> Stated { get; init; } = [];
+
+    /// <summary>The process that was started first, before any work is given out.</summary>
+    private TrainerProcess First => _origin ?? _resting.LastOrDefault() ?? _own[_start.Centre].Process;
+
+    private bool SeparatesSites => Ready.HasState && _start is { IsAlone: false, Centres: > 1 };
 
     public TrainerOutput Output { get; } = new();
 
@@ -77,7 +110,7 @@ internal sealed class TrainerProcesses : IDisposable
     {
         try
         {
-            Ready = Ready with { ExamplePrivacyFlaw = _resting[^1].TrainOnly(part).ExamplePrivacyFlaw };
+            Ready = Ready with { ExamplePrivacyFlaw = First.TrainOnly(part).ExamplePrivacyFlaw };
             _part = part;
         }
         catch (TrainerException error)
@@ -85,6 +118,8 @@ internal sealed class TrainerProcesses : IDisposable
             throw new MalformedInputException($"{_command}", $"{error.Message.TrimEnd('.')}.");
         }
     }
+
+    public string NameOf(int centre) => (_start.IsAlone ? _start.Site : null) ?? $"{new ClientId(centre)}";
 
     /// <summary>Logs a problem with metrics at this site, once for each text.</summary>
     /// <param name="toOutput">Whether it goes with the trainer's output if no node takes it, because no result will carry it.</param>
@@ -124,34 +159,52 @@ internal sealed class TrainerProcesses : IDisposable
     /// <summary>A process for one piece of work, which has the examples.</summary>
     /// <param name="examples">What it needs; null where it has its own.</param>
     /// <param name="cancellation">Ends the waiting for a process that is free.</param>
+    /// <param name="centre">Whose work it is; negative for nobody's.</param>
+    /// <param name="trains">Whether the work may leave state in the process.</param>
     /// <exception cref="TrainerException">None can be started.</exception>
-    internal TrainerLease Take(ExampleSet? examples, CancellationToken cancellation)
+    internal TrainerLease Take(ExampleSet? examples, CancellationToken cancellation, int centre = -1, bool trains = false)
     {
-        _places.Wait(cancellation);
-        TrainerProcess? process = null;
+        int? site = !SeparatesSites ? null : centre >= 0 ? centre : Ready.IsOfSite ? _start.Centre : null;
+        SemaphoreSlim? turn = site is { } number ? _turns.GetOrAdd(number, _ => new SemaphoreSlim(1, 1)) : null;
+        turn?.Wait(cancellation);
+        (TrainerProcess? process, bool hasPlace) = (null, false);
         try
         {
+            _places.Wait(cancellation);
+            hasPlace = true;
+            bool isOwn = false;
             lock (_resting)
             {
                 ObjectDisposedException.ThrowIf(_isOver, this);
-
-                // Who has the examples already need not get them again, and the others need not hold them.
-                process = _resting.Find(each => examples is null || each.Has(examples)) ?? _resting.LastOrDefault();
-                _resting.Remove(process!);
+                if (site is not null && _own.Remove(site.Value, out (TrainerProcess Process, long Bytes) own))
+                {
+                    (process, isOwn) = (own.Process, true);
+                }
+                else if (site is null || !(Ready.IsOfSite || (trains && Ready.Forks)))
+                {
+                    // Who has the examples already need not get them again, and the others need not hold them.
+                    process = _resting.Find(each => examples is null || each.Has(examples)) ?? _resting.LastOrDefault();
+                    _resting.Remove(process!);
+                }
             }
 
             if (process is null)
             {
                 _failures.Check();
-                process = Begin();
+                RequireRoom();
+                process = SeparatesSites && Ready.Forks ? Fork(site) : Begin(site);
             }
 
-            return new TrainerLease(this, process, examples is null ? 0 : process.SetOf(examples, _examplesBytesMax));
+            return new TrainerLease(this, process, examples is null ? 0 : process.SetOf(examples, _examplesBytesMax))
+            {
+                Site = site, IsOwn = isOwn || (site is not null && Ready.IsOfSite), Trains = trains,
+            };
         }
         catch
         {
             process?.Dispose();
-            _places.Release();
+            _ = hasPlace ? _places.Release() : 0;
+            turn?.Release();
             throw;
         }
     }
@@ -178,12 +231,22 @@ internal sealed class TrainerProcesses : IDisposable
         Output.AllowRepeats();
     }
 
-    internal void Return(TrainerProcess process, bool isOver)
+    internal void Return(TrainerLease lease)
     {
+        TrainerProcess process = lease.Process;
+        bool hasTrained = lease is { Site: not null, Trains: true }, isKept = lease.IsOwn || (hasTrained && !lease.IsStateless);
+
+        // A new fork costs little, and cannot have state that the trainer has overlooked.
+        bool isOver = process.IsBusy || (hasTrained && !isKept && Ready.Forks);
+        long bytes = isKept && !isOver ? process.MemoryOwned : 0;
         lock (_resting)
         {
             isOver |= _isOver;
-            if (!isOver)
+            if (!isOver && isKept)
+            {
+                _own[lease.Site!.Value] = (process, bytes);
+            }
+            else if (!isOver)
             {
                 _resting.Add(process);
             }
@@ -195,6 +258,7 @@ internal sealed class TrainerProcesses : IDisposable
         }
 
         _places.Release();
+        _ = lease.Site is { } site ? _turns[site].Release() : 0;
     }
 
     /// <summary>Ends all processes that rest, and the others after what they have in hand.</summary>
@@ -204,20 +268,59 @@ internal sealed class TrainerProcesses : IDisposable
         lock (_resting)
         {
             _isOver = true;
-            resting = [.. _resting];
+            resting = [.. _resting, .. _own.Values.Select(own => own.Process)];
             _resting.Clear();
+            _own.Clear();
         }
 
         foreach (TrainerProcess process in resting)
         {
             process.Dispose();
         }
+
+        lock (_forking)
+        {
+            _origin?.Dispose();
+            _origin = null;
+        }
     }
 
-    private TrainerProcess Begin()
+    /// <summary>Ending a site's process to make room would lose its state, and results would depend on the machine.</summary>
+    private void RequireRoom()
+    {
+        lock (_resting)
+        {
+            if (_own.Values.Sum(own => own.Bytes) is var held && held > _command.MemoryBytesMax)
+            {
+                string flaw = $"the processes of {_own.Count} simulated sites hold {held >> 20} MB, more than trainer.memory-max. A site keeps "
+                    + "its process if the script changes something that it made before its loop, such as an optimizer. Make that inside "
+                    + "the loop, or keep it in task.state";
+                throw new TrainerException(flaw, isOver: false, told: flaw);
+            }
+        }
+    }
+
+    private TrainerProcess Fork(int? site)
+    {
+        lock (_forking)
+        {
+            ObjectDisposedException.ThrowIf(_isOver, this);
+            if (_origin is { IsBusy: true })
+            {
+                _origin.Dispose();
+                _origin = null;
+            }
+
+            _origin ??= Begin();
+            return Begin(site, _origin.Ready.Forks ? _origin : null);
+        }
+    }
+
+    private TrainerProcess Begin(int? site = null, TrainerProcess? origin = null)
     {
         int number = Interlocked.Increment(ref _started);
-        var process = new TrainerProcess(_command, _start, line => Output.Say(number, line), _time, keepsFirst: _whole is null);
+        TrainerMessage.Start start = _start with { Centre = site ?? _start.Centre, Site = NameOf(site ?? _start.Centre), IsTrial = _start.IsTrial && _whole is null };
+        var process = new TrainerProcess(_command, start, line => Output.Say(number, line), _time, keepsFirst: _whole is null, origin);
         try
         {
             if (_whole is { } known && ModelDescription.ShapeOf(process.Ready) is var found && !found.Equals(known))
@@ -226,7 +329,7 @@ internal sealed class TrainerProcesses : IDisposable
                 throw new TrainerException(flaw, isOver: true, told: flaw);
             }
 
-            if (_part is { } part)
+            if (origin is null && _part is { } part)
             {
                 process.TrainOnly(part);
             }
@@ -250,5 +353,16 @@ internal sealed class TrainerLease(TrainerProcesses owner, TrainerProcess proces
     /// <summary>The number of the examples that were asked for; 0 for its own.</summary>
     public int Set => set;
 
-    public void Dispose() => owner.Return(process, isOver: process.IsBusy);
+    /// <summary>The site that it works for; null if sites need not be separated.</summary>
+    public int? Site { get; init; }
+
+    /// <summary>Whether the process belonged to that site before.</summary>
+    public bool IsOwn { get; init; }
+
+    public bool Trains { get; init; }
+
+    /// <summary>Whether the trainer has said that the task left nothing in the process.</summary>
+    public bool IsStateless { get; set; }
+
+    public void Dispose() => owner.Return(this);
 }

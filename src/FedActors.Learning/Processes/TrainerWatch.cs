@@ -1,5 +1,3 @@
-using System.Diagnostics;
-
 namespace FedActors.Learning.Processes;
 
 /// <summary>
@@ -12,7 +10,7 @@ internal sealed class TrainerWatch : IDisposable
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(100), Grace = TimeSpan.FromMilliseconds(500);
 
     private readonly Lock _gate = new();
-    private readonly Process _process;
+    private readonly ChildProcess _process;
     private readonly TrainerPipe _pipe;
     private readonly TrainerCommand _command;
     private readonly CancellationToken _cancellation, _enough;
@@ -23,7 +21,7 @@ internal sealed class TrainerWatch : IDisposable
     private long? _cancelled;
     private bool _hasEnough, _isOver;
 
-    public TrainerWatch(Process process, TrainerPipe pipe, TrainerCommand command, TimeProvider time, CancellationToken cancellation = default, CancellationToken enough = default)
+    public TrainerWatch(ChildProcess process, TrainerPipe pipe, TrainerCommand command, TimeProvider time, CancellationToken cancellation = default, CancellationToken enough = default)
     {
         (_process, _pipe, _command, _time, _cancellation, _enough) = (process, pipe, command, time, cancellation, enough);
         _heard = time.GetTimestamp();
@@ -64,7 +62,7 @@ internal sealed class TrainerWatch : IDisposable
             if (Validate() is { } flaw)
             {
                 Reason = flaw;
-                _process.Kill(entireProcessTree: true);
+                _process.Kill();
             }
         }
         catch (Exception error) when (error is InvalidOperationException or IOException or System.ComponentModel.Win32Exception)
@@ -102,20 +100,8 @@ internal sealed class TrainerWatch : IDisposable
             return $"it said nothing for {_command.SilenceMax.TotalSeconds:0.#} s (trainer.silence-max)";
         }
 
-        long held = MemoryHeld();
+        long held = _process.MemoryHeld();
         return held > _command.MemoryBytesMax ? $"it held {held >> 20} MB of memory; {_command.MemoryBytesMax >> 20} MB are allowed (trainer.memory-max)" : null;
-    }
-
-    /// <summary>Bytes of memory. On Linux .NET would read a file for each thread of the process, and nobody asks for those.</summary>
-    private long MemoryHeld()
-    {
-        if (OperatingSystem.IsLinux())
-        {
-            return long.Parse(File.ReadAllText($"/proc/{_process.Id}/statm").Split(' ')[1]) * Environment.SystemPageSize;
-        }
-
-        _process.Refresh();
-        return _process.WorkingSet64;
     }
 
     private void Tell(bool keep) => _pipe.TryWrite(FrameKind.Stop, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Stop(keep), TrainerJson.Default.Stop));

@@ -60,6 +60,8 @@ internal sealed partial class TrainerWords
             // The process is gone, and so is what it wanted to say.
         }
 
+        source.Dispose();
+
         if (line.Length > 0)
         {
             Take(line, printed);
@@ -107,6 +109,8 @@ internal sealed partial class TrainerWords
 [JsonSerializable(typeof(TrainerMessage.Trained))]
 [JsonSerializable(typeof(TrainerMessage.Evaluate))]
 [JsonSerializable(typeof(TrainerMessage.Evaluated))]
+[JsonSerializable(typeof(TrainerMessage.Fork))]
+[JsonSerializable(typeof(TrainerMessage.Forked))]
 [JsonSerializable(typeof(TrainerMessage.Stop))]
 [JsonSerializable(typeof(TrainerMessage.Failed))]
 internal sealed partial class TrainerJson : JsonSerializerContext

@@ -46,7 +46,8 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
 
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
             ? new PolicyRefusal("example-privacy", $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max demands")
-            : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, NodeHost.OpenMemory(options, log));
+            : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, NodeHost.OpenMemory(options, log))
+                ?? (options.Federation.Model.IsOfScript ? description.Method.Script?.Judge(policy, run) : null);
     }
 
     /// <param name="ofRows">Why the filter fails. It depends on rows, so a site that approves by hand says it only after the approval.</param>

@@ -20,6 +20,8 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     {
         Federation = options.Federation with
         {
+            Model = description is null || !options.Federation.Model.IsOfScript ? options.Federation.Model
+                : ScriptInputs.Over(description.Method.Script, options.Federation.Model),
             Data = Data?.Rows?.Data ?? (options.Federation.Data is var own && description?.Data is { } asked
                 ? own with
                 {

@@ -3,21 +3,20 @@ namespace FedActors.Node.Exit;
 /// <summary>The gate of a node that needs no schema: it dials at once, and examines whichever run the seed welcomes it to.</summary>
 /// <param name="rereads">Whether the gate closes when the next run comes, so that the node reads its data again.</param>
 /// <param name="ended">Told if a run ends while the site stays out of it.</param>
-internal sealed class EveryRunGate(RunAdmission admission, SiteExit exit, bool rereads, Action<RunBrief> ended) : RunGate
+/// <param name="started">The model with which a script was started; null if no script trains.</param>
+internal sealed class EveryRunGate(
+    RunAdmission admission, SiteExit exit, bool rereads, Action<RunBrief> ended, ModelOptions? started = null) : RunGate
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), DialAgain = TimeSpan.FromSeconds(5);
 
     private SiteRun? _examined;
 
+    /// <summary>Whether the gate has closed because the run passes other settings or arguments than the script was started with.</summary>
+    public bool NeedsOtherScript { get; private set; }
+
     public override async Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation)
     {
         exit.Welcomer = seed;
-        if (rereads && Part is { } served && served.Run != terms.RunId)
-        {
-            Close();
-            return false;
-        }
-
         RunDescription? description = terms.Description is null ? null
             : _examined?.DescriptionDigest == terms.Description ? _examined.Description
             : (await exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, cancellation))?.Description;
@@ -25,6 +24,14 @@ internal sealed class EveryRunGate(RunAdmission admission, SiteExit exit, bool r
         {
             // The run has changed since the welcome, or no seed answers.
             _examined = null;
+            return false;
+        }
+
+        NeedsOtherScript = started is not null && description is not null && ScriptInputs.Over(description.Method.Script, started) is var asked
+            && (asked.Settings != started.Settings || !asked.Arguments.SequenceEqual(started.Arguments));
+        if (NeedsOtherScript || (rereads && Part is { } served && served.Run != terms.RunId))
+        {
+            Close();
             return false;
         }
 

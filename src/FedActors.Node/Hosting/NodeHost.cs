@@ -43,6 +43,7 @@ internal sealed class NodeHost : IAsyncDisposable
         if ((_processes = task.Processes) is { } processes)
         {
             processes.Output.Heard = line => log.Say(LogLevel.Info, "trainer", line);
+            processes.Rounds = () => gate.Part?.Description?.Method.Rounds;
             processes.Progressed = far => log.Say(LogLevel.Info, "training", far);
             processes.Troubled = why => log.Say(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         }
@@ -282,8 +283,11 @@ internal sealed class NodeHost : IAsyncDisposable
     private static Capabilities Claims(NodeOptions options, NodeTask task)
     {
         long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        string kind = options.Federation.TrainerKind;
+        string[] kinds = kind is not (FederationOptions.ProcessKind or FederationOptions.ScriptKind) ? [kind]
+            : options.Federation.Model.IsOfScript ? [FederationOptions.ProcessKind, FederationOptions.ScriptKind] : [FederationOptions.ProcessKind];
         return new Capabilities(
-            options.Federation.ThreadCount, memory, [options.Federation.TrainerKind], options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null)
+            options.Federation.ThreadCount, memory, kinds, options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax ? task.ExamplesPerClass : null)
         {
             MasksMetrics = true,
         };

@@ -1,3 +1,5 @@
+using FedActors.Learning.Processes;
+
 namespace FedActors.Node.Hosting;
 
 /// <summary><c>fedactors node</c>: from the command line to the exit code.</summary>
@@ -74,6 +76,7 @@ internal static class NodeProgram
             throw new MalformedInputException(options.Kit, $"this is the kit of {kit.Identity}, not of a node. Name a node's kit in node.kit.");
         }
 
+        options = options with { SiteName = kit.Identity.Name };
         using var state = StateDirectory.Take(options.State, "node.state");
         contact ??= new SeedContact();
         using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
@@ -88,7 +91,7 @@ internal static class NodeProgram
         }
 
         bool followsSchema = options.DataSets.Count > 0 || (trainer is null && RunData.FollowsSchema(options));
-        NodeTask? task = followsSchema ? null : trainer is not null ? NodeTask.Of(options, trainer) : NodeTask.Create(options, number);
+        NodeTask? task = followsSchema ? null : trainer is not null ? NodeTask.Of(options, trainer) : TryStart(options, number, log);
         if (followsSchema)
         {
             CheckData(options, log, hasTrainer: trainer is not null);
@@ -116,6 +119,20 @@ internal static class NodeProgram
         {
             link?.DisposeAsync().AsTask().GetAwaiter().GetResult();
             cluster?.DisposeAsync().AsTask().GetAwaiter().GetResult();
+        }
+    }
+
+    /// <summary>Prepares the node's own work before any run is known; null if its script cannot start without a run's settings.</summary>
+    private static NodeTask? TryStart(NodeOptions options, ClientId number, HostLog log)
+    {
+        try
+        {
+            return NodeTask.Create(options, number, isTrial: true);
+        }
+        catch (MalformedInputException error) when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
+        {
+            log.Say(LogLevel.Info, "trainer", $"the script is started when a run has sent its settings and arguments. Without them: {cause.Message}");
+            return null;
         }
     }
 

@@ -1,10 +1,12 @@
+using FedActors.Learning.Processes;
+
 namespace FedActors.Node.Hosting;
 
 /// <summary>
 /// A node with tables or pictures of its own, from run to run: it decides on the run, describes its data, takes part in adding up columns, and trains
 /// on rows that are read as the run's schema says. Seeds of the first release know none of this: there it trains on its columns by position.
 /// </summary>
-internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITrainer? trainer)
+internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITrainer? trainer, bool hasServed = false)
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10), MisfitPatience = TimeSpan.FromSeconds(3);
 
@@ -16,7 +18,7 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
     private readonly StopRequest _stop = node.Stop;
     private SiteRun? _described, _withoutSums;
     private Rehearsal? _rehearsal;
-    private bool _hasSummed, _hasServed, _hasDeclined;
+    private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
     private (SiteRun Part, string Flaw, long At)? _misfit;
     private (SiteRun? Part, ScoreCounts? Scores) _judged;
     private int _judgedIn;
@@ -237,8 +239,12 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
     /// <summary>A node whose own file fits no run ends. One that has served, or whose data the run has chosen, stays for the next run.</summary>
     private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
     {
-        string flaw = LocalSchema.WhyMisfit(brief.Schema, part, error);
-        if (!_hasServed && node.Options.DataSets.Count == 0 && part.Description?.Data.IsEmpty != false && part.Approval is null)
+        FederationOptions own = node.Options.Federation;
+        bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
+        bool isOfScript = own.Model.IsOfScript && (part.Data is { Rows: null, Pictures: null } || error.Data.Contains(typeof(TrainerProcesses)));
+        string flaw = isOfScript ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
+            : LocalSchema.WhyMisfit(brief.Schema, part, error);
+        if (!_hasServed && !hasInputs && !(isOfScript && own.Data.Source == DataSource.None) && node.Options.DataSets.Count == 0 && part.Description?.Data.IsEmpty != false && part.Approval is null)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);
             string fix = part.Data?.Pictures is null ? "the file or data.csv" : "them or data.pictures";

@@ -13,9 +13,16 @@ internal static class SessionFollower
         for (NodeTask task = first; ; task = NodeTask.Create(node.Options, node.Kit.Identity.Client!.Value))
         {
             var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first) };
-            if (NodeHost.RunOnce(node, task, new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted), run).Exit is { } exit)
+            var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, trainer is null && own.Model.IsOfScript ? own.Model : null);
+            if (NodeHost.RunOnce(node, task, gate, run).Exit is { } exit)
             {
                 return exit;
+            }
+
+            if (gate.NeedsOtherScript)
+            {
+                // From now on the script is started only after the site has accepted a run.
+                return new RunFollower(node, admission, trainer, hasServed: run.HasServed || gate.Part is not null).Run();
             }
         }
     }

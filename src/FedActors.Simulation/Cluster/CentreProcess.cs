@@ -65,7 +65,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     /// <summary>Whether the next update is to claim a thousand times its examples.</summary>
     public bool ForgeNext { get; set; }
 
-    private bool Remembers => _cluster.Task.Strategy.NeedsMemory(_cluster.Options.Run.Local);
+    private bool Remembers => _cluster.Task.Strategy.NeedsMemory(_cluster.Options.Run.Local) || _cluster.Options.Run.SitesKeepState;
 
     /// <summary>Looks for the leader, or has found it from the beginning.</summary>
     public void Connect(CentreSession? session)
@@ -135,7 +135,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     {
         _training?.Cancel();
         _training = new Training(this, key, task, model, replyTo);
-        _training.Begin(_device.DurationOf(task.Local, _cluster.Task.ExamplesOf(Client), _cluster.Options.Devices, _random));
+        _training.Begin(_device.DurationOf(task.Local, _cluster.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random));
     }
 
     public void Finish(TaskKey key)
@@ -171,7 +171,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
             return;
         }
 
-        TimeSpan expected = _device.DurationOf(task.Local, _cluster.Task.ExamplesOf(Client), _cluster.Options.Devices, _random)
+        TimeSpan expected = _device.DurationOf(task.Local, _cluster.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random)
             + _device.DownloadOf(_cluster.Task.ModelBytes) + _device.UploadOf((long)(_cluster.Task.ModelBytes * task.Local.Compression.BitsPerValue / 32));
         _cluster.Loop.After(expected * (1.2 * _random.NextDouble()), () =>
         {
@@ -254,7 +254,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
                 return;
             }
 
-            int steps = task.Local.StepsOn(centre._cluster.Task.ExamplesOf(centre.Client));
+            int steps = task.Local.StepsOn(centre._cluster.Task.ExpectedExamplesOf(centre.Client));
             double now = centre._cluster.Loop.Microseconds - _beganAt, perStep = _duration.TotalMicroseconds / steps;
             int done = (int)Math.Clamp(now / perStep, 1, steps);
             _job?.Cancel();

@@ -87,6 +87,9 @@ internal sealed record ClusterTask
 
     public required Func<ClientId, long> ExamplesOf { get; init; }
 
+    /// <summary>The examples that decide how long a task takes. They differ from the announced ones if those are only a bound.</summary>
+    internal Func<ClientId, long> ExpectedExamplesOf { get => field ?? ExamplesOf; init; }
+
     public required Func<ClientId, ITrainer> TrainerOf { get; init; }
 
     /// <summary>A trainer of the same centre whose examples have wrong answers, for attacks; null where nothing is trained.</summary>

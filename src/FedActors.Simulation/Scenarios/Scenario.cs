@@ -14,6 +14,7 @@ internal sealed class Scenario
         {
             Centres = task.Centres,
             ExamplesOf = task.ExamplesOf,
+            ExpectedExamplesOf = task.ExpectedExamplesOf,
             TrainerOf = task.TrainerOf,
             MisledTrainerOf = options.DrawsUpdates ? null : task.MisledTrainerOf,
             InitialModel = task.InitialModel,

@@ -88,7 +88,7 @@ public sealed class ProcessTaskTests : IDisposable
                     open("{{changed}}", "w").close()
                     os._exit(1)
                 task.note(0.5)
-            """, out _, out FederatedTask task);
+            """, out _, out FederatedTask task, "data.centres = 1, run.cohort = 1");
 
         Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 1));
         Assert.Contains("has other parameters than when the run began: w[2] in the place of w[1]", Assert.IsType<TrainingOutcome.Failed>(Train(task, round: 2)).Reason);
@@ -151,12 +151,13 @@ public sealed class ProcessTaskTests : IDisposable
         Assert.Equal(3, task.EvaluatorOf(new ClientId(1))!.Score(task.InitialModel.Memory)!.Examples);
     }
 
-    /// <summary>The script tells as its loss how many rows it holds. 128 MB leave 32 MB for examples, and those of a centre are 4 MB.</summary>
+    /// <summary>The script tells as its loss how many rows it holds; with a thread it cannot be forked for each task. 128 MB leave 32 MB for examples, and those of a centre are 4 MB.</summary>
     [Fact]
     public void A_process_forgets_the_examples_of_centres_that_it_has_not_trained_for_lately()
     {
         const string Counting = """
-            import array, fedactors
+            import array, fedactors, threading
+            threading.Thread(target=threading.Event().wait, daemon=True).start()
             model = {"w": array.array("f", [0.0])}
             tasks = fedactors.tasks(model, predict=lambda x: [[0.5, 0.5]] * len(x))
             for task in tasks:

@@ -1,0 +1,116 @@
+using System.Diagnostics;
+using System.IO.Pipes;
+
+namespace FedActors.Learning.Processes;
+
+/// <summary>The operating system's side of a trainer process that this process has started.</summary>
+internal class ChildProcess(Process process, Stream input, Stream output, StreamReader errors) : IDisposable
+{
+    public ChildProcess(Process started)
+        : this(started, started.StandardInput.BaseStream, started.StandardOutput.BaseStream, started.StandardError)
+    {
+    }
+
+    public int Id { get; } = process.Id;
+
+    public Stream Input => input;
+
+    public Stream Output => output;
+
+    public StreamReader Errors => errors;
+
+    public virtual bool HasExited => process.HasExited;
+
+    /// <summary>128 and the signal's number if a signal ended it.</summary>
+    public virtual int ExitCode => process.ExitCode;
+
+    public virtual bool WaitForExit(TimeSpan timeout) => process.WaitForExit(timeout);
+
+    public void Kill() => process.Kill(entireProcessTree: true);
+
+    /// <summary>Resident bytes. On Linux .NET would read a file for each thread of the process.</summary>
+    public long MemoryHeld()
+    {
+        if (OperatingSystem.IsLinux())
+        {
+            return long.Parse(File.ReadAllText($"/proc/{Id}/statm").Split(' ')[1]) * Environment.SystemPageSize;
+        }
+
+        process.Refresh();
+        return process.WorkingSet64;
+    }
+
+    /// <summary>Resident bytes that no other process shares; 0 if it has ended.</summary>
+    public long MemoryOwned()
+    {
+        try
+        {
+            return !OperatingSystem.IsLinux() ? MemoryHeld() : File.ReadLines($"/proc/{Id}/smaps_rollup")
+                .Where(line => line.StartsWith("Private_Dirty:", StringComparison.Ordinal))
+                .Sum(line => long.Parse(line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[1]) << 10);
+        }
+        catch (Exception error) when (error is IOException or InvalidOperationException)
+        {
+            return 0;
+        }
+    }
+
+    public virtual void Dispose() => process.Dispose();
+}
+
+/// <summary>A trainer process that another trainer has forked, on Linux. Its parent does not reap it before it is released.</summary>
+internal sealed class ForkedProcess(Process process, Stream input, Stream output, StreamReader errors, Action<int> released)
+    : ChildProcess(process, input, output, errors)
+{
+    // Fields of /proc/PID/stat after the name (proc(5)).
+    private const int WaitStatus = 49, Killed = 9;
+
+    public override bool HasExited => Status() is null or ["Z" or "X", ..];
+
+    // If it has vanished, its parent has ended, and that kills it.
+    public override int ExitCode => (Status() is { Length: > WaitStatus } fields ? int.Parse(fields[WaitStatus]) : Killed) is var status
+        && (status & 0x7f) != 0 ? 128 + (status & 0x7f) : status >> 8;
+
+    /// <param name="fork">Has a trainer fork with these files as standard input, output and error, and returns the new process's id.</param>
+    /// <param name="released">Told the id when nobody will ask for the exit code any more.</param>
+    public static ForkedProcess Start(Func<string[], int> fork, Action<int> released)
+    {
+        AnonymousPipeServerStream[] pipes = [new(PipeDirection.Out), new(PipeDirection.In), new(PipeDirection.In)];
+        try
+        {
+            int id = fork([.. pipes.Select(pipe => $"/proc/{Environment.ProcessId}/fd/{pipe.ClientSafePipeHandle.DangerousGetHandle()}")]);
+            return new ForkedProcess(Process.GetProcessById(id), pipes[0], pipes[1], new StreamReader(pipes[2]), released);
+        }
+        catch
+        {
+            Array.ForEach(pipes, pipe => pipe.Dispose());
+            throw;
+        }
+        finally
+        {
+            Array.ForEach(pipes, pipe => pipe.DisposeLocalCopyOfClientHandle());
+        }
+    }
+
+    public override bool WaitForExit(TimeSpan timeout) => SpinWait.SpinUntil(() => HasExited, timeout);
+
+    public override void Dispose()
+    {
+        Output.Dispose();
+        base.Dispose();
+        released(Id);
+    }
+
+    private string[]? Status()
+    {
+        try
+        {
+            string line = File.ReadAllText($"/proc/{Id}/stat");
+            return line[(line.LastIndexOf(')') + 2)..].Split(' ');
+        }
+        catch (Exception error) when (error is IOException or ArgumentOutOfRangeException)
+        {
+            return null;
+        }
+    }
+}
