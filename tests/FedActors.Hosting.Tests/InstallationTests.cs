@@ -39,6 +39,9 @@ public sealed class InstallationTests : IDisposable
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(_directory, "Clinic/kit/state")).FullName, "private.json"), "{}");
         await RunAsync("dotnet", "publish", "Clinic", "-o", "published", "-nodeReuse:false", "--nologo", "--source", packages);
         Assert.False(Directory.Exists(Path.Combine(_directory, "published/kit")));
+        string[] modules = ["fedactors.py", .. PythonFiles(Path.Combine(Checkout.Root, "python")).Where(name => name.StartsWith("fedactors/"))];
+        Assert.Equal(modules, PythonFiles(Path.Combine(_directory, "published/python")));
+        Assert.Equal(modules, PythonFiles(Directory.GetDirectories(Path.Combine(_directory, "tool"), "python", SearchOption.AllDirectories).Single()));
         Assert.Contains("/kit/", File.ReadAllLines(Path.Combine(_directory, "Clinic/.gitignore")));
 
         string refused = await RunAsync(3, "dotnet", "published/Clinic.dll", "--FedActors:Kit", "nowhere", "--Urls", "http://127.0.0.1:0");
@@ -57,6 +60,9 @@ public sealed class InstallationTests : IDisposable
             seed.Kill();
         }
     }
+
+    private static IEnumerable<string> PythonFiles(string folder) => Directory.GetFiles(folder, "*.py", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(folder, file).Replace('\\', '/')).Order(StringComparer.Ordinal);
 
     private static async Task SaysAsync(Process process, string wanted)
     {

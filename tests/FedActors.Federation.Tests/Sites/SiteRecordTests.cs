@@ -139,6 +139,22 @@ public sealed class SiteRecordTests : IDisposable
         Assert.Equal("it asks for an unmasked answer", (run with { Protection = run.Protection with { IsMasked = true } }).Violation(task));
     }
 
+    [Fact]
+    public void An_approved_evaluation_says_that_nothing_is_trained_and_covers_no_training()
+    {
+        SiteRequest request = Request($"run.rounds = 0, model.from = \"sha256:{new string('a', 64)}\", strategy.name = fedprox");
+        Assert.EndsWith("nothing is trained", RequestSummary.Of(request).Single(line => line.Heading == "Method").Text);
+        var task = new ClientMessage.TrainTask(
+            new TaskKey(new RoundNumber(1), 1, 0), default, 1, new LocalTraining(), TimeSpan.Zero,
+            Terms: new RunTerms("study", 3, 2, null, ReceiptDemand.Off));
+        Assert.Equal("it asks for training in a run that only evaluates", request.Description.Violation(task));
+        Assert.Null(request.Description.Violation(task with { Local = new() { Strategy = Core.Strategies.EvaluationOnly.Terms } }));
+    }
+
+    [Fact]
+    public void An_evaluation_cannot_promise_differential_privacy() => Assert.Contains("without noise", Assert.ThrowsAny<Exception>(
+        () => Request($"run.rounds = 0, model.from = \"sha256:{new string('a', 64)}\", training.example-privacy.noise-multiplier = 1")).Message);
+
     private static SiteRequest Request(string change = "") => new("trial", RunDescription.Of(FederationReader.ReadText(
         $"name = study, data.source = declared, model.kind = softmax, run {{ rounds = 10, cohort = 3, uploads-min = 2 }}\n{change}", "run.conf")),
         SiteRequest.DefaultDataSet, 5, SiteMetrics.All) { Label = "y", Columns = ["age"], Rows = 40 };
