@@ -1,29 +1,69 @@
-"""Model files that FedActors has written."""
+"""Loads model files into PyTorch modules."""
 
 from __future__ import annotations
 
 import json
-import struct
+import os
+import warnings
 from typing import Any
 
+from ._safetensors import TensorFile, digest
 from .models import TorchModel
+from .models.roles import KEPT, Entry
+
+_ROLES_NOTE = "fedactors.tensors"
+_NAMES_IN_FOLDER = ["model.safetensors", "adapter_model.safetensors", "model.safetensors.index.json"]
 
 
 def load(model: Any, path: Any) -> Any:
-    """Gives a PyTorch model the weights of a file that FedActors has written, and returns it."""
-    with open(path, "rb") as file:
-        head = json.loads(file.read(struct.unpack("<Q", file.read(8))[0]))
-        numbers = bytearray(file.read())
+    """Gives a PyTorch model the weights of a file, and returns the model.
+
+    path  a safetensors file of a run, of Hugging Face or of a peft adapter, or the folder that holds it.
+
+    If the file holds no frozen base, the model keeps its own, which must be the base that the run trained on.
+    """
+    files = _open(os.fspath(path))
     known = TorchModel(model)
-    with known.torch.no_grad():
-        for name, tensor in known.tensors:
-            if name not in head or head[name]["shape"] != list(tensor.shape):
-                raise ValueError(
-                    f"the model has {name}{list(tensor.shape)}; {path} has {name + str(head[name]['shape']) if name in head else 'no such tensor, but ' + ', '.join(sorted(head))}"
-                )
-            tensor.copy_(
-                known.torch.frombuffer(
-                    numbers, dtype=known.torch.float32, offset=head[name]["data_offsets"][0], count=tensor.numel()
-                ).view(tensor.shape)
-            )
+    places = {name: file for file in files for name in file.entries}
+    found = {entry: name for entry in known.entries for name in reversed(entry.all_names) if name in places}
+    missing = [entry for entry in known.entries if entry not in found]
+    roles = json.loads(files[0].notes.get(_ROLES_NOTE, "{}"))
+    for entry, name in found.items():
+        if (shape := places[name].entries[name]["shape"]) != entry.shape:
+            raise ValueError(f"the model has {entry.name}{entry.shape}; {path} has {name}{shape}")
+    floats = [entry for entry in missing if entry.role != KEPT]
+    is_adapter = bool(found) and all(name == entry.adapter_name for entry, name in found.items())
+    if floats and roles.get("omits_base") and found:
+        _require_base(floats + [entry for entry in found if entry.name in roles["frozen"]], roles, path)
+    elif lacking := [entry for entry in floats if entry.adapter_name or not is_adapter]:
+        names = ", ".join(sorted(places)[:12]) + (f" and {len(places) - 12} more" if len(places) > 12 else "")
+        raise ValueError(f"the model has {lacking[0].name}{lacking[0].shape}; {path} has no such tensor, but {names}")
+    elif missing and not is_adapter and not roles.get("omits_base"):
+        warnings.warn(f"{path} has no {', '.join(entry.name for entry in missing[:5])}: the model keeps its own values", stacklevel=2)
+    for entry, name in found.items():
+        places[name].fill(name, entry.value)
     return model
+
+
+def _require_base(base: list[Entry], roles: dict[str, Any], path: Any) -> None:
+    own = digest({entry.name: entry.value for entry in base}) or ""
+    if own != roles.get("frozen_digest"):
+        # The same base in another precision has another digest, so this cannot be an error.
+        warnings.warn(
+            f"{path} was trained on a frozen base with the digest {roles.get('frozen_digest', '')[:8]}. The tensors that it "
+            f"does not hold, such as {base[0].name}, have the digest {own[:8]} here. Load the same base weights in the same type",
+            stacklevel=3,
+        )
+
+
+def _open(path: str) -> list[TensorFile]:
+    if os.path.isdir(path):
+        inside = [file for name in _NAMES_IN_FOLDER if os.path.exists(file := os.path.join(path, name))]
+        if not inside:
+            raise FileNotFoundError(f"{path} holds none of {', '.join(_NAMES_IN_FOLDER)}")
+        path = inside[0]
+    if not path.endswith(".index.json"):
+        return [TensorFile(path)]
+    with open(path, encoding="utf-8") as index:
+        shards = sorted(set(json.load(index)["weight_map"].values()))
+    return [TensorFile(os.path.join(os.path.dirname(path), shard)) for shard in shards]

@@ -58,7 +58,7 @@ def tasks(
     ready = {
         "protocol": PROTOCOL,
         "software": trained.software,
-        "parameters": [{"name": name, "shape": shape} for name, shape in trained.shapes()],
+        **trained.describe(),
         "has_tests": test is not None or evaluate is not None,
         **announce_examples(data),
     }
@@ -76,10 +76,7 @@ def tasks(
                 sets[text["set"]] = _examples(trained, text, numbers, sees)
                 pipe.write(TAKEN, {"set": text["set"]})
             elif kind == PART:
-                if not isinstance(trained, TorchModel):
-                    raise ShareableError("only models of PyTorch can be trained in part. Remove training.parameters")
-                trained.train_only(text["trained"], numbers)
-                pipe.write(TAKEN, {"set": 0})
+                pipe.write(TAKEN, *trained.arrange(text))
             elif kind == FORK:
                 child = sites.fork(text)
                 session.pipe.write(*((FORK, {"id": child}) if child else (READY, ready)))
@@ -104,7 +101,9 @@ def tasks(
             continue
         yield task
         try:
+            fields = trained.finish()
             answer, result = task._end()
+            answer.update(fields)
             if task.state or before is not None:
                 pipe.write(_state.STATE, {}, _state.dump(task.state, model))
             answer["is_stateless"] = sites.end_task()
@@ -131,7 +130,7 @@ def _wrap(model: Any, data: Any, labels: Any, predict: Any) -> Any:
             f"a {type(model).__name__} is nothing that can be trained here: give a torch.nn.Module, a linear model of "
             "scikit-learn, or a dict of arrays"
         )
-    if not trained.trained or not trained.shapes():
+    if not trained.trained:
         raise ValueError("the model has no parameters to train")
     return trained
 

@@ -92,7 +92,12 @@ internal abstract class FederationStore : IDisposable
     }
 
     /// <summary>Keeps the whole first model of a run that trains only a part of it, for as long as the run is known.</summary>
-    public Sha256Digest KeepWhole(ModelVector model, SeedIncarnation holder, Epoch epoch) => new BlobModels(FenceBlobs(holder, epoch), model.Shape).Put(model);
+    internal Sha256Digest KeepWhole(TensorFile model, SeedIncarnation holder, Epoch epoch)
+    {
+        Sha256Digest digest = model.Digest();
+        FenceBlobs(holder, epoch).Put(digest, stream => model.Write(stream.Write));
+        return digest;
+    }
 
     /// <summary>Committed rounds of a run in order as they are stored, from the given round on.</summary>
     public IReadOnlyList<JournalEntry> ReadEntries(string runId, int from = 1, int countMax = int.MaxValue) => SqlJournal.Entries(Database, runId, from, countMax);

@@ -3,44 +3,38 @@
 from __future__ import annotations
 
 import array
-import math
 import sys
 from numbers import Integral
 from typing import Any
 
+from .. import _values
 from .._frameworks import optional_module
-from .._pipe import Incoming, Outgoing
+from .roles import BUFFER, KEPT, PARAMETER, TensorSet
 
 
 def _row(values: Any) -> list[float]:
     return [float(value) for value in values] if hasattr(values, "__len__") else [float(values)]
 
 
-class ArrayModel:
-    """Numbers by name: numpy arrays of any shape, or array.array without any framework. They are written to in place."""
+class ArrayModel(TensorSet):
+    """Tensors by name: NumPy arrays, PyTorch tensors or array.array. They are written to in place.
+
+    An attribute `buffers` of the dict names the entries that are averaged and never take a strategy's step.
+    """
 
     def __init__(self, model: Any, predict: Any) -> None:
-        self.numpy, self.model, self.predict = optional_module("numpy"), dict(sorted(model.items())), predict
-        self.software, self.trained = "Python " + sys.version.split()[0], True
+        self.numpy, self.model, self.predict = optional_module("numpy"), model, predict
+        self.software, self.trained = "Python " + sys.version.split()[0], bool(model)
+        super().__init__()
 
-    def shapes(self) -> list[tuple[str, list[int]]]:
-        return [(name, list(getattr(values, "shape", [len(values)]))) for name, values in self.model.items()]
+    def named(self) -> dict[str, Any]:
+        return dict(self.model)
 
-    def load(self, numbers: Incoming, task: Any = None) -> None:
-        for (_, shape), values in zip(self.shapes(), self.model.values()):
-            part = numbers.read(4 * math.prod(shape))
-            if hasattr(values, "shape"):
-                values[...] = self.numpy.frombuffer(part, dtype="<f4").reshape(shape)
-            else:
-                values[:] = array.array(values.typecode, array.array("f", part))
-
-    def save(self) -> Outgoing:
-        return Outgoing(4 * sum(math.prod(shape) for _, shape in self.shapes()), map(self._float32, self.model.values()))
-
-    def _float32(self, values: Any) -> Any:
-        if isinstance(values, getattr(self.numpy, "ndarray", ())):
-            return self.numpy.ascontiguousarray(values, dtype="<f4").reshape(-1)
-        return array.array("f", values.reshape(-1).tolist() if hasattr(values, "shape") else values)
+    def role_of(self, name: str, value: Any) -> str:
+        if not _values.is_float(value) or _values.has_infinity(value):
+            return KEPT
+        is_statistic = name.rpartition(".")[2] in ("running_mean", "running_var")
+        return BUFFER if is_statistic or name in getattr(self.model, "buffers", ()) else PARAMETER
 
     def rows(self, numbers: Any, width: int, is_class: bool) -> Any:
         flat = array.array("f", bytes(numbers))

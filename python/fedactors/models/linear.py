@@ -35,6 +35,15 @@ class LinearModel:
     def shapes(self) -> list[tuple[str, list[int]]]:
         return self._shapes
 
+    def describe(self) -> dict[str, Any]:
+        return {"parameters": [{"name": name, "shape": shape} for name, shape in self._shapes]}
+
+    def arrange(self, request: dict[str, Any]) -> Any:
+        raise ShareableError("a model of scikit-learn cannot be trained in part. Remove training.parameters")
+
+    def finish(self) -> dict[str, Any]:
+        return {}
+
     def load(self, numbers: Incoming, task: Any = None) -> None:
         flat, at = self.numpy.frombuffer(numbers.read(), dtype="<f4"), 0
         for name, shape in self._shapes:

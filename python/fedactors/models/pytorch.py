@@ -3,27 +3,121 @@
 from __future__ import annotations
 
 import sys
-from typing import Any, Callable
+from typing import Any
 
 from .. import _session as session
+from .. import _values
 from .._errors import ShareableError, warn_once
-from .._pipe import Incoming, Outgoing
-from .._tensor_stream import outgoing, read_into
+from .._pipe import Incoming
+from .._tensor_stream import read_into
+from .peft import describe_adapter
+from .roles import BUFFER, FROZEN, KEPT, PARAMETER, Entry, TensorSet, identity
+
+# This many values of each frozen tensor are compared after a task; reading a whole base would take too long.
+_SAMPLED_VALUES = 1024
 
 
-class TorchModel:
-    """A torch.nn.Module. Buffers of floats, such as the means of BatchNorm, travel; counters do not; weights that are tied go once."""
+class TorchModel(TensorSet):
+    """A torch.nn.Module. Its tensors have the roles that they have when fedactors.tasks begins."""
 
     def __init__(self, model: Any) -> None:
         self.torch, self.model = sys.modules["torch"], model
-        self.tensors, seen = [], set()
-        for name, tensor in sorted(model.state_dict(keep_vars=True).items()):
-            if tensor.is_floating_point() and tensor.data_ptr() not in seen:
-                seen.add(tensor.data_ptr())
-                self.tensors.append((name, tensor))
-        self.trained = any(tensor.requires_grad for _, tensor in self.tensors)
-        where = self.tensors[0][1].device if self.tensors else "cpu"
-        self.software = f"PyTorch {self.torch.__version__} on {'the processor' if str(where) == 'cpu' else where}"
+        for name, tensor in [*model.named_parameters(), *model.named_buffers()]:
+            if self.torch.nn.parameter.is_lazy(tensor):
+                raise ValueError(f"{name} belongs to a lazy module and has no shape yet. Call the model once before the loop")
+        super().__init__()
+        self.adapter = describe_adapter(model, self.entries)
+        self._samples: dict[Entry, Any] = {}
+        self.trained = any(entry.role in (PARAMETER, FROZEN) for entry in self.entries)
+        self.software = f"PyTorch {self.torch.__version__} on {'the processor' if str(self.device) == 'cpu' else self.device}"
+
+    @property
+    def tensors(self) -> list[tuple[str, Any]]:
+        """The present tensors of the vector. The script may replace them at any time."""
+        self.refresh()
+        return [(entry.name, entry.value) for entry in self.vector]
+
+    @property
+    def device(self) -> Any:
+        return next((tensor.device for tensor in self.model.parameters()), "cpu")
+
+    def named(self) -> dict[str, Any]:
+        # The step counter of batch normalisation does not affect the model's answers, and each site has its own.
+        state = self.model.state_dict(keep_vars=True).items()
+        return {name: value for name, value in state if self.torch.is_tensor(value) and not name.endswith("num_batches_tracked")}
+
+    def role_of(self, name: str, value: Any) -> str:
+        if value.is_meta or value.is_sparse or (value.is_complex() and (value.requires_grad or value.element_size() != 8)):
+            found = "on the meta device" if value.is_meta else "sparse" if value.is_sparse else "complex"
+            raise ValueError(
+                f"{name} is {found}, and only dense real tensors with values can be federated. "
+                "Convert it, or register it as a buffer with persistent=False"
+            )
+        if not value.is_floating_point():
+            return KEPT
+        if value.requires_grad and value.is_leaf:
+            return PARAMETER
+        if isinstance(value, self.torch.nn.Parameter):
+            return FROZEN
+        return KEPT if _values.has_infinity(value) else BUFFER
+
+    def describe(self) -> dict[str, Any]:
+        return {**super().describe(), "adapter": self.adapter}
+
+    def may_change(self, entry: Entry) -> bool:
+        # Quantised weights are parameters of integers.
+        return super().may_change(entry) and not isinstance(entry.value, self.torch.nn.Parameter)
+
+    def restrict(self, trains: bool) -> None:
+        weights = [entry for entry in self.rest if entry.role in (PARAMETER, FROZEN)]
+        self._samples = {entry: self._sample(entry.value) for entry in weights if entry.value.element_size() > 1}
+        if not trains:
+            return
+        for entry in weights:
+            entry.value.requires_grad_(False)
+        for entry in self.vector:
+            if entry.role == FROZEN:
+                entry.value.requires_grad_(True)
+        # Batch normalisation whose statistics do not travel uses them as they are.
+        still = {id(entry.value) for entry in self.rest if entry.role == BUFFER}
+        for module in self.model.modules():
+            if any(id(buffer) in still for buffer in module.buffers(recurse=False)):
+                module.eval()
+                module.train = lambda mode=True, module=module: module
+
+    def load(self, numbers: Incoming, task: Any = None) -> None:
+        super().load(numbers, task)
+        for entry in self.vector:
+            for tensor in entry.values:
+                tensor.grad = None
+
+    def finish(self) -> dict[str, Any]:
+        named = self.refresh()
+        known = {identity(value) for entry in self.entries for value in entry.values}
+        for name, tensor in named.items():
+            if identity(tensor) not in known and tensor.numel() and tensor.is_floating_point():
+                late = f"{name} was added to the model after fedactors.tasks began, so it does not travel. Add it before the loop"
+                if tensor.requires_grad:
+                    raise ShareableError(late)
+                warn_once(late)
+        for entry, sample in self._samples.items():
+            if not _values.equal(self._sample(entry.value), sample):
+                raise ShareableError(
+                    f"{entry.name} is frozen and does not travel, but the script has changed it. To federate it, name it in "
+                    "training.parameters, or leave its requires_grad true until fedactors.tasks has begun"
+                )
+        return super().finish()
+
+    def read_vector(self, numbers: Incoming) -> list[Any]:
+        """The next vector, as float32 tensors with the shapes and devices of the model's."""
+        parts = [self.torch.empty(tensor.shape, dtype=self.torch.float32, device=tensor.device) for _, tensor in self.tensors]
+        for part in parts:
+            read_into(part, numbers)
+        return parts
+
+    def _sample(self, tensor: Any) -> Any:
+        step = tensor.numel() // _SAMPLED_VALUES | 1
+        return tensor.detach().reshape(-1)[::step].clone()
 
     def sees(self) -> bool:
         """Whether the model takes pictures as such, and not as rows. What goes wrong with one example will go wrong with the first batch: it is said before that."""
@@ -61,44 +155,12 @@ class TorchModel:
                 "the model's answers add up to 1, as after a softmax. cross_entropy applies one itself: if that is the loss, return the values before it"
             )
 
-    def shapes(self) -> list[tuple[str, list[int]]]:
-        return [(name, list(tensor.shape)) for name, tensor in self.tensors]
-
-    def read_vector(self, numbers: Incoming) -> list[Any]:
-        """The next vector, as float32 tensors with the shapes and devices of the model's."""
-        parts = [self.torch.empty(tensor.shape, dtype=self.torch.float32, device=tensor.device) for _, tensor in self.tensors]
-        for part in parts:
-            read_into(part, numbers)
-        return parts
-
-    def train_only(self, names: list[str], numbers: Incoming) -> None:
-        """Trains these tensors from now on. The others keep the values that came, and normalisation over batches among them its means."""
-        self.load(numbers)
-        rest = [tensor for name, tensor in self.tensors if name not in names]
-        for tensor in rest:
-            tensor.requires_grad_(False)
-        for module in self.model.modules():
-            if any(buffer is tensor for buffer in module.buffers(recurse=False) for tensor in rest):
-                module.eval()
-                module.train = lambda mode=True, module=module: module
-        self.tensors = [(name, tensor) for name, tensor in self.tensors if name in names]
-        if not any(tensor.requires_grad for _, tensor in self.tensors):
-            raise ShareableError("training.parameters names nothing that can be trained: " + ", ".join(names))
-
-    def load(self, numbers: Incoming, task: Any = None) -> None:
-        for _, tensor in self.tensors:
-            tensor.grad = None
-            read_into(tensor, numbers)
-
-    def save(self, of: Callable[[Any], Any] = lambda tensor: tensor) -> Outgoing:
-        return outgoing(sum(tensor.numel() for _, tensor in self.tensors), (of(tensor) for _, tensor in self.tensors))
-
     def rows(self, numbers: Any, width: int, is_class: bool) -> Any:
         made = self.torch.frombuffer(numbers, dtype=self.torch.float32) if len(numbers) else self.torch.empty(0)
         return made.long() if is_class else made.view(-1, width)
 
     def take(self, rows: Any, chosen: list[int]) -> Any:
-        return rows[self.torch.tensor(chosen)].to(self.tensors[0][1].device)
+        return rows[self.torch.tensor(chosen)].to(self.device)
 
     def predict(self, x: Any) -> Any:
         # Some modules may be held in the mode for answers: each goes back to its own.
@@ -106,7 +168,7 @@ class TorchModel:
         self.model.eval()
         try:
             with self.torch.no_grad():
-                made = self.model(x.to(self.tensors[0][1].device))
+                made = self.model(x.to(self.device))
             return made.cpu() if isinstance(made, self.torch.Tensor) else made
         finally:
             for module in training:

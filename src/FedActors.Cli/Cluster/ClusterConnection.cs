@@ -82,8 +82,7 @@ internal sealed class ClusterConnection : IDisposable
         if (run.Model.From is { Digest: { } first } from)
         {
             // Seeds have no file of this machine.
-            using FileStream file = from.OpenFile();
-            Ask(client => client.KeepAsync(first, new SafetensorsFile(file, from.Path)));
+            Ask(client => client.KeepAsync(first, from.Open().Stored));
         }
 
         return RunSubmission.Send(run, settings => Ask(client => client.StartAsync(settings)));

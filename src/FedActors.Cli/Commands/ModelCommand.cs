@@ -92,14 +92,30 @@ internal static class ModelFirstCommand
     {
         ConfigSection root = ConfigurationLoader.Load(configuration, settings);
         FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation : SettingWarnings.Read(SettingPlace.AnyFile, root);
+        if (options.Model.From is { Digest: null } from)
+        {
+            // A node's configuration may name the very file that is being written, or one that only the seeds have.
+            bool isOther = from.Path != Path.GetFullPath(file) && File.Exists(from.Path);
+            options = options with { Model = options.Model with { From = isOther ? from.Identified(out _) : null } };
+        }
+
         FederatedTask task = FederatedTaskFactory.Create(options);
         using (task.Processes)
         {
-            ModelShape shape = task.Part?.Whole.Shape ?? SharedLayout.ModelOf(task.Shape);
-            ModelVector model = task.Part?.Whole
-                ?? (shape.Dimension == task.Shape.Dimension ? task.InitialModel : new(shape, task.InitialModel.Values[..shape.Dimension].ToArray()));
-            DurableFile.Replace(file, stream => SafetensorsWriter.Write(stream, model, (task.Card with { RunId = null }).ToNotes()), isDurable: false);
-            Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable($"{shape}")}");
+            ModelShape shape = SharedLayout.ModelOf(task.Shape);
+            TensorFile whole = (task.Rest ?? new ModelRest(() => []))
+                .Join(TensorFile.Of(task.InitialModel), (task.Card with { RunId = null }).ToNotes(), everyName: false);
+            whole.Save(file);
+            Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable(ShownText.Shorten($"{shape}", 2000, " ..."))}");
+            if (whole.Tensors.Count > shape.Tensors.Count)
+            {
+                Console.Out.WriteLine($"It also holds {Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that will not travel.");
+            }
+
+            if (TensorRoles.Read(whole.Notes, file) is { OmitsBase: true })
+            {
+                Console.Out.WriteLine("The frozen base is not in it: each site's script loads the base, and nodes compare it by its digest.");
+            }
         }
     }
 }

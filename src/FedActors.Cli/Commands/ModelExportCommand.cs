@@ -5,24 +5,44 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors model export</c>: a committed model of a running cluster, or one in a file, for use elsewhere.</summary>
 internal static class ModelExportCommand
 {
-    private const string Safetensors = "safetensors", Onnx = "onnx";
+    private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft";
 
     public static Command Build()
     {
         Option<int?> round = new("--round") { Description = "The round that made it; the last one unless given, or the best one where the run keeps it (run.best-by); 0 for the first model. Models of long past rounds are not kept.", HelpName = "N" };
-        Option<string> to = Options.Required("--to", "FILE", "Where the file goes; any safetensors reader, or ONNX Runtime, opens it.");
-        Option<string?> format = Options.Text("--format", "FORMAT", "safetensors, or onnx for one file that takes the columns of a table as they are; what the file's name says unless given.");
-        format.AcceptOnlyFromAmong(Safetensors, Onnx);
+        Option<string> to = Options.Required("--to", "FILE", "Where the file goes; any safetensors reader, or ONNX Runtime, opens it. With --format peft it is a folder.");
+        Option<string?> format = Options.Text("--format", "FORMAT", "safetensors; onnx for one file that takes the columns of a table as they are; or peft for the adapter of a peft model; what the file's name says unless given.");
+        format.AcceptOnlyFromAmong(Safetensors, Onnx, Peft);
         return new DocumentedCommand("export", "Fetch a committed model from a running cluster, or take one from a file; a fetch that was cut off goes on.",
             "fedactors model export --kit kits/olga --to model.safetensors",
-            "fedactors model export --model model.safetensors --to model.onnx")
+            "fedactors model export --model model.safetensors --to model.onnx",
+            "fedactors model export --model runs/tuning --format peft --to adapter")
         {
             Options.Run, round, to, format, Options.Json, ModelSource.Chosen, ClusterConnection.Chosen,
         }.Does(parsed =>
         {
             string file = parsed.GetValue(to)!;
+            if (ModelSource.IsNamed(parsed) && parsed.GetValue(round) is not null && parsed.GetValue(format) == Peft)
+            {
+                throw new UsageException("--round chooses a round of a cluster's run, and --model names one model. Remove one of the two.");
+            }
+
+            if (parsed.GetValue(format) == Peft)
+            {
+                ExportAdapter(parsed, parsed.GetValue(round), file);
+                return;
+            }
+
             OutputPlace.RequireFile("--to", file);
             bool isOnnx = (parsed.GetValue(format) ?? Path.GetExtension(file).TrimStart('.').ToLowerInvariant()) == Onnx;
+            if (ModelSource.IsNamed(parsed) && !isOnnx && ModelSource.Look(parsed) is var (path, _) && new WeightsFile(path) is { Roles: not null } own)
+            {
+                // A script's model: FedActors does not compute with it.
+                (own.Stored with { Notes = own.Notes }).Save(file);
+                Say(parsed.WantsJson, PlaceOf(own), file, isOnnx);
+                return;
+            }
+
             if (ModelSource.IsNamed(parsed))
             {
                 TrainedModel model = ModelSource.Open(parsed);
@@ -31,20 +51,8 @@ internal static class ModelExportCommand
                 return;
             }
 
-            using ClusterConnection connection = ClusterConnection.Open(parsed);
-            string meant = connection.RunOf(parsed);
-            ModelPlace place = connection.Ask(client => client.ModelAsync(meant, parsed.GetValue(round)));
-            ModelCard card = connection.Ask(client => ClusterCard.OfAsync(client, place));
             string fetched = isOnnx ? $"{file}.{Safetensors}" : file;
-            connection.Ask(client => client.ExportAsync(place, fetched));
-            if (place.Whole is { } whole)
-            {
-                string first = $"{file}.first";
-                connection.Ask(client => client.ExportAsync(place with { Digest = whole }, first));
-                Join(fetched, first);
-            }
-
-            card.CopyTo(fetched, fetched);
+            ModelPlace place = Fetch(parsed, parsed.GetValue(round), fetched);
             if (isOnnx)
             {
                 Write(TrainedModel.Open(fetched), file, isOnnx);
@@ -55,17 +63,57 @@ internal static class ModelExportCommand
         });
     }
 
-    /// <summary>Completes the tensors that a run has trained with the others of its first model.</summary>
-    private static void Join(string trained, string first)
+    /// <summary>Fetches the tensors that a run has trained, and completes them with the others of its first model.</summary>
+    private static ModelPlace Fetch(ParseResult parsed, int? round, string file)
     {
-        using (FileStream some = File.OpenRead(trained), all = File.OpenRead(first))
+        using ClusterConnection connection = ClusterConnection.Open(parsed);
+        string meant = connection.RunOf(parsed), first = $"{file}.first", trained = $"{file}.trained";
+        ModelPlace place = connection.Ask(client => client.ModelAsync(meant, round));
+        ModelCard card = connection.Ask(client => ClusterCard.OfAsync(client, place));
+        connection.Ask(client => client.ExportAsync(place, place.Whole is null ? file : trained));
+        if (place.Whole is not { } whole)
         {
-            ModelVector whole = SafetensorsReader.ReadModel(all, first);
-            ModelPart.Write(SafetensorsReader.ReadModel(some, trained), whole);
-            DurableFile.Replace(trained, stream => SafetensorsWriter.Write(stream, whole), isDurable: false);
+            card.CopyTo(file, file);
+            return place;
         }
 
+        connection.Ask(client => client.ExportAsync(place with { Digest = whole }, first));
+        ModelRest.Of(new WeightsFile(first)).Join(TensorFile.Open(trained), card.ToNotes()).Save(file);
         File.Delete(first);
+        File.Delete(trained);
+        return place;
+    }
+
+    private static void ExportAdapter(ParseResult parsed, int? round, string directory)
+    {
+        OutputPlace.RequireDirectory("--to", directory);
+        ModelPlace? place = null;
+        string? fetched = ModelSource.IsNamed(parsed) ? null : $"{Path.TrimEndingDirectorySeparator(Path.GetFullPath(directory))}.{Guid.NewGuid():N}";
+        try
+        {
+            if (fetched is not null)
+            {
+                Directory.CreateDirectory(Path.GetDirectoryName(fetched)!);
+                place = Fetch(parsed, round, fetched);
+            }
+
+            var model = new WeightsFile(fetched ?? ModelSource.Look(parsed).Path);
+            string file = PeftExport.Write(model, directory, place is null ? model.Path : $"the model of run {place.RunId}");
+            Say(parsed.WantsJson, place ?? PlaceOf(model), file, isOnnx: false, $"Use it: peft.PeftModel.from_pretrained(base, \"{directory}\")");
+        }
+        finally
+        {
+            if (fetched is not null && File.Exists(fetched))
+            {
+                File.Delete(fetched);
+            }
+        }
+    }
+
+    private static ModelPlace PlaceOf(WeightsFile model)
+    {
+        ModelCard card = ModelCard.Read(model.Notes, model.Path);
+        return new ModelPlace(card.RunId ?? "", card.Round ?? 0, $"{new TensorFile(model.Stored.Tensors).Digest()}", "");
     }
 
     private static void Write(TrainedModel model, string file, bool isOnnx) =>
@@ -81,7 +129,7 @@ internal static class ModelExportCommand
             }
         }, isDurable: false);
 
-    private static void Say(bool wantsJson, ModelPlace place, string file, bool isOnnx)
+    private static void Say(bool wantsJson, ModelPlace place, string file, bool isOnnx, string? next = null)
     {
         if (wantsJson)
         {
@@ -96,6 +144,6 @@ internal static class ModelExportCommand
             Console.Out.WriteLine($"It is the run's best by {by} ({place.Value:0.####}{(place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed's test rows")}) of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
         }
 
-        Console.Out.WriteLine(isOnnx ? "Use it: docs/PREDICTIONS.md has the five lines for Python" : $"Show it: {CommandText.Of("model", "show", file)}");
+        Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has the five lines for Python" : $"Show it: {CommandText.Of("model", "show", file)}"));
     }
 }

@@ -3,7 +3,7 @@ namespace FedActors.Cli.Predictions;
 /// <summary>Opens the model that a command line names, with a schema from elsewhere where its own file has none.</summary>
 internal static class ModelSource
 {
-    private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, for example the model.safetensors that fedactors run leaves in its --out directory.");
+    private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, for example the model.safetensors that fedactors run leaves in its --out directory, or that directory.");
     private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "What the model's columns and classes mean, where its own file does not say it; docs/PREDICTIONS.md shows one.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Model, Given];
@@ -24,7 +24,12 @@ internal static class ModelSource
     /// <exception cref="MalformedInputException">It is no model that can be used.</exception>
     public static TrainedModel Open(ParseResult parsed) => TrainedModel.Open(PathOf(parsed), Other(parsed));
 
-    private static string PathOf(ParseResult parsed) => Require("--model", parsed.GetValue(Model) ?? throw new UsageException("say which model predicts: --model FILE.safetensors."));
+    private static string PathOf(ParseResult parsed)
+    {
+        string named = parsed.GetValue(Model) ?? throw new UsageException("say which model predicts: --model FILE.safetensors.");
+        string inRun = Path.Combine(named, "model.safetensors");
+        return File.Exists(inRun) ? inRun : Require("--model", named);
+    }
 
     private static ModelCard? Other(ParseResult parsed) => parsed.GetValue(Given) is { } other ? ModelCard.ReadJson(File.ReadAllText(Require("--schema", other)), other) : null;
 

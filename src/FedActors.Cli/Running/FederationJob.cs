@@ -23,6 +23,7 @@ internal static class FederationJob
         FederationOptions begun = !hasTable || directory.CommittedRounds == 0 ? options
             : options with { Data = options.Data with { AgreedSchema = directory.ColumnsBefore ?? options.Data.AgreedSchema, Csv = options.Data.Csv with { KeepsOrder = true } } };
         begun = begun with { Data = begun.Data with { Split = directory.SplitBefore ?? begun.Data.Split } };
+        begun = begun with { Model = begun.Model with { Layout = directory.LayoutBefore } };
         FederatedTask task = FederatedTaskFactory.Create(begun, request.Changes.DataDirectory);
         task.Processes?.Output.Heard = Console.Error.WriteLine;
         StoredRun stored = directory.Open(options, task.Shape, hasTable ? task.Card.Schema : null);
@@ -58,10 +59,11 @@ internal static class FederationJob
         using (task.Processes)
         using (stored)
         {
+            task.Rest?.Fetch();
             ContributionMeter? contributions = wantsContributions ? ContributionMeter.For(options, task, stored.Models.Find) : null;
             RunEnd end = InProcessFederation.Run(options, task, stored, stored.Models, log, stop, contributions);
             (Sha256Digest left, int round) = log.Best is { } best ? (best.Model, best.Round.Value) : (end.Model, end.CommittedRounds);
-            directory.PublishModel(stored, left, task.Card with { Round = round }, task.Part);
+            directory.PublishModel(stored, left, task.Card with { Round = round }, task.Rest);
             RunSummary summary = log.Summarise(options.Name, options.Run, end, events: 0, options.ThreadCount);
 
             summary = FinalMetrics.AddTo(log, summary, task, stop.IsCancellationRequested ? null : stored.Models.Find(left));

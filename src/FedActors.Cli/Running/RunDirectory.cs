@@ -24,6 +24,9 @@ internal sealed class RunDirectory
     /// <summary>How a run that goes on has read its table since it began; null where nobody has kept it.</summary>
     public Schema? ColumnsBefore { get; private init; }
 
+    /// <summary>The tensors that have travelled since the run began; null if it is new. Earlier releases sent frozen ones too.</summary>
+    public ModelShape? LayoutBefore { get; private init; }
+
     public string ModelPath => System.IO.Path.Combine(Path, ModelName);
 
     private ConfigSection? SettingsBefore { get; init; }
@@ -62,7 +65,11 @@ internal sealed class RunDirectory
             RequireUnused(path);
         }
 
-        return new RunDirectory(path, store) { CommittedRounds = committed ?? 0, SettingsBefore = committed > 0 ? SettingsIn(store, name) : null, ColumnsBefore = committed > 0 ? ColumnsIn(path) : null };
+        return new RunDirectory(path, store)
+        {
+            CommittedRounds = committed ?? 0, SettingsBefore = committed > 0 ? SettingsIn(store, name) : null, ColumnsBefore = committed > 0 ? ColumnsIn(path) : null,
+            LayoutBefore = committed > 0 ? LayoutIn(store, name) : null,
+        };
     }
 
     /// <param name="columns">How the run reads its table; null where it has none.</param>
@@ -79,15 +86,15 @@ internal sealed class RunDirectory
     };
 
     /// <summary>Copies the model that a run with rounds leaves, its last or its best one, to <see cref="ModelPath"/>, whole or not at all.</summary>
-    /// <param name="part">What the run trains of it; null for all.</param>
-    public void PublishModel(StoredRun run, Sha256Digest model, ModelCard card, ModelPart? part)
+    /// <param name="rest">What the file holds beside the vector; null for nothing.</param>
+    public void PublishModel(StoredRun run, Sha256Digest model, ModelCard card, ModelRest? rest)
     {
         if (card.Round > 0 && run.FileOf(model) is { } stored)
         {
             Directory.CreateDirectory(Path);
-            if (part is not null && run.Models.Find(model) is { } trained)
+            if (rest is not null)
             {
-                DurableFile.Replace(ModelPath, file => SafetensorsWriter.Write(file, part.Join(trained.Values), card.ToNotes()), isDurable: false);
+                rest.Join(TensorFile.Open(stored), card.ToNotes()).Save(ModelPath);
                 return;
             }
 
@@ -109,6 +116,15 @@ internal sealed class RunDirectory
         using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
         return store.Runs.All().FirstOrDefault(run => run.RunId == name) is { } run
             ? new ConfigSection(HoconDocument.ParseText(run.Settings, $"settings of run {name}")) : null;
+    }
+
+    private static ModelShape? LayoutIn(StoreAddress.Sqlite address, string name)
+    {
+        using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
+        return store.Runs.All().FirstOrDefault(run => run.RunId == name) is { } run && store.Blobs.Find(run.InitialModel) is { } first
+            ? ModelShape.Of([.. TensorFile.Open(first).Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
+                .Select(tensor => (tensor.Name, tensor.Dimensions))])
+            : null;
     }
 
     private static Schema? ColumnsIn(string path)

@@ -22,10 +22,11 @@ internal static class RoundClose
     /// Whether the sum is one of models and not of what has changed: the step then leads from the current model towards them, by their weight over
     /// the denominator.
     /// </param>
+    /// <param name="shape">Says which tensors are buffers; null if none is.</param>
     /// <returns>Euclidean norm of next minus current model, summed in index order: the same bits at any thread count.</returns>
     public static double Run(
         Strategy strategy, IClosedSum sum, ReadOnlySpan<float> current, Span<float> next, double? denominator = null, ServerRound? round = null, Span<float> own = default,
-        bool isOfModels = false)
+        bool isOfModels = false, ModelShape? shape = null)
     {
         Invariant.Require(sum.Count > 0 || denominator is not null);
         if (current.Length != sum.Dimension || next.Length != sum.Dimension)
@@ -37,7 +38,7 @@ internal static class RoundClose
         int length = SharedLayout.ModelLength(sum.Dimension, strategy), vectors = 1 + strategy.SharedVectors.Count;
         Span<double> numbers = new double[strategy.SharedNumbers.Count];
         sum.MeanInto(numbers, vectors * length, divisor);
-        double normSquared = 0;
+        double normSquared = 0, toMean = divisor / (denominator ?? sum.TotalWeight);
         for (int vector = 0; vector < vectors; vector++)
         {
             var whole = new ServerSlice
@@ -50,7 +51,7 @@ internal static class RoundClose
                 Round = round ?? ServerRound.Plain,
                 Own = own,
             };
-            normSquared += Step(strategy, sum, whole, divisor, isOfModels ? sum.TotalWeight / divisor : 0);
+            normSquared += Step(strategy, sum, whole, divisor, isOfModels ? sum.TotalWeight / divisor : 0, vector == 0 ? shape : null, toMean);
         }
 
         TensorPrimitives.ConvertTruncating<double, float>(numbers, next[(vectors * length)..]);
@@ -59,7 +60,8 @@ internal static class RoundClose
 
     /// <summary>Takes the strategy's step on one vector, stretch by stretch; returns the square of how far the model moved, 0 for another vector.</summary>
     [SkipLocalsInit]
-    private static double Step(Strategy strategy, IClosedSum sum, in ServerSlice whole, double divisor, double modelShare)
+    private static double Step(
+        Strategy strategy, IClosedSum sum, in ServerSlice whole, double divisor, double modelShare, ModelShape? shape, double toMean)
     {
         double normSquared = 0;
         Span<double> aggregate = stackalloc double[Stretch];
@@ -86,6 +88,11 @@ internal static class RoundClose
                 Own = whole.Own,
                 Place = (offset, whole.Next.Length),
             });
+            if (shape is { Buffers.Count: > 0 })
+            {
+                BufferStep.Apply(shape, offset, before[..length], aggregate[..length], toMean, whole.Next.Slice(offset, length));
+            }
+
             normSquared += whole.Vector == 0 ? ChangeSquared(before[..length], whole.Next.Slice(offset, length)) : 0;
         }
 

@@ -28,7 +28,7 @@ internal static class LocalRound
         SiteScore? score = task.Local.Measure is { } measure && tests is not null && measure.Of(tests, model.Memory, tested) is { } value
             ? new SiteScore(measure, value) : null;
         float[] update = LargeVectors.Allocate<float>(model.Dimension);
-        TrainingOutcome outcome = strategy.Train(new CentreWork(strategy, centre.Trainer, task, model, update, centre.Memory, cancellation));
+        TrainingOutcome outcome = new CentreWork(strategy, centre.Trainer, task, model, update, centre.Memory, cancellation).Run(strategy);
         if (outcome is TrainingOutcome.Failed failed)
         {
             return new LocalUpdate.None(failed.Reason);

@@ -10,6 +10,9 @@ public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Cli
     /// <summary>Once set, training ends after the present step, but not before the first, and what is done is its result.</summary>
     public CancellationToken Enough { get; init; }
 
+    /// <summary>The tensors that the run averages; null for none. A gradient has their changes in their places.</summary>
+    internal IReadOnlyList<TensorShape>? Buffers { get; init; }
+
     /// <summary>What training minimises beside the loss; null for nothing.</summary>
     public LocalObjective? Objective { get; init; }
 

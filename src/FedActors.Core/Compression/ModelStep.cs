@@ -84,6 +84,11 @@ internal static class ModelStep
             MappedVector.Evict(before.Values.Slice(at, values.Length));
         }
 
+        foreach (TensorShape buffer in before.Shape.Buffers)
+        {
+            BufferStep.KeepValid(buffer, before[buffer], next[buffer]);
+        }
+
         GC.KeepAlive(before);
     }
 }

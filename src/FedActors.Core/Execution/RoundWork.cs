@@ -212,7 +212,8 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         ModelVector next = ports.ClosesInPlace ? model : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
         _isModelPresent = !ports.ClosesInPlace;
         ServerRound round = options.ServerRoundOf(plan.Round, sum.Count);
-        double norm = RoundClose.Run(ports.Strategy, sum, model.Values, next.Values, plan.Denominator, round, _memory.Begin(), plan.Local.SendsModel), rounded = norm;
+        double norm = RoundClose.Run(
+            ports.Strategy, sum, model.Values, next.Values, plan.Denominator, round, _memory.Begin(), plan.Local.SendsModel, model.Shape), rounded = norm;
         CodedUpdate? step = before is null ? null : ModelStep.Round(options.Download, before, next, options.Seed, plan.Round, out rounded);
         Evaluation? evaluation = ports.Strategy.HasGlobalModel ? ports.Evaluator?.Evaluate(next.Memory) : null;
         double? measure = evaluation is null || options.Goal is not { } goal ? null

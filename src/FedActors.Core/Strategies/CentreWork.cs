@@ -9,6 +9,7 @@ public sealed class CentreWork
     private readonly ModelVector _received;
     private readonly float[] _update;
     private readonly int _vectors;
+    private readonly BufferChanges? _buffers;
     private readonly CancellationToken _cancellation;
 
     internal CentreWork(
@@ -17,6 +18,11 @@ public sealed class CentreWork
         // Here, so that a strategy that reckons with the step knows the one that is taken.
         double most = trainer.LearningRateMax(task.Local);
         task = task.Local.LearningRate > most ? task with { Local = task.Local with { LearningRate = most } } : task;
+        if (received.Shape.Buffers is { Count: > 0 } buffers)
+        {
+            (_buffers, task) = (new BufferChanges(buffers), task with { Buffers = buffers });
+        }
+
         (_trainer, Task, _received, _update, Memory, _cancellation) = (trainer, task, received, update, memory, cancellation);
         _vectors = strategy.SharedVectors.Count;
         Length = SharedLayout.ModelLength(received.Dimension, strategy);
@@ -65,8 +71,13 @@ public sealed class CentreWork
     /// <param name="at">The model at which it is taken, float32[d].</param>
     /// <param name="gradient">float32[d], receives it.</param>
     /// <param name="draw">Which batch: another number draws another one.</param>
-    public TrainingOutcome Gradient(ReadOnlySpan<float> at, Span<float> gradient, int draw) => Train(
-        at, gradient, local: Task.Local with { GradientOnly = true, StepsMax = 1, EvaluateFirst = Task.Local.EvaluateFirst && at == Model }, draw: draw);
+    public TrainingOutcome Gradient(ReadOnlySpan<float> at, Span<float> gradient, int draw)
+    {
+        LocalTraining local = Task.Local with { GradientOnly = true, StepsMax = 1, EvaluateFirst = Task.Local.EvaluateFirst && at == Model };
+        TrainingOutcome outcome = Train(_buffers is null ? at : _buffers.Carried(at), gradient, local: local, draw: draw);
+        _buffers?.Carry(gradient);
+        return outcome;
+    }
 
     /// <summary>Writes a model that needs no training into <see cref="Change"/>.</summary>
     /// <param name="model">float32[d]; null for the received one.</param>
@@ -94,8 +105,30 @@ public sealed class CentreWork
     /// <param name="objective">What training minimises beside the loss; null for nothing.</param>
     /// <param name="local">How to train; null as the task says.</param>
     /// <param name="draw">Which order of the examples: trainings with other numbers see other batches. 0 is that of the plain training.</param>
-    public TrainingOutcome Train(ReadOnlySpan<float> start, Span<float> change, LocalObjective? objective = null, LocalTraining? local = null, int draw = 0) =>
-        _trainer.Train(Task with { Local = local ?? Task.Local, Objective = objective, Draw = draw, Memory = Memory }, start, change, _cancellation);
+    public TrainingOutcome Train(ReadOnlySpan<float> start, Span<float> change, LocalObjective? objective = null, LocalTraining? local = null, int draw = 0)
+    {
+        TrainingOutcome outcome = _trainer.Train(
+            Task with { Local = local ?? Task.Local, Objective = objective, Draw = draw, Memory = Memory }, start, change, _cancellation);
+        if (start == Model)
+        {
+            _buffers?.Note(change);
+        }
+
+        return outcome;
+    }
+
+    /// <summary>The strategy's half of a round.</summary>
+    internal TrainingOutcome Run(Strategy strategy)
+    {
+        TrainingOutcome outcome = strategy.Train(this);
+        _buffers?.Restore(Change);
+        return outcome;
+    }
+
+    /// <summary>The squared norm of <see cref="Change"/> without its buffers.</summary>
+    internal double ParameterChangeSquared() => _buffers is null ? Reductions.NormSquared(Change)
+        : SharedLayout.ModelOf(Shape).Tensors.Where(tensor => !tensor.IsBuffer)
+            .Sum(tensor => Reductions.NormSquared(Change.Slice(tensor.Offset, tensor.Length)));
 }
 
 /// <summary>How much local training is in an update: the sum of the weights with which its gradients enter it, FedNova's |a|.</summary>

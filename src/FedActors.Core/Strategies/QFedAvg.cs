@@ -31,7 +31,7 @@ internal sealed class QFedAvg(IStrategySettings settings) : Strategy
         if (outcome is TrainingOutcome.Trained { GlobalModel: { } received })
         {
             double loss = received.Loss + LossMin, logUnit = LogUnit(work), share = Math.Exp((_q * Math.Log(loss)) - logUnit);
-            double curvature = _q * share / loss * Reductions.NormSquared(work.Change) / work.Task.Local.LearningRate;
+            double curvature = _q * share / loss * work.ParameterChangeSquared() / work.Task.Local.LearningRate;
             TensorPrimitives.Multiply(work.Change, (float)share, work.Change);
             work.Tell(0, curvature + share);
             work.Tell(1, logUnit);

@@ -42,6 +42,13 @@ public sealed class Scaffold(IStrategySettings settings) : Strategy
                 dc[i] = next[i] - own[i];
             }
 
+            // Buffers have no gradients to correct.
+            foreach (TensorShape buffer in work.Shape.Buffers)
+            {
+                next.AsSpan(buffer.Offset, buffer.Length).Clear();
+                dc.Slice(buffer.Offset, buffer.Length).Clear();
+            }
+
             work.Memory.Save("control", work.Task.Round, next, isProvisional: true);
         }
 

@@ -16,7 +16,7 @@ internal static class SharedLayout
             .. model.Tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray())),
             .. strategy.SharedVectors.SelectMany(vector => model.Tensors.Select(tensor => ($"{Prefix}{vector}.{tensor.Name}", tensor.Dimensions.ToArray()))),
             .. strategy.SharedNumbers.Select(number => ($"{Prefix}{number}", new[] { 1 })),
-        ]);
+        ]).WithBuffers(model.Buffers.Select(buffer => buffer.Name).ToHashSet().Contains);
 
     /// <summary>Why the strategy's vectors do not fit one vector, as a sentence without its end; null if they do.</summary>
     public static string? SizeFlaw(ModelShape model, Strategy strategy)
@@ -43,7 +43,7 @@ internal static class SharedLayout
     public static ModelShape ModelOf(ModelShape whole)
     {
         TensorShape[] own = [.. whole.Tensors.TakeWhile(tensor => !tensor.Name.StartsWith(Prefix, StringComparison.Ordinal))];
-        return own.Length == whole.Tensors.Count ? whole : ModelShape.Of([.. own.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))]);
+        return own.Length == whole.Tensors.Count ? whole : ModelShape.Pack(own);
     }
 
     /// <summary>What an update of that shape consists of; the names of its tensors say it.</summary>

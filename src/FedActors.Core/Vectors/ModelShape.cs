@@ -9,12 +9,15 @@ public sealed class ModelShape : IEquatable<ModelShape>
     /// <summary>The most elements a model can have: one .NET array, less room for loops that step past its end.</summary>
     public const int DimensionMax = 2_140_000_000;
 
+    internal const string RunningVariance = "running_var";
+
     private readonly ImmutableArray<TensorShape> _tensors;
 
     private ModelShape(ImmutableArray<TensorShape> tensors, int dimension)
     {
         _tensors = tensors;
         Dimension = dimension;
+        Buffers = [.. tensors.Where(tensor => tensor.IsBuffer)];
     }
 
     /// <summary>d: how many float32 elements all tensors have together.</summary>
@@ -22,6 +25,9 @@ public sealed class ModelShape : IEquatable<ModelShape>
 
     /// <summary>The tensors in the order in which they lie in the flat vector.</summary>
     public IReadOnlyList<TensorShape> Tensors => _tensors;
+
+    /// <summary>The tensors that are averaged and never take a strategy's step.</summary>
+    internal IReadOnlyList<TensorShape> Buffers { get; }
 
     /// <summary>A model that is one flat vector without further structure.</summary>
     /// <param name="dimension">d, one or more.</param>
@@ -61,6 +67,18 @@ public sealed class ModelShape : IEquatable<ModelShape>
         return new ModelShape(laid.ToImmutable(), (int)offset);
     }
 
+    /// <summary>Lays tensors of other shapes one after another, with their roles.</summary>
+    internal static ModelShape Pack(IReadOnlyList<TensorShape> tensors) =>
+        Of([.. tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
+            .WithBuffers(tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
+
+    /// <summary>Whether the name is PyTorch's for a running statistic of normalisation.</summary>
+    internal static bool IsRunningStatistic(string name) => name[(name.LastIndexOf('.') + 1)..] is "running_mean" or RunningVariance;
+
+    /// <summary>An equal shape: roles are no part of a model's layout or digest.</summary>
+    internal ModelShape WithBuffers(Func<string, bool> isBuffer) =>
+        new([.. _tensors.Select(tensor => tensor with { IsBuffer = isBuffer(tensor.Name) })], Dimension);
+
     /// <summary>The tensor of that name, or null where the model has none.</summary>
     public TensorShape? Find(string name) => _tensors.FirstOrDefault(tensor => tensor.Name == name);
 
@@ -97,20 +115,34 @@ public sealed class ModelShape : IEquatable<ModelShape>
 /// <param name="Dimensions">Positive sizes; empty for a scalar.</param>
 /// <param name="Offset">Index of the first element in the flat float32[d].</param>
 /// <param name="Length">Number of elements: the product of the dimensions.</param>
-public sealed record TensorShape(string Name, IReadOnlyList<int> Dimensions, int Offset, int Length);
+public sealed record TensorShape(string Name, IReadOnlyList<int> Dimensions, int Offset, int Length)
+{
+    /// <summary>Whether it holds statistics that are averaged over the sites, such as a running mean, and is not trained.</summary>
+    internal bool IsBuffer { get; init; }
+}
 
 /// <summary>Chooses tensors by their names, as settings do: <c>head.*</c>, <c>*.bias</c>. A star stands for any text, dots too, and a question mark for one letter.</summary>
 internal static class TensorPatterns
 {
     private const int NamesShown = 12;
 
-    public static IEnumerable<TensorShape> Choose(IReadOnlyList<string> patterns, ModelShape model) => model.Tensors.Where(tensor => patterns.Any(pattern => Fits(pattern, tensor.Name)));
+    public static IEnumerable<TensorShape> Choose(IReadOnlyList<string> patterns, ModelShape model) =>
+        model.Tensors.Where(tensor => FitAny(patterns, [tensor.Name]));
+
+    /// <summary>Whether a pattern fits one of a tensor's names.</summary>
+    public static bool FitAny(IReadOnlyList<string> patterns, IEnumerable<string> names) =>
+        names.Any(name => patterns.Any(pattern => Fits(pattern, name)));
 
     /// <summary>What is wrong with patterns, as a sentence without its end that names the tensors there are; null where each fits one.</summary>
-    public static string? FlawOf(IReadOnlyList<string> patterns, ModelShape model) =>
-        patterns.FirstOrDefault(pattern => !model.Tensors.Any(tensor => Fits(pattern, tensor.Name))) is not { } none ? null
-        : $"\"{none}\" fits no tensor of the model, which has {string.Join(", ", model.Tensors.Take(NamesShown).Select(tensor => tensor.Name))}"
-            + (model.Tensors.Count > NamesShown ? $" and {model.Tensors.Count - NamesShown} more" : "");
+    public static string? FlawOf(IReadOnlyList<string> patterns, ModelShape model) => FlawOf(patterns, [.. model.Tensors.Select(tensor => tensor.Name)]);
+
+    public static string? FlawOf(IReadOnlyList<string> patterns, IReadOnlyList<string> names) =>
+        patterns.FirstOrDefault(pattern => !FitAny([pattern], names)) is not { } none ? null
+        : $"\"{none}\" fits no tensor of the model, which has {Some(names, NamesShown)}";
+
+    /// <summary>The first few names, for a message.</summary>
+    public static string Some(IReadOnlyList<string> names, int shown) =>
+        names.Count == 0 ? "none" : string.Join(", ", names.Take(shown)) + (names.Count > shown ? $" and {names.Count - shown} more" : "");
 
     private static bool Fits(string pattern, string name) => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false);
 }

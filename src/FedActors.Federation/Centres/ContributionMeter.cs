@@ -134,7 +134,7 @@ internal sealed class ContributionMeter(
     {
         ModelVector? own = _own?.Copy();
         var round = run.ServerRoundOf(plan.Round, sum.Count);
-        RoundClose.Run(strategy, sum, current.Values, next, plan.Denominator, round, own is null ? default : own.Values);
+        RoundClose.Run(strategy, sum, current.Values, next, plan.Denominator, round, own is null ? default : own.Values, shape: current.Shape);
         return own;
     }
 }

@@ -13,8 +13,8 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
 
     public ModelCard Card { get; init; } = new();
 
-    /// <summary>What the run trains of its model; null for all. Files have the whole model.</summary>
-    public ModelPart? Part { get; init; }
+    /// <summary>What files hold beside the vector; null for nothing.</summary>
+    public ModelRest? Rest { get; init; }
 
     public bool HasWork(LocalTraining local) => evaluator is not null || StrategyOf(local).HasPersonalModels;
 
@@ -61,7 +61,8 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
             ["strategy"] = strategy.Name,
         };
         Directory.CreateDirectory(directory);
-        DurableFile.Replace(PathOf(runId), file => SafetensorsWriter.Write(file, Part?.Join(own) ?? new ModelVector(shape, own.Length == shape.Dimension ? own : own[..shape.Dimension]), notes));
+        TensorFile trained = TensorFile.Of(new ModelVector(shape, own.Length == shape.Dimension ? own : own[..shape.Dimension]));
+        DurableFile.Replace(PathOf(runId), file => (Rest?.Join(trained, notes) ?? trained with { Notes = notes }).Write(file.Write));
     }
 
     private Strategy StrategyOf(LocalTraining local) => local.Strategy is { } terms ? centre.Strategies.Create(terms) : LocalRound.Plain;

@@ -41,6 +41,9 @@ internal sealed record ModelOptions
 
     public string? Whole { get; init; }
 
+    /// <summary>The vector of a run that exists already, in a store or at the seeds. It is no setting.</summary>
+    public ModelShape? Layout { get; init; }
+
     /// <summary>Whether a process beside this one trains the model.</summary>
     public bool IsOfProcess => IsBuiltInNetwork || IsKnownToSites;
 

@@ -48,7 +48,8 @@ internal static class ModelSettings
 
     // A node needs a first model only for the tensors that are not trained.
     private static readonly SettingScope Drawing =
-        RunOrRegion | (Nodes & When("training.parameters, or a table or pictures of its own", o => o.Model.Trained.Count > 0 || FollowsRun(o)));
+        RunOrRegion | (Nodes & When(
+            "training.parameters, a script, or a table or pictures of its own", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));
 
     private static readonly SettingScope SiteCode = Trainers with
     {
@@ -99,7 +100,7 @@ internal static class ModelSettings
         .Set("parameters", Whole(1, Core.Vectors.ModelShape.DimensionMax), o => o.Parameters, "Length of the flat vector of kind none.").CountsAlways()
             .In(Model(ModelKind.None))
         .Set("from", From, o => o.From,
-            "A safetensors file with the weights to start from, such as an earlier run's; null draws them. The run reads its tables as the file says, unless data.schema does. Only seeds need the file; with training.parameters nodes take it from them.")
+            "A safetensors file with the weights to start from, such as an earlier run's; null draws them. The run reads its tables as the file says, unless data.schema does. Only seeds need the file; with training.parameters nodes take it from them. A node that has the file takes its frozen tensors from it.")
             .In(Drawing);
 
     private static string? FlawOf(IReadOnlyList<string> layers)

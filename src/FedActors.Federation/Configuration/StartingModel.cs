@@ -30,77 +30,40 @@ internal sealed record StartingModel(string Name, string BaseDirectory = "")
             return this;
         }
 
-        (Sha256Digest digest, card) = Read(file =>
-            (new SafetensorsFile(file, Path).Digest(), ModelCard.Read(SafetensorsReader.ReadNotes(file, Path), Path)));
-        return this with { Digest = digest };
+        WeightsFile file = Open();
+        card = ModelCard.Read(file.Notes, Path);
+        return this with { Digest = file.Stored.Digest() };
     }
 
-    /// <summary>The tensors, from the file's header.</summary>
+    /// <summary>Reads the file's header.</summary>
     /// <exception cref="MalformedInputException">The file is not there any more.</exception>
-    public ModelShape Shape() => Read(file => new SafetensorsFile(file, Path).Shape);
-
-    /// <summary>The weights as they are, where nothing else says what the model is like.</summary>
-    /// <exception cref="MalformedInputException">The file is not there any more.</exception>
-    public ModelVector Open() => Read(file => SafetensorsReader.ReadModel(file, Path));
-
-    /// <summary>The weights in the run's own order.</summary>
-    /// <exception cref="MalformedInputException">They are those of another model; the message names the tensor.</exception>
-    public ModelVector Open(ModelShape shape)
+    public WeightsFile Open()
     {
         if (Stored is null && Name.StartsWith(DigestMark, StringComparison.Ordinal))
         {
             throw new MalformedInputException($"model.from = {Name}", "these weights are not in the store any more. Name their file.");
         }
 
-        return Read(file => Arranged(new SafetensorsFile(file, Path), shape));
-    }
-
-    private ModelVector Arranged(SafetensorsFile weights, ModelShape shape)
-    {
-        if (Digest is { } known && weights.Digest() is var found && found != known)
-        {
-            throw new MalformedInputException(Path, $"the file has changed since the run was configured: it has the weights {found.Short}, and had {known.Short}. Start again.");
-        }
-
-        var model = new ModelVector(shape);
-        foreach (TensorShape wanted in shape.Tensors)
-        {
-            TensorShape? there = weights.Shape.Find(wanted.Name);
-            if (there is null || !there.Dimensions.SequenceEqual(wanted.Dimensions))
-            {
-                throw new MalformedInputException(Path,
-                    $"the run's model has {wanted.Name}[{string.Join(", ", wanted.Dimensions)}]; the file has {(there is null ? $"no {wanted.Name}" : $"{there.Name}[{string.Join(", ", there.Dimensions)}]")}. "
-                    + "Weights fit a model of the same section model, the same columns and the same classes.");
-            }
-
-            weights.Read(there.Offset, model[wanted]);
-        }
-
-        return model;
-    }
-
-    private T Read<T>(Func<Stream, T> read)
-    {
-        using FileStream file = OpenFile();
-        return read(file);
-    }
-
-    /// <exception cref="MalformedInputException">The file is not there any more.</exception>
-    public FileStream OpenFile()
-    {
-        if (Stored is null && Name.StartsWith(DigestMark, StringComparison.Ordinal))
-        {
-            throw new MalformedInputException(
-                $"model.from = {Name}", "only the weights tell what this model is like, and their file is not named. Name it.");
-        }
-
         try
         {
-            return File.OpenRead(Path);
+            return new WeightsFile(Path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException("model.from", $"{Path} cannot be read{(File.Exists(Path) ? "" : ": there is no such file")}. Name a safetensors file, relative to the configuration that names it.");
         }
     }
+
+    /// <summary>Opens the file and checks that it has the weights that the run was configured with.</summary>
+    /// <exception cref="MalformedInputException">It has others.</exception>
+    public WeightsFile OpenUnchanged()
+    {
+        WeightsFile file = Open();
+        return Digest is not { } known || file.Stored.Digest() == known ? file : throw new MalformedInputException(
+            Path, $"the file has changed since the run was configured: it has the weights {file.Stored.Digest().Short}, and had {known.Short}. Start again.");
+    }
+
+    /// <summary>The weights in the run's own order.</summary>
+    /// <exception cref="MalformedInputException">They are those of another model; the message names the tensor.</exception>
+    public ModelVector Open(ModelShape shape) => OpenUnchanged().Read(shape);
 }

@@ -24,8 +24,11 @@ internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, S
     /// <summary>What was read, in a few lines; none where there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
 
-    /// <summary>What is trained of the model; null for all. Files have the whole model.</summary>
+    /// <summary>What is trained of a model that this process holds whole; null otherwise.</summary>
     public ModelPart? Part { get; init; }
+
+    /// <summary>What files hold beside the vector; null for nothing.</summary>
+    public ModelRest? Rest { get; init; }
 
     /// <summary>The processes that train; null where this one does. Whoever made the task ends them.</summary>
     public TrainerProcesses? Processes { get; init; }
@@ -65,26 +68,42 @@ internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, S
 /// <param name="Evaluator">Measures models on test examples; null where the seed has none.</param>
 internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel, Strategy Strategy, IEvaluator? Evaluator)
 {
-    /// <summary>Makes the whole first model, where only a part of it is trained; null where all is.</summary>
-    public Func<ModelVector>? Whole { get; private init; }
+    /// <summary>Makes the whole first model, if it has more than the vector: other tensors, or roles. Null otherwise.</summary>
+    public Func<TensorFile>? Whole { get; private init; }
 
     /// <summary>The digest of what is not trained, which is the same at all sites; null where all is trained.</summary>
     public Sha256Digest? Rest { get; private init; }
+
+    /// <summary>The same of integer and constant buffers; null if the first model does not say.</summary>
+    public Sha256Digest? Kept { get; private init; }
+
+    /// <summary>That of a run whose model only a file describes. The tensors that do not travel stay in the file.</summary>
+    internal static SeedTask Of(FederationOptions options, WeightsFile first)
+    {
+        ModelShape shape = first.Travelling(options.Model.Trained);
+        Strategy strategy = FederatedTaskFactory.StrategyFor(options, shape);
+        return new SeedTask(SharedLayout.Of(shape, strategy), () => SharedLayout.Extended(first.Read(shape), strategy), strategy, null)
+        {
+            Whole = first.Roles is null && options.Model.Trained.Count == 0 && first.Stored.Tensors.Count == shape.Tensors.Count ? null : () => first.Stored,
+            Rest = first.FrozenDigest(shape.Tensors.Select(tensor => tensor.Name)),
+            Kept = ModelRest.Of(first).KeptDigest,
+        };
+    }
 
     /// <summary>That of a run, which may train only a part of its model.</summary>
     /// <exception cref="Core.MalformedInputException">The strategy does not go with the model, or the part is none.</exception>
     internal static SeedTask Of(FederationOptions options, ModelShape whole, Func<ModelVector> first, Func<ModelPart?, IEvaluator?> evaluatorOf)
     {
         // A large model is drawn only where it is needed.
-        ModelPart? part = options.Model.Trained.Count == 0 ? null : FederatedTaskFactory.PartOf(options, first());
+        ModelPart? part = options.Model.Trained.Count == 0 ? null : FederatedTaskFactory.PartOf(options.Model, first());
         ModelShape shape = part?.Shape ?? whole;
         Strategy strategy = FederatedTaskFactory.StrategyFor(options, shape);
         return new SeedTask(SharedLayout.Of(shape, strategy), () => SharedLayout.Extended(Trained(first()), strategy), strategy, evaluatorOf(part))
         {
-            Whole = part is null ? null : first, Rest = part?.RestDigest(),
+            Whole = part is null ? null : () => TensorFile.Of(first()), Rest = part?.Rest().FrozenDigest,
         };
 
-        ModelVector Trained(ModelVector made) => FederatedTaskFactory.PartOf(options, made)?.First() ?? made;
+        ModelVector Trained(ModelVector made) => FederatedTaskFactory.PartOf(options.Model, made)?.First() ?? made;
     }
 }
 

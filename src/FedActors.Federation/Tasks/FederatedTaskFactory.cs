@@ -47,7 +47,7 @@ internal static class FederatedTaskFactory
 
         ModelSpec spec = SpecOf(options.Model, examples.Train[0]);
         ModelVector first = FirstModel(options, spec);
-        ModelPart? part = PartOf(options, first);
+        ModelPart? part = PartOf(options.Model, first);
         first = part?.First() ?? first;
         ICentres centres = new TrainedCentres(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part);
 
@@ -62,6 +62,7 @@ internal static class FederatedTaskFactory
         {
             Evaluator = EvaluatorOf(options, spec, part, examples),
             Part = part,
+            Rest = part?.Rest(),
             ClassNames = examples.ClassNames,
             Card = CardOf(options) with { Schema = examples.Schema },
             Picture = examples.Picture(),
@@ -97,11 +98,11 @@ internal static class FederatedTaskFactory
     }
 
     /// <exception cref="MalformedInputException">It names a tensor that is not there.</exception>
-    internal static ModelPart? PartOf(FederationOptions options, ModelVector first)
+    internal static ModelPart? PartOf(ModelOptions model, ModelVector first)
     {
         try
         {
-            return options.Model.Trained.Count == 0 ? null : new ModelPart(first, options.Model.Trained);
+            return model.Trained.Count == 0 ? null : new ModelPart(first, model.Trained);
         }
         catch (ArgumentException error)
         {
@@ -125,19 +126,19 @@ internal static class FederatedTaskFactory
     {
         ModelVector drawn = options.Data.SchemaInForce is { } schema ? ProcessTask.FirstNetwork(options, schema.Picture, schema.FeatureCount, schema.Label.IsClass ? schema.OutputCount : 0)
             : ProcessTask.FirstNetwork(options, PictureShape.Of(declared.Picture) ?? (IsToldBySites(options) ? AnyPicture : null), declared.Features, declared.Classes);
-        return GivenModel(options, drawn.Shape) ?? drawn;
+        return GivenModel(options.Model, drawn.Shape) ?? drawn;
     }
 
     /// <summary>Whether only the sites say what their pictures are like: a model that stands for theirs is made before, and never trained.</summary>
     internal static bool IsToldBySites(FederationOptions options) => options is { SitesAgreeOnColumns: true, Data: { SchemaInForce: null, Declared: { Features: 1, Picture.Count: 0 } } };
 
-    private static ModelVector FirstModel(FederationOptions options, ModelSpec spec) => GivenModel(options, spec.Shape) ?? spec.Initialise(options.Seed);
+    private static ModelVector FirstModel(FederationOptions options, ModelSpec spec) => GivenModel(options.Model, spec.Shape) ?? spec.Initialise(options.Seed);
 
     /// <summary>
     /// The first model, where it is a file's. A node has no use for it and need not have the file (there the weights have no digest), unless a part of it stays as it is.
     /// </summary>
-    internal static ModelVector? GivenModel(FederationOptions options, ModelShape shape) =>
-        options.Model.From is { } from && (from.Digest is not null || options.Model.Trained.Count > 0) ? from.Open(shape) : null;
+    internal static ModelVector? GivenModel(ModelOptions model, ModelShape shape) =>
+        model.From is { } from && (from.Digest is not null || model.Trained.Count > 0) ? from.Open(shape) : null;
 
     public static Strategy StrategyFor(FederationOptions options, ModelShape model)
     {

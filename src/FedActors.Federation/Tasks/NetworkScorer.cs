@@ -20,7 +20,8 @@ internal sealed class NetworkScorer : IDisposable
         TrainerProcesses processes = ProcessTask.Start(options, schema.Picture, schema.FeatureCount, schema.OutputCount);
         try
         {
-            return new NetworkScorer(processes, new StartingModel(Path.GetFullPath(file)).Open(processes.Shape), schema);
+            StartingModel weights = new StartingModel(Path.GetFullPath(file)).Identified(out _);
+            return new NetworkScorer(processes, ProcessModel.Of(processes, options.Model with { From = weights }).First, schema);
         }
         catch
         {

@@ -13,8 +13,8 @@ internal sealed record NodeTask(
     /// <summary><see cref="ModelOptions.Design"/> of what is trained here; null if a program or script of the site decides it.</summary>
     public string? Design { get; init; }
 
-    /// <summary>What is trained of the model; null for all.</summary>
-    public ModelPart? Part { get; init; }
+    /// <summary>What the model has beside the vector; null for nothing.</summary>
+    public ModelRest? Rest { get; init; }
 
     /// <summary>What was read from a table, in a few lines; none where there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
@@ -58,7 +58,7 @@ internal sealed record NodeTask(
             ClipNorm = federation.Run.Local.ClipNorm,
             Card = task.Card,
             Design = federation.DrawsUpdates ? null : federation.Model.Design,
-            Part = task.Part,
+            Rest = task.Rest,
             Processes = task.Processes,
             Evaluator = task.EvaluatorOf(centre) ?? (isWhole ? task.Evaluator : null),
         };

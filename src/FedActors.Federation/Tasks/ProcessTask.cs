@@ -53,15 +53,7 @@ internal static class ProcessTask
         };
         try
         {
-            float[] drawn = processes.TakeFirst();
-            ModelVector first = FederatedTaskFactory.GivenModel(options, processes.Shape) ?? new ModelVector(processes.Shape, drawn);
-            ModelPart? part = FederatedTaskFactory.PartOf(options, first);
-            if (part is not null)
-            {
-                processes.TrainOnly(part);
-                first = part.First();
-            }
-
+            (ModelVector first, ModelPart? part, ModelRest? rest) = ProcessModel.Of(processes, options.Model);
             if (options.Run.Local.ExamplePrivacy is not null && processes.Ready.ExamplePrivacyFlaw is { } flaw)
             {
                 throw new MalformedInputException("training.example-privacy", $"of this model the gradients of single examples are not known: {flaw}. Use privacy.mechanism, or another model.");
@@ -77,6 +69,7 @@ internal static class ProcessTask
                 DataLines = [.. examples?.Notes ?? [], $"{processes.Ready.Software} trains"],
                 Processes = processes,
                 Part = part,
+                Rest = rest,
             };
         }
         catch
@@ -113,7 +106,7 @@ internal static class ProcessTask
         StartingModel from = options.Model.From ?? throw new MalformedInputException(
             $"model.kind = {SettingType.Kebab(options.Model.Kind)}",
             "a seed takes the first model, and with it the names and shapes of its parameters, from a file and runs no script. Make it where the script is, by \"fedactors model first CONFIGURATION --to first.safetensors\", and name it in model.from.");
-        return SeedTask.Of(options, from.Shape(), from.Open, _ => null);
+        return SeedTask.Of(options, from.Open());
     }
 
     private static BuiltInNetwork NetworkOf(ModelOptions model, PictureShape? picture, int features, int classes)

@@ -66,7 +66,7 @@ internal sealed record ModelCard
     }
 
     /// <summary>Whether a note is JSON that the card reads, and no words for people.</summary>
-    public static bool IsOnCard(string note) => note is ArchitectureNote or SchemaNote;
+    public static bool IsOnCard(string note) => note is ArchitectureNote or SchemaNote || TensorRoles.IsNote(note);
 
     /// <summary>Copies a model's file with these notes in place of its own, whole or not at all.</summary>
     /// <param name="model">A safetensors file.</param>

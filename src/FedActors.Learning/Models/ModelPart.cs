@@ -21,7 +21,7 @@ internal sealed class ModelPart
 
         _first = first;
         TensorShape[] trained = [.. TensorPatterns.Choose(patterns, first.Shape)];
-        Shape = ModelShape.Of([.. trained.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))]);
+        Shape = ModelShape.Pack(trained);
         _tensors = [.. trained.Zip(Shape.Tensors)];
     }
 
@@ -36,35 +36,11 @@ internal sealed class ModelPart
         return own;
     }
 
-    /// <summary>The digest of the tensors that are not trained: sites whose networks differ there would train other models. Null where all are trained.</summary>
-    public Sha256Digest? RestDigest()
+    /// <summary>The tensors that are not trained. Sites whose networks differ there would train other models.</summary>
+    public ModelRest Rest(TensorRoles? roles = null)
     {
-        TensorShape[] rest = [.. _first.Shape.Tensors.Where(tensor => Shape.Find(tensor.Name) is null)];
-        if (rest.Length == 0)
-        {
-            return null;
-        }
-
-        var still = new ModelVector(ModelShape.Of([.. rest.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))]));
-        foreach ((TensorShape there, TensorShape here) in rest.Zip(still.Shape.Tensors))
-        {
-            _first[there].CopyTo(still[here]);
-        }
-
-        return ModelFile.Digest(still);
-    }
-
-    /// <summary>Writes trained tensors over those of the first model, whole.</summary>
-    /// <param name="trained">A committed model; what a strategy shares beside it is passed over.</param>
-    public static void Write(ModelVector trained, ModelVector first)
-    {
-        foreach (TensorShape tensor in trained.Shape.Tensors)
-        {
-            if (first.Shape.Find(tensor.Name) is { } place)
-            {
-                trained[tensor].CopyTo(first[place]);
-            }
-        }
+        StoredTensor[] rest = [.. TensorFile.Of(_first).Tensors.Where(tensor => Shape.Find(tensor.Name) is null)];
+        return new ModelRest(() => rest, roles) { FrozenDigests = rest.Take(1).Select(_ => new TensorFile(rest).Digest()) };
     }
 
     /// <summary>A model with its trained part and the rest of the first one.</summary>

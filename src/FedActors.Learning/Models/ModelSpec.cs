@@ -154,7 +154,7 @@ internal sealed class ModelSpec
             tensors.AddRange(ofNorm.Select(name => ($"layers.{layer}.norm.{name}", new[] { sizes[layer + 1] })));
         }
 
-        return ModelShape.Of([.. tensors]);
+        return ModelShape.Of([.. tensors]).WithBuffers(ModelShape.IsRunningStatistic);
     }
 
     private static void Fill(Span<float> values, SeededRandom random, double bound)

@@ -1,5 +1,3 @@
-using System.Numerics.Tensors;
-
 namespace FedActors.Learning.Processes;
 
 /// <summary>Has a trainer process train on the examples of one centre.</summary>
@@ -26,7 +24,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
             lease.IsStateless = trained.IsStateless;
             processes.Succeeded();
             cancellation.ThrowIfCancellationRequested();
-            TrainingOutcome outcome = Checked(what, task.Local, trained, received, model, update);
+            TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
             if (outcome is TrainingOutcome.Trained)
             {
                 state.Save();
@@ -41,21 +39,13 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
         }
     }
 
-    private TrainingOutcome Checked(string what, LocalTraining local, TrainerMessage.Trained trained, Evaluation? received, ReadOnlySpan<float> model, Span<float> update)
+    private TrainingOutcome Checked(string what, TrainingTask task, TrainerMessage.Trained trained, Evaluation? received, ReadOnlySpan<float> model, Span<float> update)
     {
-        if (local.GradientOnly)
-        {
-            TensorPrimitives.MultiplyAdd(model, (float)local.WeightDecay, update, update);
-        }
-        else
-        {
-            LargeVectors.Subtract(update, model);
-        }
-
+        LocalTraining local = task.Local;
         (IReadOnlyList<NamedMetric>? metrics, string? problem) = ScriptMetrics.Admit(trained.Metrics, trained.Problem);
         processes.WarnOnce(problem, toOutput: true);
         return trained.Loss is { } loss && !double.IsFinite(loss) ? Diverged($"the loss is {loss}")
-            : !TensorPrimitives.IsFiniteAll<float>(update) ? Diverged("a parameter is no number")
+            : processes.Tensors.MakeUpdate(task, trained, model, update) is { } tensor ? Diverged($"{tensor} has values that are not finite")
             : trained.Examples < 1 ? new TrainingOutcome.Failed($"{what} has used no example. Look at the batches of the script.")
             : trained.Examples > Examples && processes.Ready.HasState ? new TrainingOutcome.Failed(
                 $"{what} has used more examples than the site announced, so the round's sum has no room for its weight. "

@@ -66,6 +66,12 @@ public static class TrainerMessage
         /// <summary>The tensors as they lie in the vector: in the order of their names, which model files have, too.</summary>
         public required IReadOnlyList<Tensor> Parameters { get; init; }
 
+        /// <summary>The tensors that are not in the vector. A trainer that lists them, or none, holds them itself; see <see cref="Part"/>.</summary>
+        public IReadOnlyList<Tensor>? Others { get; init; }
+
+        /// <summary>The text of peft's adapter_config.json; null if the model has no adapter.</summary>
+        public string? Adapter { get; init; }
+
         /// <summary>How many examples of its own a trainer has for each centre; empty where it trains on what is sent.</summary>
         public IReadOnlyList<long> Examples { get; init; } = [];
 
@@ -95,7 +101,24 @@ public static class TrainerMessage
     }
 
     /// <summary>One tensor.</summary>
-    public sealed record Tensor(string Name, IReadOnlyList<int> Shape);
+    public sealed record Tensor(string Name, IReadOnlyList<int> Shape)
+    {
+        /// <summary>A buffer is averaged and never stepped. Frozen and kept tensors do not travel; only a frozen one can be trained.</summary>
+        public const string Buffer = "buffer", Frozen = "frozen", Kept = "kept";
+
+        /// <summary>One of the three above; null for a parameter. For a buffer, the answer to a gradient task has its values.</summary>
+        public string? Role { get; init; }
+
+        /// <summary>The other names of a tied tensor.</summary>
+        public IReadOnlyList<string>? Aliases { get; init; }
+
+        /// <summary>Its name in a peft adapter file.</summary>
+        public string? AdapterName { get; init; }
+
+        internal IEnumerable<string> Names => [Name, .. Aliases ?? [], .. AdapterName is null ? [] : (string[])[AdapterName]];
+
+        internal long Values => Shape.Aggregate(1L, (count, size) => count * size);
+    }
 
     /// <summary>Examples that are kept under a number. Features follow, row by row, then a class or values for each row.</summary>
     public sealed record Examples(int Set, int Rows, int Features, int Classes, int Targets);
@@ -105,11 +128,30 @@ public static class TrainerMessage
     {
         /// <summary>As <see cref="Ready.ExamplePrivacyFlaw"/>, for the part: the head of a network may have gradients of single examples where the whole has not.</summary>
         public string? ExamplePrivacyFlaw { get; init; } = WholeBatches;
+
+        /// <summary>SHA-256 of the safetensors file of the floating-point tensors that do not travel, as float32; null if there are none.</summary>
+        public string? FrozenDigest { get; init; }
+
+        /// <summary>The same of the kept tensors.</summary>
+        public string? KeptDigest { get; init; }
     }
 
-    /// <summary>What is trained of a model. The whole model follows: tensors that are not named keep their values.</summary>
+    /// <summary>
+    /// The tensors of the vector from now on. The whole model follows, unless the trainer has listed <see cref="Ready.Others"/>:
+    /// then nothing follows, and the trainer answers with its values of the vector.
+    /// </summary>
     /// <param name="Trained">Names of tensors, in their order.</param>
-    public sealed record Part(IReadOnlyList<string> Trained);
+    public sealed record Part(IReadOnlyList<string> Trained)
+    {
+        /// <summary>A safetensors file that has values for tensors outside the vector; null for none.</summary>
+        public string? File { get; init; }
+
+        /// <summary>Whether exactly the named tensors are trained, whatever the model says.</summary>
+        public bool Unfreezes { get; init; }
+
+        /// <summary>If set, the vector stays as it is, and the trainer writes the named tensors to this safetensors file.</summary>
+        public string? SaveTo { get; init; }
+    }
 
     /// <summary>A task. The model follows, then the anchor and the correction where there are any.</summary>
     public sealed record Train
@@ -215,6 +257,9 @@ public static class TrainerMessage
 
         /// <summary>Whether the process holds nothing that the site's next task needs.</summary>
         public bool IsStateless { get; init; }
+
+        /// <summary>The tensors that the trainer holds in 16 bits, each with BF16 or F16; null for none.</summary>
+        public IReadOnlyDictionary<string, string>? Rounded { get; init; }
     }
 
     /// <summary>A model to be measured; it follows.</summary>

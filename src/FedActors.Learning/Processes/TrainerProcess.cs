@@ -109,8 +109,8 @@ internal sealed class TrainerProcess : IDisposable
         }
     }
 
-    public TrainerMessage.Taken TrainOnly(ModelPart part) =>
-        Ask(FrameKind.Part, JsonSerializer.SerializeToUtf8Bytes(new TrainerMessage.Part([.. part.Shape.Tensors.Select(tensor => tensor.Name)]), TrainerJson.Default.Part), FrameKind.Taken, TrainerJson.Default.Taken, part.Whole.Values).Text;
+    public (TrainerMessage.Taken Text, float[] Numbers) Arrange(TrainerMessage.Part part, ReadOnlySpan<float> whole = default) =>
+        Ask(FrameKind.Part, JsonSerializer.SerializeToUtf8Bytes(part, TrainerJson.Default.Part), FrameKind.Taken, TrainerJson.Default.Taken, whole);
 
     /// <summary>Trains; the trained model, or the gradient, is written to <paramref name="result"/>.</summary>
     /// <param name="anchor">What the proximal term holds the weights to; null for the model.</param>

@@ -23,7 +23,6 @@ internal sealed class TrainerProcesses : IDisposable
     private readonly HashSet<string> _warned = [];
     private readonly FailureStreak _failures;
     private float[] _first;
-    private ModelPart? _part;
 
     // The process that the others are forked from. It never trains.
     private TrainerProcess? _origin;
@@ -56,7 +55,8 @@ internal sealed class TrainerProcesses : IDisposable
                 _resting.Add(first);
             }
 
-            _whole = ModelDescription.ShapeOf(Ready);
+            Tensors = new TrainerTensors(Ready);
+            _whole = Tensors.Shape;
         }
         catch (TrainerException error)
         {
@@ -74,7 +74,9 @@ internal sealed class TrainerProcesses : IDisposable
 
     public TrainerMessage.Ready Ready { get; private set; }
 
-    public ModelShape Shape => _part?.Shape ?? _whole!;
+    public TrainerTensors Tensors { get; }
+
+    public ModelShape Shape => Tensors.Shape;
 
     public int Centres => _start.Centres;
 
@@ -105,13 +107,30 @@ internal sealed class TrainerProcesses : IDisposable
     /// <summary>Hands over the first model, once. It is not kept here, because it may take gigabytes.</summary>
     public float[] TakeFirst() => Interlocked.Exchange(ref _first, []);
 
-    /// <summary>Has only a part of the model trained; before anything else is asked of the processes.</summary>
-    public void TrainOnly(ModelPart part)
+    /// <summary>Chooses the vector; before anything else is asked of the processes.</summary>
+    /// <inheritdoc cref="TrainerTensors.Arrange"/>
+    public float[] Arrange(ModelShape shape, TrainerMessage.Part part, ModelVector? whole = null)
     {
         try
         {
-            Ready = Ready with { ExamplePrivacyFlaw = First.TrainOnly(part).ExamplePrivacyFlaw };
-            _part = part;
+            float[] values = Tensors.Arrange(First, shape, part, whole);
+            Ready = Ready with { ExamplePrivacyFlaw = Tensors.Arranged!.ExamplePrivacyFlaw };
+            return values;
+        }
+        catch (TrainerException error)
+        {
+            throw new MalformedInputException($"{_command}", $"{error.Message.TrimEnd('.')}.");
+        }
+    }
+
+    /// <summary>Has any process write tensors that do not travel to a file.</summary>
+    /// <exception cref="MalformedInputException">It fails at it.</exception>
+    public void Save(TrainerMessage.Part part)
+    {
+        try
+        {
+            using TrainerLease lease = Take(null, CancellationToken.None);
+            lease.Process.Arrange(part);
         }
         catch (TrainerException error)
         {
@@ -329,9 +348,9 @@ internal sealed class TrainerProcesses : IDisposable
                 throw new TrainerException(flaw, isOver: true, told: flaw);
             }
 
-            if (origin is null && _part is { } part)
+            if (origin is null)
             {
-                process.TrainOnly(part);
+                Tensors?.Prepare(process);
             }
 
             return process;

@@ -214,7 +214,19 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             return null;
         }
 
-        string? ofTensors = WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape);
+        string? ofTensors = WelcomeShape.Validate(session.Terms, _options.Shape, _options.Rest, out ModelShape? shape, _options.Fit);
+        if (ofTensors is not null && !ReferenceEquals(shape, _options.Shape) && _options.Fit?.Follows(SharedLayout.ModelOf(shape!)) == true)
+        {
+            await session.RejectAsync("the node prepares for the run's tensors", FarewellMax, WebSocketCloseStatus.NormalClosure);
+            await Task.Delay(Timeout.Infinite, _stopping.Token);
+        }
+
+        if (ofTensors is null && _options.Fit?.Validate(session.Terms, shape!) is { } otherBase)
+        {
+            await session.RejectAsync(WelcomeShape.OtherRest, FarewellMax);
+            return OnRefused(seed, new Refusal(Reasons.BadTensors, otherBase, Retryable: true, RetryAfterMilliseconds: (int)NextRunWait.TotalMilliseconds));
+        }
+
         if ((ofTensors ?? WelcomeShape.ValidateDesign(session.Terms, _options.Design)) is { } flaw)
         {
             string objection = ofTensors is null ? $"the node's model is {ShownText.Shorten(_options.Design!, 90, " ...")}" : WelcomeShape.Objection(_options.Shape, shape);

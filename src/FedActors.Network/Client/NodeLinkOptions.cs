@@ -26,6 +26,9 @@ internal sealed record NodeLinkOptions
     /// <summary>The digest of the tensors that the node does not train, where it trains only some; null where it trains all.</summary>
     public Sha256Digest? Rest { get; init; }
 
+    /// <summary>Takes the place of <see cref="Rest"/> if the node's trainer holds the other tensors; else null.</summary>
+    public IModelFit? Fit { get; init; }
+
     /// <summary>What this node's model computes, as <see cref="WelcomeTerms.Design"/> has it; null to take any.</summary>
     public string? Design { get; init; }
 

@@ -72,7 +72,7 @@ internal sealed class SeedClient
         Seeds, HttpMethod.Post, AdminPaths.Runs, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), AdminJson.Default.RunRow, cancellation);
 
     /// <summary>Gives the cluster the weights that a run is to start from.</summary>
-    public Task<KeptModel> KeepAsync(Sha256Digest digest, SafetensorsFile model, CancellationToken cancellation = default) =>
+    public Task<KeptModel> KeepAsync(Sha256Digest digest, TensorFile model, CancellationToken cancellation = default) =>
         AskEachAsync(Seeds, seed => AskOneAsync(
             seed, HttpMethod.Put, $"{AdminPaths.FirstModels}/{digest}", () => new ModelContent(model), AdminJson.Default.KeptModel, cancellation),
             cancellation);

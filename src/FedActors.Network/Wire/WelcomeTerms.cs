@@ -53,6 +53,9 @@ internal sealed record WelcomeTerms
     /// <summary>The digest of the tensors that are not trained and hence are not among <see cref="Tensors"/>; null where all are.</summary>
     public Sha256Digest? Rest { get; init; }
 
+    /// <summary>The digest of the integer and constant buffers; null if the first model records none.</summary>
+    public Sha256Digest? Kept { get; init; }
+
     /// <summary>What the tensors do not show of a built-in model, such as its activation; null for other models.</summary>
     public string? Design { get; init; }
 
@@ -61,4 +64,9 @@ internal sealed record WelcomeTerms
 }
 
 /// <summary>One tensor of the model.</summary>
-internal sealed record WireTensor(string Name, [property: MaxLength(WireLimits.DimensionsMax), Range(1, int.MaxValue)] IReadOnlyList<int> Dimensions);
+internal sealed record WireTensor(string Name, [property: MaxLength(WireLimits.DimensionsMax), Range(1, int.MaxValue)] IReadOnlyList<int> Dimensions)
+{
+    /// <summary>Whether the seed averages it instead of taking the strategy's step.</summary>
+    [DefaultValue(false)]
+    public bool IsBuffer { get; init; }
+}

@@ -25,6 +25,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly ModelReview _review;
     private readonly ActorInbox<ClientInput> _client;
     private readonly ManualResetEventSlim _hasLeft = new();
+    private readonly ModelFit? _fit;
     private readonly string? _run;
     private readonly Func<Task>? _judged;
     private volatile bool _isOver;
@@ -74,9 +75,10 @@ internal sealed class NodeHost : IAsyncDisposable
             Strategies = options.Federation.Strategy.Catalogue,
         };
         _ground = new TrainingPool(_ => centre, threads: 2, waitingMax: 4);
+        _fit = _processes is { Tensors.HoldsRest: true } ? new ModelFit(_processes.Tensors, task.Rest, options.Federation.Model, log) : null;
         var link = new NodeLinkOptions
         {
-            Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Part?.RestDigest(), Design = task.Design, RunId = run.Name,
+            Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Rest?.FrozenDigest, Fit = _fit, Design = task.Design, RunId = run.Name,
             HasServed = run.HasServed, Downloads = Path.Combine(options.State, "downloads"),
         };
         _link = _exit.Open(link, gate, rules, trainer.Examples, run.Sum, OnLink);
@@ -92,7 +94,7 @@ internal sealed class NodeHost : IAsyncDisposable
             Memory = OpenMemory(options, log),
             Dimension = task.Shape.Dimension,
         };
-        var models = new SiteModels(centre with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models")) { Card = task.Card, Part = task.Part };
+        var models = new SiteModels(centre with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models")) { Card = task.Card, Rest = task.Rest };
         _review = new ModelReview(models, _link, log, TimeProvider.System);
 
         // Sums are added up again sooner than they are written down.
@@ -116,7 +118,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
         host._link.Start(host._client);
         Task ended = run.Name is null ? gate.Closed : host._runEnded.Task;
-        if (Task.WaitAny(stop.Requested, ended, gate.Closed, run.Over ?? ended) == 0)
+        if (Task.WaitAny(stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended) == 0)
         {
             (string reason, HostExit exit) = stop.Wait();
             host.Leave(reason, exit);
@@ -127,6 +129,13 @@ internal sealed class NodeHost : IAsyncDisposable
         host._client.Tell(new ClientInput.Leave());
         host._hasLeft.Wait(EndMax);
         host.DisposeAsync().AsTask().GetAwaiter().GetResult();
+
+        if (host._fit is { Wanted.IsCompleted: true } fit)
+        {
+            FederationOptions own = node.Options.Federation;
+            NodeOptions fitted = node.Options with { Federation = own with { Model = own.Model with { Layout = fit.Wanted.Result } } };
+            return RunOnce(node, NodeTask.Create(fitted, node.Kit.Identity.Client!.Value), gate, run);
+        }
 
         // No round of this run asks for it any more, and the next run has other tasks.
         host._finished.Drop();

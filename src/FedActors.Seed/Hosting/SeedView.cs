@@ -291,7 +291,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     {
         try
         {
-            _ = new SafetensorsFile(file, $"the model of {by}");
+            _ = SafetensorsReader.ReadHeader(file, $"the model of {by}");
             file.Position = 0;
             door.Store.Blobs.Put(digest, file.CopyTo);
             return null;

@@ -6,7 +6,7 @@ namespace FedActors.Seed.Leading;
 /// <param name="keepWhole">Stores the whole first model, where only a part of it is trained.</param>
 internal sealed class RunInStore(
     IRunRegistry registry, FederationOptions options, SeedTask task, Func<IModelStore> openModels, SeedIncarnation self, Epoch epoch, Func<bool> hasRounds,
-    Func<ModelVector, Sha256Digest>? keepWhole = null)
+    Func<TensorFile, Sha256Digest>? keepWhole = null)
 {
     private (Sha256Digest Digest, ModelVector Model)? _drawn;
 

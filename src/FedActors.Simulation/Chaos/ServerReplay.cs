@@ -20,7 +20,7 @@ internal sealed class ServerReplay(SimulatedCluster cluster)
         // Both bounds are powers of two: by as much as the one for numbers is greater, their unit is.
         int coarser = Math.ILogB(_strategy.SharedNumberMax) - Math.ILogB(_options.UpdateValueMax);
         var sum = new PlainSum(model.Dimension, record, valuesOf, model.Dimension - _strategy.SharedNumbers.Count, record.ScaleExponent - coarser);
-        RoundClose.Run(_strategy, sum, model.Values, next.Values, whole, _options.ServerRoundOf(record.Round, sum.Count), _own is null ? default : _own.Values);
+        RoundClose.Run(_strategy, sum, model.Values, next.Values, whole, _options.ServerRoundOf(record.Round, sum.Count), _own is null ? default : _own.Values, shape: model.Shape);
         return next;
     }
 

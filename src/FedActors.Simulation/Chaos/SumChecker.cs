@@ -135,7 +135,7 @@ internal sealed class SumChecker : WorldChecker
 
         stack.Combine(rule, Run.Seed, record.Round, null, model.Values, before.Values);
         var next = new ModelVector(model.Shape);
-        RoundClose.Run(Cluster.Task.Strategy, stack, model.Values, next.Values, _versions is null ? null : WholeOf(record));
+        RoundClose.Run(Cluster.Task.Strategy, stack, model.Values, next.Values, _versions is null ? null : WholeOf(record), shape: model.Shape);
         return next;
     }
 

@@ -7,6 +7,7 @@ internal sealed class NetworkTensors
 {
     private readonly nn.Module _module;
     private readonly IReadOnlyList<Place> _all;
+    private readonly HashSet<string> _buffers;
     private IReadOnlyList<nn.Module> _still = [];
 
     public NetworkTensors(nn.Module module)
@@ -24,6 +25,7 @@ internal sealed class NetworkTensors
             Length = checked(Length + (int)tensor.numel());
         }
 
+        _buffers = [.. module.named_buffers().Select(pair => pair.name)];
         (_module, _all, Trained) = (module, all, [.. all.Where(place => place.IsTrained).Select(place => (place.Tensor, place.Start))]);
     }
 
@@ -36,7 +38,10 @@ internal sealed class NetworkTensors
     /// <summary>Where a parameter begins in the vector; null where it is not trained.</summary>
     public int? StartOf(Tensor? parameter) => parameter is null ? null : Trained.Where(trained => trained.Tensor.Handle == parameter.Handle).Select(trained => (int?)trained.Start).FirstOrDefault();
 
-    public IReadOnlyList<TrainerMessage.Tensor> Shapes => [.. _all.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)]))];
+    public IReadOnlyList<TrainerMessage.Tensor> Shapes => [.. _all.Select(place => new TrainerMessage.Tensor(place.Name, [.. place.Tensor.shape.Select(size => (int)size)])
+    {
+        Role = _buffers.Contains(place.Name) ? TrainerMessage.Tensor.Buffer : null,
+    })];
 
     /// <summary>The values of a tensor where libtorch has them; they are there as long as the tensor is.</summary>
     public static Span<float> ValuesOf(Tensor tensor) => MemoryMarshal.Cast<byte, float>(tensor.bytes);
@@ -85,9 +90,9 @@ internal sealed class NetworkTensors
     }
 
     /// <summary>Copies the module into a vector.</summary>
-    public void Save(Span<float> model)
+    public void Save(Span<float> model, bool buffersOnly = false)
     {
-        foreach (Place place in _all)
+        foreach (Place place in _all.Where(place => !buffersOnly || _buffers.Contains(place.Name)))
         {
             ValuesOf(place.Tensor).CopyTo(model[place.Start..]);
         }

@@ -142,6 +142,7 @@ internal sealed unsafe class LocalSteps : IDisposable
     {
         using DisposeScope scope = NewDisposeScope();
         result.Clear();
+        _tensors.Save(result, buffersOnly: true);
         foreach ((Tensor tensor, int start) in _tensors.Trained)
         {
             if (tensor.grad?.contiguous() is { } gradient)

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using FedActors.Core;
+using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
@@ -69,10 +70,16 @@ public sealed class FineTuningTests : IDisposable
         using (task.Processes)
         {
             Outcome outcome = Outcome.Of(options, task: task);
-            before = task.Part!.Whole;
+            before = Whole(task, task.InitialModel);
             Assert.True(outcome.Log.Rows[^1].EvaluatedLoss < outcome.Log.Rows[0].EvaluatedLoss);
-            return task.Part.Join(outcome.Models.Find(outcome.End.Model)!.Values);
+            return Whole(task, outcome.Models.Find(outcome.End.Model)!);
         }
+    }
+
+    private ModelVector Whole(FederatedTask task, ModelVector trained)
+    {
+        task.Rest!.Join(TensorFile.Of(trained), new Dictionary<string, string>()).Save(File("whole"));
+        return SafetensorsReader.ReadModel(System.IO.File.ReadAllBytes(File("whole")), "whole");
     }
 
     private string File(string name) => Path.Combine(_directory, name);

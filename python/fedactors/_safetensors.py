@@ -1,0 +1,64 @@
+"""Reads and writes safetensors files in pieces, without the safetensors package."""
+
+from __future__ import annotations
+
+import hashlib
+import json
+import os
+import struct
+from typing import Any, Callable, Mapping
+
+from . import _values
+
+# The order in which the format's own writer puts types. Digests depend on it.
+_ORDER = ["U64", "I64", "F64", "C64", "F32", "U32", "I32"]
+
+
+class TensorFile:
+    """The header of a safetensors file."""
+
+    def __init__(self, path: Any) -> None:
+        self.path = os.fspath(path)
+        with open(self.path, "rb") as file:
+            length = int.from_bytes(file.read(8), "little")
+            try:
+                self.entries: dict[str, Any] = dict(json.loads(file.read(length if length < 10**8 else 0)))
+            except (TypeError, ValueError):
+                raise ValueError(f"{self.path} is not a safetensors file") from None
+        self.notes: dict[str, str] = self.entries.pop("__metadata__", None) or {}
+        self._start = 8 + length
+        if any(self._start + entry["data_offsets"][1] > os.path.getsize(self.path) for entry in self.entries.values()):
+            raise ValueError(f"{self.path} is cut off. Copy it again")
+
+    def fill(self, name: str, value: Any) -> None:
+        """Overwrites a tensor with the file's tensor of that name, which has its shape."""
+        entry = self.entries[name]
+        with open(self.path, "rb") as file:
+            file.seek(self._start + entry["data_offsets"][0])
+            _values.fill(value, file, entry["dtype"])
+
+
+def write(tensors: Mapping[str, Any], sink: Callable[[Any], Any]) -> None:
+    """Passes on the bytes of a file without notes, exactly as FedActors writes it."""
+    types = {name: _values.file_type(value) for name, value in tensors.items()}
+    names = sorted(tensors, key=lambda name: (_ORDER.index(types[name]), name))
+    header, end = {}, 0
+    for name in names:
+        shape, size = _values.shape_of(tensors[name]), _values.size_of(types[name])
+        for length in shape:
+            size *= length
+        header[name] = {"dtype": types[name], "shape": shape, "data_offsets": [end, end + size]}
+        end += size
+    text = json.dumps(header, separators=(",", ":"), ensure_ascii=False).encode()
+    text += b" " * (-len(text) % 8)
+    sink(struct.pack("<Q", len(text)) + text)
+    for name in names:
+        for piece in _values.buffers(tensors[name], types[name]):
+            sink(piece)
+
+
+def digest(tensors: Mapping[str, Any]) -> str | None:
+    """The SHA-256 of their file; None if there are none."""
+    sha = hashlib.sha256()
+    write(tensors, sha.update)
+    return sha.hexdigest() if tensors else None

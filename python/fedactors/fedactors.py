@@ -1,0 +1,11 @@
+"""Lets `import fedactors` work if the folder of `fedactors.__file__` is put on sys.path, as when the package was one file."""
+
+import importlib.util
+import os
+import sys
+
+if __name__ == "fedactors":
+    _spec = importlib.util.spec_from_file_location(__name__, os.path.join(os.path.dirname(__file__), "__init__.py"))
+    assert _spec is not None and _spec.loader is not None
+    sys.modules[__name__] = importlib.util.module_from_spec(_spec)
+    _spec.loader.exec_module(sys.modules[__name__])

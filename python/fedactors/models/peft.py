@@ -1,0 +1,46 @@
+"""What peft needs to load a model's trained tensors as an adapter."""
+
+from __future__ import annotations
+
+import enum
+import json
+import sys
+from typing import Any
+
+from .roles import Entry, identity
+
+_PREFIX = "base_model.model."
+
+
+def describe_adapter(model: Any, entries: list[Entry]) -> str | None:
+    """Sets the entries' names in peft's file, and returns the text of adapter_config.json. None if there is no single adapter."""
+    peft = sys.modules.get("peft")
+    owner = next((module for module in model.modules() if isinstance(_configs(module), dict)), None) if peft else None
+    if peft is None or owner is None:
+        return None
+    active = owner.active_adapters() if callable(owner.active_adapters) else owner.active_adapters
+    if len(active) != 1:
+        return None
+    config = owner.peft_config[active[0]]
+    saved = peft.get_peft_model_state_dict(owner, owner.state_dict(), active[0], save_embedding_layers=False)
+    by_identity = {identity(entry.value): entry for entry in entries}
+    # Prompt tuning and pruned adapters save tensors that peft computes; only peft can write those files.
+    if not all(identity(value) in by_identity for value in saved.values()):
+        return None
+    for name, value in saved.items():
+        by_identity[identity(value)].adapter_name = name if isinstance(owner, peft.PeftModel) else _PREFIX + name
+    settings = {**config.to_dict(), "inference_mode": True}
+    if config.task_type is None and isinstance(owner, peft.PeftModel):
+        base = type(owner.get_base_model())
+        settings["auto_mapping"] = {"base_model_class": base.__name__, "parent_library": base.__module__}
+    return json.dumps(settings, default=_plain, sort_keys=True)
+
+
+def _configs(module: Any) -> Any:
+    # Wrappers such as torch.compile's forward attributes to the module within; its names are the ones that count.
+    is_own = "peft_config" in vars(module) or hasattr(type(module), "peft_config")
+    return module.peft_config if is_own and hasattr(module, "active_adapters") else None
+
+
+def _plain(value: Any) -> Any:
+    return sorted(value) if isinstance(value, (set, frozenset)) else value.value if isinstance(value, enum.Enum) else str(value)

@@ -1,0 +1,204 @@
+"""The tensors of a model with their roles, and which of them travel."""
+
+from __future__ import annotations
+
+import math
+from dataclasses import dataclass, field
+from typing import Any, Callable
+
+from .. import _safetensors, _values
+from .._errors import ShareableError, warn_once
+from .._pipe import Incoming, Outgoing
+
+#: Parameters take the strategy's step and buffers are averaged. Frozen and kept tensors do not travel.
+PARAMETER, BUFFER, FROZEN, KEPT = "parameter", "buffer", "frozen", "kept"
+
+# A kept tensor above this size is taken to be constant, so that it needs no copy.
+_COPIED_VALUES_MAX = 1 << 20
+
+
+@dataclass(eq=False)
+class Entry:
+    """One tensor. A tied tensor has several names; the first is the one that files and messages use."""
+
+    names: list[str]
+    shape: list[int]
+    role: str
+    #: Its name in a peft adapter file.
+    adapter_name: str | None = None
+    #: The tensor under each name when it was last looked up.
+    values: list[Any] = field(default_factory=list)
+
+    @property
+    def name(self) -> str:
+        return self.names[0]
+
+    @property
+    def all_names(self) -> list[str]:
+        return self.names + ([self.adapter_name] if self.adapter_name else [])
+
+    @property
+    def value(self) -> Any:
+        return self.values[0]
+
+    @property
+    def distinct(self) -> list[Any]:
+        """Usually one tensor; more if the script has replaced a tied tensor and so untied it."""
+        return list({identity(value): value for value in self.values}.values())
+
+    def describe(self) -> dict[str, Any]:
+        optional = {"role": self.role != PARAMETER and self.role, "aliases": self.names[1:], "adapter_name": self.adapter_name}
+        return {"name": self.name, "shape": self.shape, **{key: value for key, value in optional.items() if value}}
+
+
+def identity(value: Any) -> Any:
+    """Equal for the names of one tied tensor."""
+    if _values.is_torch(value) and not value.is_sparse and value.data_ptr():
+        return value.device, value.data_ptr(), value.dtype, value.shape, value.stride()
+    return id(value)
+
+
+class TensorSet:
+    """What all models with named tensors share. Subclasses say where the tensors are and what their roles are."""
+
+    def __init__(self) -> None:
+        tied: dict[Any, Entry] = {}
+        for name, value in sorted(self.named().items()):
+            shape = _values.shape_of(value)
+            if math.prod(shape):
+                entry = tied.setdefault(identity(value), Entry([], shape, self.role_of(name, value)))
+                entry.names.append(name)
+                entry.values.append(value)
+        self.entries = list(tied.values())
+        #: The tensors that travel, in the order of the vector.
+        self.vector = [entry for entry in self.entries if entry.role in (PARAMETER, BUFFER)]
+        self._first: dict[Entry, Any] = {}
+        self._own: dict[Entry, Any] = {}
+        self._loaded_types: dict[Entry, str] = {}
+
+    def named(self) -> dict[str, Any]:
+        """The model's present tensors under all their names."""
+        raise NotImplementedError
+
+    def role_of(self, name: str, value: Any) -> str:
+        raise NotImplementedError
+
+    def restrict(self, trains: bool) -> None:
+        """Called when the run has chosen the vector. With `trains`, the run's setting decides which tensors are trained."""
+
+    @property
+    def rest(self) -> list[Entry]:
+        travelling = set(self.vector)
+        return [entry for entry in self.entries if entry not in travelling]
+
+    def shapes(self) -> list[tuple[str, list[int]]]:
+        return [(entry.name, entry.shape) for entry in self.vector]
+
+    def describe(self) -> dict[str, Any]:
+        """The fields of the ready frame."""
+        return {"parameters": [entry.describe() for entry in self.vector], "others": [entry.describe() for entry in self.rest]}
+
+    def refresh(self) -> dict[str, Any]:
+        """Follows tensors that the script has replaced. Returns the model's present tensors."""
+        named = self.named()
+        for entry in self.entries:
+            # Pruning and parametrisation move a tensor to another name, and it stays the same object.
+            entry.values = [named.get(name, value) for name, value in zip(entry.names, entry.values)]
+        return named
+
+    def arrange(self, request: dict[str, Any]) -> tuple[dict[str, Any], Outgoing]:
+        """Answers a part frame: sets the vector, loads or saves the other tensors, and returns their digests and the vector."""
+        self.refresh()
+        by_name = {name: entry for entry in self.entries for name in entry.all_names}
+        if request.get("save_to"):
+            self._use_first_values()
+            with open(request["save_to"], "wb") as file:
+                _safetensors.write({name: by_name[name].value for name in request["trained"]}, file.write)
+            return {"set": 0}, Outgoing(0, [])
+        self.vector = [by_name[name] for name in request["trained"]]
+        if request.get("file"):
+            self._load_rest(_safetensors.TensorFile(request["file"]))
+        self.restrict(bool(request.get("unfreezes")))
+        kept = [entry for entry in self.rest if entry.role == KEPT]
+        self._first = {entry: _values.clone(entry.value) for entry in kept if self.may_change(entry)}
+        return {"set": 0, **self.digests()}, self.save()
+
+    def may_change(self, entry: Entry) -> bool:
+        return math.prod(entry.shape) <= _COPIED_VALUES_MAX
+
+    def digests(self) -> dict[str, str | None]:
+        rest = self.rest
+        return {
+            "frozen_digest": _safetensors.digest({entry.name: entry.value for entry in rest if entry.role != KEPT}),
+            "kept_digest": _safetensors.digest({entry.name: entry.value for entry in rest if entry.role == KEPT}),
+        }
+
+    def load(self, numbers: Incoming, task: Any = None) -> None:
+        """Takes the global model, for a task or else for evaluation."""
+        self.refresh()
+        self._require_shapes()
+        for entry in self.vector:
+            first, *others = entry.distinct
+            _values.fill(first, numbers)
+            for other in others:
+                _values.assign(other, first)
+            self._loaded_types[entry] = _values.type_of(first)
+        if task is None:
+            self._use_first_values()
+        else:
+            self._use_own_values()
+
+    def finish(self) -> dict[str, Any]:
+        """Checks the model after a task, and returns its fields of the trained frame."""
+        self.refresh()
+        self._require_shapes()
+        rounded = {}
+        for entry in self.vector:
+            first, *others = entry.distinct
+            if not all(_values.equal(other, first) for other in others):
+                raise ShareableError(
+                    f"{' and '.join(entry.names)} were one tied tensor when fedactors.tasks began, and differ now. "
+                    "Tie them again after the script replaces them"
+                )
+            types = {self._loaded_types.get(entry), _values.type_of(first)}
+            if narrow := next((name for name in ("BF16", "F16") if name in types), None):
+                rounded[entry.name] = narrow
+        return {"rounded": rounded} if rounded else {}
+
+    def save(self, of: Callable[[Any], Any] = lambda value: value) -> Outgoing:
+        """The vector. `of` replaces each tensor that is not a buffer, for example by its gradient."""
+        self.refresh()
+        values = (entry.value if entry.role == BUFFER else of(entry.value) for entry in self.vector)
+        size = 4 * sum(math.prod(entry.shape) for entry in self.vector)
+        return Outgoing(size, (piece for value in values for piece in _values.buffers(value)))
+
+    def _require_shapes(self) -> None:
+        for entry in self.vector:
+            for name, value in zip(entry.names, entry.values):
+                if _values.shape_of(value) != entry.shape:
+                    raise ShareableError(
+                        f"{name} had the shape {entry.shape} when fedactors.tasks began, and has another one now. "
+                        "Give the model its final shape before the loop"
+                    )
+
+    def _load_rest(self, file: _safetensors.TensorFile) -> None:
+        for entry in self.rest:
+            if name := next((name for name in entry.all_names if name in file.entries), None):
+                for value in entry.distinct:
+                    file.fill(name, value)
+
+    def _use_first_values(self) -> None:
+        """Evaluation sees the kept tensors as the run's files hold them."""
+        for entry, first in self._first.items():
+            if _values.shape_of(entry.value) == entry.shape and not _values.equal(entry.value, first):
+                warn_once(
+                    f"{entry.name} changes in training and cannot be averaged, because it holds integers or infinite values. "
+                    "Each site trains with its own; evaluation and model files use its first values"
+                )
+                self._own.setdefault(entry, _values.clone(entry.value))
+                _values.assign(entry.value, first)
+
+    def _use_own_values(self) -> None:
+        for entry, own in self._own.items():
+            _values.assign(entry.value, own)
+        self._own = {}

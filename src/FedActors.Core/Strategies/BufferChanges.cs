@@ -1,0 +1,61 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Core.Strategies;
+
+/// <summary>
+/// How a round's training has changed a model's buffers. The server averages them, so they must leave the site as they are,
+/// however a strategy scales the rest of its update.
+/// </summary>
+internal sealed class BufferChanges(IReadOnlyList<TensorShape> buffers)
+{
+    private float[][]? _changes;
+    private bool _isCarried;
+
+    /// <summary>Notes the buffers of a training that began at the received model.</summary>
+    public void Note(ReadOnlySpan<float> change)
+    {
+        (_changes, _isCarried) = (new float[buffers.Count][], false);
+        for (int i = 0; i < buffers.Count; i++)
+        {
+            _changes[i] = change.Slice(buffers[i].Offset, buffers[i].Length).ToArray();
+        }
+    }
+
+    /// <summary>The model with its buffers as the earlier gradient passes have left them.</summary>
+    public float[] Carried(ReadOnlySpan<float> model)
+    {
+        float[] carried = [.. model];
+        for (int i = 0; _isCarried && i < buffers.Count; i++)
+        {
+            Span<float> place = carried.AsSpan(buffers[i].Offset, buffers[i].Length);
+            TensorPrimitives.Add(place, _changes![i], place);
+        }
+
+        return carried;
+    }
+
+    /// <summary>Takes the buffers' changes out of a gradient, and adds them to those of the earlier passes.</summary>
+    public void Carry(Span<float> gradient)
+    {
+        (_changes, _isCarried) = (_isCarried ? _changes! : [.. buffers.Select(buffer => new float[buffer.Length])], true);
+        for (int i = 0; i < buffers.Count; i++)
+        {
+            Span<float> place = gradient.Slice(buffers[i].Offset, buffers[i].Length);
+            TensorPrimitives.Add(_changes[i], place, _changes[i]);
+            place.Clear();
+        }
+    }
+
+    /// <summary>Writes them into the update. A buffer that the strategy has cleared is meant to stay at the site.</summary>
+    public void Restore(Span<float> update)
+    {
+        for (int i = 0; i < _changes?.Length; i++)
+        {
+            Span<float> place = update.Slice(buffers[i].Offset, buffers[i].Length);
+            if (_isCarried || place.ContainsAnyExcept(0f))
+            {
+                _changes[i].CopyTo(place);
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Learning.Models;
+
+/// <summary>A file that a run starts from: one of this release, of an earlier one, or of Hugging Face. It is never held in memory.</summary>
+internal sealed class WeightsFile
+{
+    private readonly Dictionary<string, StoredTensor> _named;
+
+    /// <exception cref="MalformedInputException">It is no safetensors file.</exception>
+    public WeightsFile(string path)
+    {
+        TensorFile file = TensorFile.Open(path);
+        (Path, Notes, Roles) = (path, file.Notes!, TensorRoles.Read(file.Notes, path));
+        Stored = file with { Notes = TensorRoles.NoteOf(file.Notes) };
+        _named = file.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
+    }
+
+    public string Path { get; }
+
+    public IReadOnlyDictionary<string, string> Notes { get; }
+
+    /// <summary>Null if the file does not say. The running statistics of normalisation are then known by their names.</summary>
+    public TensorRoles? Roles { get; }
+
+    /// <summary>The file as a store keeps it and a run's identity counts it: its tensors and their roles.</summary>
+    public TensorFile Stored { get; }
+
+    /// <summary>The tensors that can travel, each once.</summary>
+    private IReadOnlyList<StoredTensor> Floats => field ??= [.. Stored.Tensors.Where(tensor => tensor.IsFloat
+        && NamesOf(tensor.Name).First(_named.ContainsKey) == tensor.Name
+        && !(Roles?.Kept.Contains(tensor.Name) ?? HasInfinity(tensor)))];
+
+    /// <summary>The tensor that has one of these names; null if there is none.</summary>
+    /// <exception cref="MalformedInputException">It has other dimensions.</exception>
+    public StoredTensor? Find(IEnumerable<string> names, IReadOnlyList<int> dimensions) =>
+        names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null) is not { } found ? null
+        : found.Dimensions.SequenceEqual(dimensions) ? found
+        : throw Misfit(names.First(), dimensions, $"{found.Name}[{string.Join(", ", found.Form.Shape)}]");
+
+    /// <summary>Reads the tensors of a model, in its order.</summary>
+    /// <param name="namesOf">All names of a tensor; null if each has one.</param>
+    /// <exception cref="MalformedInputException">The file is of another model; the message names the tensor.</exception>
+    public ModelVector Read(ModelShape shape, Func<string, IEnumerable<string>>? namesOf = null)
+    {
+        var model = new ModelVector(shape, LargeVectors.AllocateUninitialized(shape.Dimension));
+        foreach (TensorShape wanted in shape.Tensors)
+        {
+            StoredTensor found = Find(namesOf?.Invoke(wanted.Name) ?? [wanted.Name], wanted.Dimensions) ?? throw Lacks(wanted.Name, wanted.Dimensions);
+            (found.IsFloat ? found : throw Misfit(wanted.Name, wanted.Dimensions, $"it as {found.Form.Dtype.Text()}"))
+                .CopyTo(model.Memory.Slice(wanted.Offset, wanted.Length));
+        }
+
+        return model;
+    }
+
+    /// <summary>The tensors that travel in a run which knows its model only from this file.</summary>
+    /// <param name="patterns"><c>training.parameters</c>; none for all that are not frozen.</param>
+    /// <exception cref="MalformedInputException">There are none, or a pattern fits none.</exception>
+    public ModelShape Travelling(IReadOnlyList<string> patterns)
+    {
+        if (TensorPatterns.FlawOf(patterns, [.. Floats.SelectMany(tensor => NamesOf(tensor.Name))]) is { } flaw)
+        {
+            throw new MalformedInputException("training.parameters", $"{flaw}.");
+        }
+
+        StoredTensor[] usual = [.. Floats.Where(tensor => Roles?.Frozen.Contains(tensor.Name) != true)];
+        StoredTensor[] chosen = patterns.Count == 0 ? usual : [.. Floats.Where(tensor => TensorPatterns.FitAny(patterns, NamesOf(tensor.Name)))];
+        if (chosen.Length == 0 || (Roles is { OmitsBase: true } && !chosen.SequenceEqual(usual)))
+        {
+            throw new MalformedInputException(Path, $"{(chosen.Length == 0 ? "it has no tensor to train" : "it was written for other trained tensors")}. "
+                + "Write it by \"fedactors model first\" with the run's training.parameters.");
+        }
+
+        try
+        {
+            return ModelShape.Of([.. chosen.Select(tensor => (tensor.Name, tensor.Dimensions))])
+                .WithBuffers(name => Roles?.Buffers.Contains(name) ?? ModelShape.IsRunningStatistic(name));
+        }
+        catch (ArgumentException error)
+        {
+            throw new MalformedInputException(Path, error.Message);
+        }
+    }
+
+    /// <summary>The digest of the floating-point tensors that do not travel; null if all do.</summary>
+    public Sha256Digest? FrozenDigest(IEnumerable<string> travelling)
+    {
+        HashSet<string> names = [.. travelling.SelectMany(NamesOf)];
+        StoredTensor[] rest = [.. Floats.Where(tensor => !names.Contains(tensor.Name))];
+        return Roles is { OmitsBase: true, FrozenDigest: var noted } ? noted is null ? null : Sha256Digest.Parse(noted)
+            : rest.Length == 0 ? null : new TensorFile(rest).Digest();
+    }
+
+    public MalformedInputException Lacks(string name, IReadOnlyList<int> dimensions) => Misfit(name, dimensions, $"no {name}");
+
+    private static bool HasInfinity(StoredTensor tensor)
+    {
+        bool found = false;
+        tensor.Write(bytes => found |= TensorPrimitives.IsInfinityAny(MemoryMarshal.Cast<byte, float>(bytes)));
+        return found;
+    }
+
+    private IReadOnlyList<string> NamesOf(string name) => Roles?.NamesOf(name) ?? [name];
+
+    private MalformedInputException Misfit(string name, IReadOnlyList<int> dimensions, string found) => new(Path,
+        $"the run's model has {name}[{string.Join(", ", dimensions)}]; the file has {found}. "
+        + "Weights fit a model of the same section model, the same columns and the same classes.");
+}

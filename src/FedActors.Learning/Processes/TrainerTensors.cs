@@ -1,0 +1,123 @@
+using static FedActors.Learning.Processes.TrainerMessage;
+using TensorPrimitives = System.Numerics.Tensors.TensorPrimitives;
+
+namespace FedActors.Learning.Processes;
+
+/// <summary>The tensors of a trainer's model with their roles, and those of them that are in the run's vector.</summary>
+internal sealed class TrainerTensors
+{
+    private readonly Dictionary<string, Tensor> _named = new(StringComparer.Ordinal);
+    private Func<TrainerProcess, (Taken Text, float[] Numbers)>? _arrange;
+
+    /// <exception cref="TrainerException">There is no such model.</exception>
+    public TrainerTensors(Ready ready)
+    {
+        (All, Shape, HoldsRest) = ([.. ready.Parameters, .. ready.Others ?? []], ModelDescription.ShapeOf(ready), ready.Others is not null);
+        foreach (Tensor tensor in All)
+        {
+            foreach (string name in tensor.Names)
+            {
+                _named.TryAdd(name, tensor);
+            }
+        }
+    }
+
+    public IReadOnlyList<Tensor> All { get; }
+
+    /// <summary>The run's vector.</summary>
+    public ModelShape Shape { get; private set; }
+
+    /// <summary>Whether the trainer itself holds the tensors that do not travel, and can put any of its tensors in the vector.</summary>
+    public bool HoldsRest { get; }
+
+    /// <summary>What the first process answered when the vector was chosen; null if it is the one that the trainer proposed.</summary>
+    public Taken? Arranged { get; private set; }
+
+    /// <summary>The tensors that do not travel.</summary>
+    public IEnumerable<Tensor> Rest => All.Except(Shape.Tensors.Select(tensor => _named[tensor.Name]));
+
+    /// <summary>The tensor with that name, whichever of its names it is.</summary>
+    public Tensor? Find(string name) => _named.GetValueOrDefault(name);
+
+    /// <summary>Chooses the vector, for the first process and for all later ones.</summary>
+    /// <param name="whole">The whole first model, for a trainer that does not hold the rest itself.</param>
+    /// <returns>The trainer's values of the vector; empty if it does not hold the rest.</returns>
+    public float[] Arrange(TrainerProcess first, ModelShape shape, Part part, ModelVector? whole = null)
+    {
+        (Shape, _arrange) = (shape, process => process.Arrange(part, whole is null ? default : whole.Values));
+        (Arranged, float[] values) = _arrange(first);
+        return values;
+    }
+
+    /// <summary>Makes a later process train the same model as the first one.</summary>
+    /// <exception cref="TrainerException">It has another base.</exception>
+    public void Prepare(TrainerProcess process)
+    {
+        if (_arrange?.Invoke(process).Text is { } taken && (taken.FrozenDigest, taken.KeptDigest) != (Arranged!.FrozenDigest, Arranged.KeptDigest))
+        {
+            bool isFrozen = taken.FrozenDigest != Arranged.FrozenDigest;
+            string flaw = $"{Describe(isFrozen)} differ between two starts of the script, so the sites would train different models. "
+                + "Load them from one file, or draw them with a fixed random seed";
+            throw new TrainerException(flaw, isOver: true, told: flaw);
+        }
+    }
+
+    /// <summary>Names the frozen or the kept tensors for a message.</summary>
+    public string Describe(bool isFrozen) => (isFrozen ? "the tensors of the frozen base" : "the integer or constant buffers")
+        + $" ({TensorPatterns.Some([.. Rest.Where(tensor => tensor.Role == Tensor.Kept != isFrozen).Select(tensor => tensor.Name)], 3)})";
+
+    /// <summary>Turns a trainer's answer into an update: the change of each tensor, or the gradient with its weight decay.</summary>
+    /// <param name="answer">The trained model. For a gradient, the gradients of parameters and the values of buffers.</param>
+    /// <returns>The first tensor whose update is not finite; null if all are.</returns>
+    public string? MakeUpdate(TrainingTask task, Trained trained, ReadOnlySpan<float> model, Span<float> answer)
+    {
+        HashSet<string> averaged = [.. task.Buffers?.Select(buffer => buffer.Name) ?? []];
+        foreach (TensorShape place in Shape.Tensors)
+        {
+            Tensor tensor = _named[place.Name];
+            Span<float> values = answer.Slice(place.Offset, place.Length);
+            ReadOnlySpan<float> before = model.Slice(place.Offset, place.Length);
+            if (tensor.Role == Tensor.Kept || (task.Local.GradientOnly && place.IsBuffer != averaged.Contains(place.Name)))
+            {
+                // A seed that does not know a buffer would take its change for a gradient.
+                values.Clear();
+            }
+            else if (!task.Local.GradientOnly || place.IsBuffer)
+            {
+                Subtract(values, before, trained.Rounded?.GetValueOrDefault(tensor.Name));
+            }
+            else if (tensor.Role != Tensor.Frozen || values.ContainsAnyExcept(0f))
+            {
+                TensorPrimitives.MultiplyAdd(before, (float)task.Local.WeightDecay, values, values);
+            }
+
+            if (!TensorPrimitives.IsFiniteAll<float>(values))
+            {
+                return place.Name;
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>A trainer that holds a tensor in 16 bits began at the rounded model. The rounding is no part of its update.</summary>
+    private static void Subtract(Span<float> values, ReadOnlySpan<float> model, string? type)
+    {
+        if (SafetensorsDtypes.Find(type ?? "") is not ({ } dtype and (SafetensorsDtype.F16 or SafetensorsDtype.BF16)))
+        {
+            LargeVectors.Subtract(values, model);
+            return;
+        }
+
+        var buffer = new float[Math.Min(values.Length, 1 << 14)];
+        for (int at = 0; at < values.Length; at += buffer.Length)
+        {
+            Span<float> start = buffer.AsSpan(0, Math.Min(buffer.Length, values.Length - at)), piece = values.Slice(at, start.Length);
+            model.Slice(at, start.Length).CopyTo(start);
+            SafetensorsFloats.Round(start, dtype);
+            TensorPrimitives.Subtract(piece, start, piece);
+        }
+
+        MappedVector.Evict(model);
+    }
+}
