@@ -17,7 +17,12 @@ def main() -> None:
     sys.argv = session.Arguments([script, *(session.start.get("arguments") or sys.argv[2:])])
     first_process = os.getpid()
     try:
-        runpy.run_path(script, run_name="__main__")
+        if "FEDACTORS_ADAPTER" in os.environ:
+            from fedactors import adapters
+
+            adapters.run(os.environ.pop("FEDACTORS_ADAPTER"), script)
+        else:
+            runpy.run_path(script, run_name="__main__")
         code = 0
     except SystemExit as error:
         code = error.code if isinstance(error.code, int) else int(error.code is not None)

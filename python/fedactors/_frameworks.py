@@ -8,6 +8,8 @@ import random
 import sys
 from typing import Any
 
+from ._errors import warn_once
+
 
 def device() -> str:
     """The device that `training.device` names, for `model.to(fedactors.device())`."""
@@ -32,6 +34,31 @@ def seed_all(number: int) -> None:
         sys.modules["torch"].manual_seed(number)
 
 
+#: Libraries that draw privacy noise from the global generators.
+NOISE_LIBRARIES = ("opacus", "tensorflow_privacy")
+_has_trained = False
+
+
+def seed_task(number: int) -> None:
+    """Seeds the generators for training. Seed nodes know the number, so privacy noise must not follow from it."""
+    global _has_trained
+    _has_trained = True
+    library = next((name for name in NOISE_LIBRARIES if name in sys.modules), None)
+    if library is None:
+        seed_all(number)
+    else:
+        seed_secretly(library)
+
+
+def seed_secretly(noise_source: str) -> None:
+    warn_once(f"{noise_source} adds noise, so this site's random numbers are secret and do not follow the run's seed")
+    random.seed()
+    if "numpy" in sys.modules:
+        sys.modules["numpy"].random.seed()
+    if hasattr(sys.modules.get("torch"), "manual_seed"):
+        sys.modules["torch"].manual_seed(int.from_bytes(os.urandom(7), "little"))
+
+
 class SeedAtImport:
     """Seeds a framework when it is imported, so that the first model follows from the run's seed in any order of imports."""
 
@@ -39,6 +66,8 @@ class SeedAtImport:
         self._number, self._names = number, {"numpy", "torch"} - set(sys.modules)
 
     def find_spec(self, name: str, path: Any = None, target: Any = None) -> Any:
+        if name in NOISE_LIBRARIES and _has_trained:
+            seed_secretly(name)
         if name not in self._names:
             return None
         self._names.remove(name)

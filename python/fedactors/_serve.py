@@ -11,7 +11,7 @@ from ._batches import SiteData, of_site
 from ._errors import ShareableError
 from ._evaluation import Evaluator
 from ._fork import FORK
-from ._frameworks import seed_all
+from ._frameworks import seed_task
 from ._pipe import EVALUATED, EXAMPLES, FAILED, PART, PROTOCOL, READY, TAKEN, TRAIN, TRAINED, Incoming
 from ._sites import Sites, announce_examples
 from ._task import Task
@@ -85,7 +85,7 @@ def tasks(
             elif kind == TRAIN:
                 before, stored = stored, None
                 session.enter(text)
-                seed_all(text["seed"])
+                seed_task(text["seed"])
                 task = Task(trained, text, SiteData(sets.get(text["set"], data), text["centre"]), turn, pipe)
                 task._begin(numbers)
                 session.state = task.state = {} if before is None else _state.load(before, model)

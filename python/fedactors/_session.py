@@ -24,6 +24,8 @@ is_shared: bool = centres > 1 and not start.get("is_alone")
 read: set[str] = set()
 #: `task.state` of the last task in this process.
 state: dict[Any, Any] = {}
+#: Whether the site needs this process again, whatever the script's variables show.
+keeps_process = False
 #: Whether FedActors has been told the model.
 is_ready = False
 

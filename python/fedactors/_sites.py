@@ -44,7 +44,7 @@ class Sites:
         """Whether the task has left nothing in this process that the site's next task needs."""
         if self._forks is not None:
             self._forks.note_imports()
-        return self._leftovers is not None and not self._leftovers.exist()
+        return self._leftovers is not None and not session.keeps_process and not self._leftovers.exist()
 
 
 def is_of_site() -> bool:

@@ -47,10 +47,15 @@ internal static class AdaptedClients
         Directory.Exists(model.Script) ? Path.Combine(model.Script, "pyproject.toml") : model.Script;
 
     /// <summary>What the Python package's adapter needs of the site's file, as JSON.</summary>
-    public static string Describe(ModelOptions model) => new JsonObject
+    public static string Describe(FederationOptions options) => new JsonObject
     {
-        ["kind"] = SettingType.Kebab(model.Kind),
-        ["class"] = model.Class,
-        ["checkpoint"] = model.Checkpoint,
+        ["kind"] = SettingType.Kebab(options.Model.Kind),
+        ["class"] = options.Model.Class,
+        ["checkpoint"] = options.Model.Checkpoint,
+        ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
+
+    /// <summary>Whether a client did not start for want of a Python module, which can be installed while the node runs.</summary>
+    public static bool LacksModule(ModelOptions model, Exception error) =>
+        model.IsAdapted && error.Message.Contains("the client needs the module", StringComparison.Ordinal);
 }

@@ -178,7 +178,7 @@ internal static class ProcessTask
         };
         if (options.Model.IsAdapted)
         {
-            environment["FEDACTORS_ADAPTER"] = AdaptedClients.Describe(options.Model);
+            environment["FEDACTORS_ADAPTER"] = AdaptedClients.Describe(options);
         }
 
         foreach (string variable in ThreadVariables.Where(name => Environment.GetEnvironmentVariable(name) is null))

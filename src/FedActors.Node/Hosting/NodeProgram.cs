@@ -122,12 +122,17 @@ internal static class NodeProgram
         }
     }
 
-    /// <summary>Prepares the node's own work before any run is known; null if its script cannot start without a run's settings.</summary>
+    /// <summary>Prepares the node's own work before any run is known; null if its script lacks a run's settings or a module.</summary>
     private static NodeTask? TryStart(NodeOptions options, ClientId number, HostLog log)
     {
         try
         {
             return NodeTask.Create(options, number, isTrial: true);
+        }
+        catch (MalformedInputException error) when (AdaptedClients.LacksModule(options.Federation.Model, error))
+        {
+            log.Say(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node tries again when a run begins.", ("reason", error.Message));
+            return null;
         }
         catch (MalformedInputException error) when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
         {

@@ -1,0 +1,105 @@
+"""Serves FedActors' tasks with the client of a Flower app."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import importlib
+from typing import Any
+
+import flwr
+from flwr.common import ConfigRecord, Context, Message, RecordDict
+
+from ... import _session as session
+from ..._errors import ShareableError
+from ..._frameworks import seed_secretly
+from .._errors import AdapterError, not_carried_over
+from .._loop import Turn, for_site, serve_client
+from .._results import Result, numbers_of, weight_of
+from .._tensors import Tensors, watching_state_dicts
+from .client import evaluates, load_client, noise_mod
+from .messages import Messages, arrays_of, content_of
+from .project import Project, flattened
+from .server import RUN_ID, Plan, plan_of, tell_differences
+
+# Flower keeps the numbers below this one for its server.
+_FIRST_NODE = 2
+
+
+class App:
+    def __init__(self, path: str, options: dict[str, Any]) -> None:
+        project = Project(path)
+        self._node_config = flattened(options["own_settings"])
+        self._run_config = project.run_config(flattened(session.settings), self._node_config)
+        # Newer releases make no message without the identity that their runtime sets.
+        with contextlib.suppress(ImportError, AttributeError):
+            identity = importlib.import_module("flwr.supercore.task_identity").TaskIdentity
+            identity.run_id, identity.task_id, identity.node_id = RUN_ID, 1, 1
+        self._client = load_client(project)
+        self._noise = noise_mod()
+        with watching_state_dicts() as layouts:
+            self._plan = self._plan_of(project.load("serverapp"))
+            self._messages = Messages(self._plan)
+            first = self._messages.first_arrays()
+            self._tensors = Tensors(self._parameters_of_client() if first is None else first, layouts)
+
+    def serve(self) -> None:
+        tell_differences(self._plan)
+        has_tests = evaluates(self._client) and 0 not in self._plan.values("fraction_evaluate")
+        serve_client(self._tensors, f"Flower {flwr.__version__}", self._train, self._evaluate if has_tests else None)
+
+    def _plan_of(self, server: Any) -> Plan:
+        if server is not None:
+            context = Context(run_id=RUN_ID, node_id=1, node_config={}, state=RecordDict(), run_config=dict(self._run_config))
+            return plan_of(server, context)
+        if getattr(self._client, "_registered_funcs", None):
+            raise AdapterError('the first arrays come from the server app. Add serverapp = "module:app" to the project')
+        return Plan(flwr.server.strategy.FedAvg(), is_legacy=True)
+
+    def _context(self, state: Any) -> Any:
+        run, node = (
+            {key: for_site(value) if isinstance(value, str) else value for key, value in config.items()}
+            for config in (self._run_config, self._node_config)
+        )
+        node = {"partition-id": session.centre, "num-partitions": session.centres, **node}
+        return Context(run_id=RUN_ID, node_id=_FIRST_NODE + session.centre, node_config=node, state=state, run_config=run)
+
+    def _parameters_of_client(self) -> dict[str, Any]:
+        content = RecordDict({"getparametersins.config": ConfigRecord()})
+        message = Message(content, dst_node_id=_FIRST_NODE + session.centre, message_type="get_parameters")
+        reply = content_of(self._client(message, self._context(RecordDict())))
+        if not (arrays := arrays_of(reply["getparametersres.parameters"])):
+            raise AdapterError("there are no first arrays. Give the strategy initial_parameters, or the client get_parameters")
+        return arrays
+
+    def _call(self, kind: str, turn: Turn, context: Any) -> tuple[Result, Any]:
+        message = self._messages.request(kind, turn.round, self._tensors.current(copy=False), context.node_id)
+        weight, metrics, records = self._messages.result(kind, self._client(message, context))
+        return Result(weight_of(weight, "number of examples"), numbers_of(metrics)), records
+
+    def _train(self, turn: Turn) -> Result:
+        if self._plan.rounds not in (None, turn.rounds):
+            not_carried_over(
+                f"the server app's {self._plan.rounds} rounds",
+                f"The run has run.rounds = {turn.rounds}; if the client reads the number, set it in model.settings too",
+            )
+        if self._noise is not None:
+            seed_secretly(self._noise)
+        context = self._context(session.state.get("context", RecordDict()))
+        result, records = self._call("train", turn, context)
+        if context.state or "context" in session.state:
+            session.state["context"] = context.state
+            # Evaluation finds the state only in the process that has trained.
+            session.keeps_process = True
+        if len(records) != 1:
+            raise ShareableError(f"the train reply has {len(records)} ArrayRecords. Exactly one can be averaged: the model")
+        self._tensors.take(arrays_of(next(iter(records.values()))))
+        return result
+
+    def _evaluate(self, turn: Turn) -> Result:
+        before = session.state.get("context", RecordDict())
+        context = self._context(copy.deepcopy(before))
+        result, _ = self._call("evaluate", turn, context)
+        if dict(context.state) != dict(before):
+            not_carried_over("what evaluate writes to context.state", "The state that train leaves is kept")
+        return result

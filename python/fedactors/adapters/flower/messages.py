@@ -1,0 +1,129 @@
+"""The messages between a strategy and its client, in the Message API's form and in the older form of NumPyClient."""
+
+from __future__ import annotations
+
+import contextlib
+import copy
+import logging
+import random
+from types import SimpleNamespace
+from typing import Any, Iterator, Mapping
+
+import flwr.server
+from flwr.common import Array, ArrayRecord, ConfigRecord, Message, RecordDict, ndarrays_to_parameters, parameters_to_ndarrays
+
+from ..._errors import ShareableError
+from .._errors import AdapterError, not_carried_over
+from .server import Grid, Plan
+
+_LEGACY = {"train": "fit", "evaluate": "evaluate"}
+
+
+def record_of(arrays: Mapping[str, Any]) -> Any:
+    return ArrayRecord({name: Array(value) for name, value in arrays.items()})
+
+
+def arrays_of(record: Any) -> dict[str, Any]:
+    if any(array.stype != "numpy.ndarray" for array in record.values()):
+        raise AdapterError("the app serializes its parameters itself. Only NumPy arrays and PyTorch tensors can be averaged")
+    return {name: array.numpy() for name, array in record.items() if array.data}
+
+
+@contextlib.contextmanager
+def _quietly() -> Iterator[None]:
+    """A strategy's sampling of stand-in nodes must show neither in the log nor in the client's random numbers."""
+    logger, state = logging.getLogger("flwr"), random.getstate()
+    was_disabled, logger.disabled = logger.disabled, True
+    try:
+        yield
+    finally:
+        logger.disabled = was_disabled
+        random.setstate(state)
+
+
+class Messages:
+    """Asks the app's own strategy for each round's configuration, so that schedules and FedProx's mu reach the client."""
+
+    def __init__(self, plan: Plan) -> None:
+        self._plan = plan
+        minimums = plan.values(
+            "min_available_nodes", "min_train_nodes", "min_evaluate_nodes",
+            "min_available_clients", "min_fit_clients", "min_evaluate_clients",
+        )  # fmt: skip
+        self._grid = Grid(max([100, *minimums]))
+        self._manager = flwr.server.SimpleClientManager()
+        for node in self._grid.nodes:
+            self._manager.register(SimpleNamespace(cid=str(node), node_id=node))
+        self._configs = {kind: plan.arguments.get(f"{kind}_config") or ConfigRecord() for kind in _LEGACY}
+        # For each kind and round: the message type, the key of the arrays, and the other records.
+        self._rounds: dict[str, list[tuple[str, str, dict[str, Any]] | None]] = {kind: [] for kind in _LEGACY}
+
+    def first_arrays(self) -> dict[str, Any] | None:
+        """None if the strategy would ask a client."""
+        if not self._plan.is_legacy:
+            return arrays_of(self._plan.arguments["initial_arrays"])
+        parameters = self._plan.strategy.initialize_parameters(self._manager)
+        return None if parameters is None else {str(at): array for at, array in enumerate(parameters_to_ndarrays(parameters))}
+
+    def request(self, kind: str, round_number: int, arrays: Mapping[str, Any], node: int) -> Any:
+        """The message for `train` or `evaluate`."""
+        rounds, record = self._rounds[kind], record_of(arrays)
+        # A strategy may change its configuration step by step, so it is asked once for every round, also after a restart.
+        while len(rounds) < round_number:
+            with _quietly():
+                rounds.append(self._configure(kind, len(rounds) + 1, arrays, record))
+        found = next((each for each in reversed(rounds[:round_number]) if each is not None), None)
+        if found is None:
+            raise ShareableError(f"the app's strategy has sent no {kind} message up to round {round_number}")
+        message_type, key, others = found
+        content = RecordDict({key: record, **copy.deepcopy(others)})
+        return Message(content, dst_node_id=node, message_type=message_type, group_id=str(round_number))
+
+    def _configure(self, kind: str, number: int, arrays: Mapping[str, Any], record: Any) -> Any:
+        strategy = self._plan.strategy
+        if self._plan.is_legacy:
+            name = _LEGACY[kind]
+            pairs = getattr(strategy, f"configure_{name}")(number, ndarrays_to_parameters(list(arrays.values())), self._manager)
+            made = [(kind, f"{name}ins.parameters", {f"{name}ins.config": ConfigRecord(ins.config)}) for _, ins in pairs]
+        else:
+            messages = getattr(strategy, f"configure_{kind}")(number, record, self._configs[kind], self._grid)
+            made = [self._parts(message, record) for message in messages]
+        if any(each != made[0] for each in made):
+            not_carried_over("the strategy's different messages for different clients", "Every site gets the first of them")
+        if not made:
+            not_carried_over(f"the strategy's rounds without {kind} messages", "Those rounds get the last configuration")
+        return copy.deepcopy(made[0]) if made else None
+
+    @staticmethod
+    def _parts(message: Any, record: Any) -> tuple[str, str, dict[str, Any]]:
+        records = message.content.array_records
+        key = next((key for key, each in records.items() if each is record), None)
+        if key is None:
+            not_carried_over("the strategy's own arrays in its messages", "Sites get the global model")
+            key = next(iter(records), "arrays")
+        return message.metadata.message_type, key, {name: each for name, each in message.content.items() if name != key}
+
+    def result(self, kind: str, reply: Any) -> tuple[Any, dict[str, Any], Any]:
+        """The weight, the metrics, and the array records of a client's reply."""
+        content = content_of(reply)
+        if self._plan.is_legacy:
+            name = f"{_LEGACY[kind]}res"
+            if content[f"{name}.status"]["code"] != 0:
+                raise ShareableError(f"the Flower client does not implement {_LEGACY[kind]}, or reports that it has failed")
+            metrics = {**content.get(f"{name}.loss", {}), **content[f"{name}.metrics"]}
+            return content[f"{name}.num_examples"]["num_examples"], metrics, content.array_records
+        metrics = {name: value for record in content.metric_records.values() for name, value in record.items()}
+        key = [*self._plan.values("weighted_by_key"), "num-examples"][0]
+        if key not in metrics:
+            raise ShareableError(f'the {kind} reply has no "{key}", which is the weight of the site. Add it to the MetricRecord')
+        for name in content.config_records:
+            not_carried_over(f'the ConfigRecord "{name}" of the {kind} reply', "Only arrays and metrics leave the site")
+        return metrics.pop(key), metrics, content.array_records
+
+
+def content_of(reply: Any) -> Any:
+    if not isinstance(reply, Message):
+        raise ShareableError(f"the Flower client returned a {type(reply).__name__}. Return Message(content, reply_to=message)")
+    if reply.has_error():
+        raise AdapterError(f"the Flower client replied with an error: {reply.error.reason}")
+    return reply.content

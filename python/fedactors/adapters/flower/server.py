@@ -1,0 +1,156 @@
+"""Runs a ServerApp until it starts its strategy, and keeps what it passes: first arrays and configuration."""
+
+from __future__ import annotations
+
+import inspect
+import threading
+from dataclasses import dataclass, field
+from types import SimpleNamespace
+from typing import Any, Iterator
+
+from ..._frameworks import optional_module
+from .._errors import AdapterError, not_carried_over
+
+RUN_ID = 1
+
+_INSTEAD = {
+    "FedAvgM": "strategy.name = fedavgm",
+    "FedAdam": "strategy.name = fedadam",
+    "FedAdagrad": "strategy.name = fedadagrad",
+    "FedYogi": "strategy.name = fedyogi",
+    "FedMedian": "aggregation.rule = median",
+    "FedTrimmedAvg": "aggregation.rule = trimmed-mean",
+    "Krum": "aggregation.rule = krum",
+    "MultiKrum": "aggregation.rule = multi-krum",
+    "Bulyan": "aggregation.rule = bulyan",
+}
+
+
+@dataclass
+class Plan:
+    """What the server app was about to do."""
+
+    strategy: Any
+    #: Whether the strategy is one of flwr.server.strategy, for a NumPyClient.
+    is_legacy: bool
+    rounds: int | None = None
+    #: The arguments of a Message API strategy's `start`.
+    arguments: dict[str, Any] = field(default_factory=dict)
+
+    def layers(self) -> Iterator[Any]:
+        """The strategy and those that it wraps."""
+        strategy = self.strategy
+        while strategy is not None:
+            yield strategy
+            strategy = getattr(strategy, "strategy", None)
+
+    def values(self, *names: str) -> list[Any]:
+        found = (getattr(strategy, name, None) for strategy in self.layers() for name in names)
+        return [value for value in found if value is not None]
+
+
+class _Started(BaseException):
+    """Ends the server app. It is no Exception, so that the app's own handlers let it pass."""
+
+
+class Grid:
+    """Stands in for the federation. It has enough nodes for any strategy to sample at once, and delivers nothing."""
+
+    def __init__(self, nodes: int) -> None:
+        self.nodes, self.run = list(range(2, nodes + 2)), SimpleNamespace(run_id=RUN_ID)
+
+    def get_node_ids(self) -> list[int]:
+        return list(self.nodes)
+
+    def _refuse(self, *arguments: Any, **options: Any) -> None:
+        raise AdapterError(
+            "the server app sends messages itself instead of starting a strategy. Queries and hand-written rounds are not "
+            "carried over: give the first arrays to FedAvg().start(...), or use model.kind = python"
+        )
+
+    create_message = push_messages = pull_messages = send_and_receive = _refuse
+
+
+def family(base: Any) -> list[Any]:
+    """A class and all that derive from it."""
+    return [base, *(each for subclass in base.__subclasses__() for each in family(subclass))]
+
+
+def plan_of(server_app: Any, context: Any) -> Plan:
+    import flwr.server
+    import flwr.server.workflow
+
+    plans: list[Plan] = []
+
+    def stop(plan: Plan) -> None:
+        plans.append(plan)
+        raise _Started
+
+    def workflow(self: Any, grid: Any, context: Any) -> None:
+        if not all(getattr(part, "__name__", "").startswith("default_") for part in (self.fit_workflow, self.evaluate_workflow)):
+            not_carried_over("the server app's workflow", "For masked updates set aggregation.encryption = secagg")
+        stop(Plan(context.strategy, True, context.config.num_rounds))
+
+    def fit(self: Any, num_rounds: int, timeout: float | None = None) -> None:
+        if type(self) is not flwr.server.Server:
+            not_carried_over(f"the server class {type(self).__name__}", "FedActors runs the rounds")
+        stop(Plan(self.strategy, True, num_rounds))
+
+    def start_of(strategy_class: Any) -> Any:
+        signature = inspect.signature(strategy_class.start)
+
+        def start(*arguments: Any, **options: Any) -> None:
+            bound = signature.bind(*arguments, **options)
+            bound.apply_defaults()
+            given = {**bound.arguments.get("kwargs", {}), **bound.arguments}
+            if not strategy_class.__module__.startswith("flwr."):
+                not_carried_over(f"{strategy_class.__name__}.start", "FedActors runs the rounds")
+            stop(Plan(arguments[0], False, given.get("num_rounds"), given))
+
+        # An override such as start(self, *args) hides the names, so it runs on until it calls the base class.
+        return start if "initial_arrays" in signature.parameters else strategy_class.start
+
+    for server_class in family(flwr.server.Server):
+        server_class.fit = fit
+    flwr.server.workflow.DefaultWorkflow.__call__ = workflow
+    if optional_module("flwr.serverapp.strategy") is not None:
+        for strategy_class in family(flwr.serverapp.strategy.Strategy):
+            if "start" in vars(strategy_class):
+                strategy_class.start = start_of(strategy_class)
+    try:
+        server_app(Grid(100), context)
+    except _Started:
+        _stop_polling()
+        return plans[0]
+    raise AdapterError("the server app ended without starting a strategy, so there are no first arrays. Call strategy.start(...)")
+
+
+def _stop_polling() -> None:
+    """Ends the thread in which an older server polls for nodes. With it, simulated sites could not be forks."""
+    for thread in threading.enumerate():
+        if getattr(getattr(thread, "_target", None), "__name__", "") == "_update_client_manager":
+            for event in getattr(thread, "_args", ()):
+                if isinstance(event, threading.Event):
+                    event.set()
+            thread.join(1)
+
+
+def tell_differences(plan: Plan) -> None:
+    """Logs each part of the strategy that FedActors replaces."""
+    aggregate = "aggregate_fit" if plan.is_legacy else "aggregate_train"
+    for strategy in plan.layers():
+        name, owner = type(strategy).__name__, next(c for c in type(strategy).__mro__ if aggregate in vars(c))
+        if owner.__name__.startswith(("DifferentialPrivacy", "DPFedAvg")):
+            not_carried_over(f"the server's clipping and noise of {name}", "No noise is added unless privacy.mechanism is set")
+        elif owner.__name__ != "FedAvg" or not owner.__module__.startswith("flwr."):
+            nearest = f"; the nearest is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
+            not_carried_over(f"the aggregation of the server strategy {name}", f"The run's strategy aggregates{nearest}")
+    if any(fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit")):
+        not_carried_over("the strategy's sampling of clients", "run.cohort sets how many sites train in a round")
+    if plan.arguments.get("evaluate_fn") or plan.values("evaluate_fn"):
+        not_carried_over("the server's evaluate_fn", "Models are evaluated at the sites, by the client's evaluate function")
+    functions = plan.values(
+        "train_metrics_aggr_fn", "evaluate_metrics_aggr_fn", "fit_metrics_aggregation_fn", "evaluate_metrics_aggregation_fn"
+    )
+    if any(not getattr(function, "__module__", "").startswith("flwr.") for function in functions):
+        not_carried_over("the strategy's functions that aggregate metrics", "Metrics are means, weighted by the sites' examples")

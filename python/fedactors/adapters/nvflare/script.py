@@ -1,0 +1,119 @@
+"""Serves FedActors' tasks with a script for NVFlare's Client API."""
+
+from __future__ import annotations
+
+import ast
+import copy
+import statistics
+import sys
+from typing import Any, Callable, Mapping
+
+from ... import _session as session
+from ..._errors import ShareableError, warn_once
+from ..._frameworks import seed_all, seed_task
+from .._errors import AdapterError, missing_module, not_carried_over
+from .._loop import Turn, for_site, serve_client, site_name
+from .._results import Result, numbers_of, weight_of
+from .._tensors import Tensors, watching_state_dicts
+from . import api, modules
+from .exchange import Exchange, Request
+from .first_model import first_model
+from .types import MetaKey
+
+# Entries of a result's meta that NVFlare's own classes add, or that are used here.
+_KNOWN_META = {"current_round", "start_round", "total_rounds", "job_id", "site_name", "validate_type", "initial_metrics"}
+
+
+def _flat(params: Mapping[str, Any]) -> dict[str, Any]:
+    """Keras scripts have a list of arrays for each layer."""
+    flat: dict[str, Any] = {}
+    for name, value in params.items():
+        flat.update({f"{name}.{at}": part for at, part in enumerate(value)} if _is_layer(value) else {name: value})
+    return flat
+
+
+def _is_layer(value: Any) -> bool:
+    return isinstance(value, list) and all(hasattr(part, "shape") for part in value)
+
+
+class Script:
+    def __init__(self, path: str, options: dict[str, Any]) -> None:
+        self._exchange = api.exchange = Exchange(path)
+        # Asking for the site now gives every simulated site a process of its own, for evaluation too.
+        self._site = site_name()
+        sys.argv[:] = [for_site(argument) for argument in list.__iter__(sys.argv)]
+        self._flare = modules.install()
+        with open(path, "rb") as file:
+            self._tree = ast.parse(file.read(), path)
+        # The script itself starts with the first task, when its site is known. Its imports can fail now.
+        imports: list[Any] = [node for node in self._tree.body if isinstance(node, (ast.Import, ast.ImportFrom))]
+        try:
+            exec(compile(ast.Module(imports, []), path, "exec"), {"__name__": "__main__"})
+        except ImportError as error:
+            if (error.name or "").startswith("nvflare") and sys.modules["nvflare"].__spec__.origin is None:  # type: ignore[union-attr]
+                error.name = f"nvflare for {error.name}"
+                raise AdapterError(missing_module(error)) from None
+            raise
+        with watching_state_dicts() as layouts:
+            first = first_model(options["class"], options["checkpoint"])
+        self._lengths = {name: len(value) if _is_layer(value) else None for name, value in first.items()}
+        self._tensors = Tensors(_flat(first), layouts)
+        form = "pytorch" if any(hasattr(value, "detach") for value in first.values()) else "numpy"
+        api.config = {"TASK_EXCHANGE": {"exchange_format": form, "server_expected_format": form, "launch_once": True}}
+
+    def serve(self) -> None:
+        names = {getattr(node, "attr", None) or getattr(node, "id", None) for node in ast.walk(self._tree)}
+        if session.settings and not names & {"meta", "patch"}:
+            warn_once("model.settings has no effect: the script does not read the received model's meta. Use model.arguments.")
+        # A script without such a branch would train when it is asked to evaluate.
+        has_tests = "is_evaluate" in names
+        serve_client(self._tensors, "a script for NVFlare's Client API", self._train, self._evaluate if has_tests else None)
+
+    def _train(self, turn: Turn) -> Result:
+        def take(model: Any) -> None:
+            if not isinstance(model.params, Mapping) or not model.params:
+                raise ShareableError("the script sent no tensors for a train task. Send FLModel(params=model.state_dict())")
+            if model.optimizer_params:
+                not_carried_over("optimizer_params of the script's FLModel", "Only params and metrics leave the site")
+            self._tensors.take(_flat(model.params), is_difference=model.params_type == "DIFF")
+
+        return self._ask("train", turn, take)
+
+    def _evaluate(self, turn: Turn) -> Result:
+        def take(model: Any) -> None:
+            if not model.metrics:
+                raise ShareableError("the script sent no metrics when flare.is_evaluate(). Send FLModel(metrics={...})")
+
+        return self._ask("validate", turn, take)
+
+    def _ask(self, name: str, turn: Turn, take: Callable[[Any], None]) -> Result:
+        results: list[Result] = []
+
+        def receive() -> Any:
+            seed_task(turn.seed)
+            meta = {**copy.deepcopy(session.settings), "current_round": turn.round - 1, "total_rounds": turn.rounds}
+            return self._flare.FLModel(params=self._params(), current_round=turn.round - 1, total_rounds=turn.rounds, meta=meta)
+
+        def send(model: Any) -> None:
+            take(model)
+            meta = dict(model.meta or {})
+            steps = meta.pop(MetaKey.NUM_STEPS_CURRENT_ROUND, None)
+            for key in set(meta) - _KNOWN_META - set(session.settings):
+                not_carried_over(f'"{key}" in the meta of the script\'s FLModel', "Only params and metrics leave the site")
+            weight = 1 if steps is None else weight_of(steps, MetaKey.NUM_STEPS_CURRENT_ROUND)
+            results.append(Result(weight, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
+
+        # What the script draws while it starts, such as a split of its data, is the same after a restart.
+        seed_all((session.start["seed"] + session.centre) % 2**32)
+        request = Request(name, self._site, receive, send)
+        self._exchange.ask(request)
+        for key, values in request.logged.items():
+            results[0].metrics.setdefault(key, statistics.fmean(values))
+        return results[0]
+
+    def _params(self) -> dict[str, Any]:
+        flat = self._tensors.current(copy=True)
+        return {
+            name: flat[name] if length is None else [flat[f"{name}.{at}"] for at in range(length)]
+            for name, length in self._lengths.items()
+        }

@@ -1,0 +1,43 @@
+"""The writers of nvflare.client.tracking. Their numbers become named metrics of the round."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from .api import log
+
+
+class _Writer:
+    def __init__(self, ctx: Any = None) -> None:
+        pass
+
+    def flush(self) -> None:
+        """Numbers leave with the task's result."""
+
+    close = flush
+
+    def _other(self, *arguments: Any, **options: Any) -> None:
+        log("", None, "TEXT")
+
+
+class SummaryWriter(_Writer):
+    def add_scalar(self, tag: str, scalar: Any, global_step: int | None = None, **options: Any) -> None:
+        log(tag, scalar)
+
+    def add_scalars(self, tag: str, scalars: Any, global_step: int | None = None, **options: Any) -> None:
+        log(tag, scalars)
+
+
+class WandBWriter(_Writer):
+    def log(self, metrics: Any, step: int | None = None) -> None:
+        log("", metrics, "METRICS")
+
+
+class MLflowWriter(_Writer):
+    def log_metric(self, key: str, value: Any, step: int | None = None) -> None:
+        log(key, value)
+
+    def log_metrics(self, metrics: Any, step: int | None = None) -> None:
+        log("", metrics, "METRICS")
+
+    log_param = log_params = log_text = set_tag = set_tags = _Writer._other
