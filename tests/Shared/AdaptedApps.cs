@@ -26,6 +26,7 @@ internal static class AdaptedApps
         from flwr.clientapp import ClientApp
         from flwr.serverapp import ServerApp
         from flwr.serverapp.strategy import FedAvg
+        from model import pause
 
         client, server = ClientApp(), ServerApp()
 
@@ -35,6 +36,7 @@ internal static class AdaptedApps
             assert [array.shape for array in arrays[:-1]] == [(i + 1,) for i in range(12)] and arrays[-1].dtype == np.int64
             done = context.state.get("done", {"tasks": 0})["tasks"]
             context.state["done"] = MetricRecord({"tasks": done + 1})
+            pause(done)
             share = message.content["config"]["scale"] / (2 + done)
             moved = [array + share * (site - array) for array in arrays[:-1]] + arrays[-1:]
             metrics = MetricRecord({"num-examples": site + 1, "site": site})
@@ -88,11 +90,17 @@ internal static class AdaptedApps
         server = ServerApp(server_fn=components)
         """;
 
-    public const string NvflareModel = """
+    /// <summary>The first model for NVFlare. While there is a file named hold, no client finishes its second task.</summary>
+    public const string Model = """
+        import os, time
         import numpy as np
 
         def first(arrays):
             return {str(i): np.full(i + 1, i, "float32") for i in range(arrays)}
+
+        def pause(done):
+            while done == 1 and os.path.exists("hold"):
+                time.sleep(0.02)
         """;
 
     /// <summary>A script that counts its tasks in a variable. Odd sites send differences.</summary>
@@ -101,6 +109,7 @@ internal static class AdaptedApps
         import nvflare.client as flare
         from nvflare.app_common.abstract.fl_model import ParamsType
         from nvflare.client.tracking import SummaryWriter
+        from model import pause
 
         parser = argparse.ArgumentParser()
         parser.add_argument("--scale", type=float, required=True)
@@ -113,7 +122,10 @@ internal static class AdaptedApps
             if flare.is_evaluate():
                 flare.send(flare.FLModel(metrics={"distance": float(params["11"][0] - site) ** 2}, meta=meta))
                 continue
-            steps = {name: scale / (2 + done) * (site - array) for name, array in params.items()}
+            number = flare.receive().current_round
+            assert done >= number, "the script's variables were lost"
+            pause(number)
+            steps = {name: scale / (2 + number) * (site - array) for name, array in params.items()}
             done += 1
             writer.add_scalar("site", site - 1)
             if site % 2:
@@ -128,7 +140,7 @@ internal static class AdaptedApps
     public static (string Run, string Site) Write(string directory, string client)
     {
         File.WriteAllText(Path.Combine(directory, "pyproject.toml"), Project);
-        File.WriteAllText(Path.Combine(directory, "model.py"), NvflareModel);
+        File.WriteAllText(Path.Combine(directory, "model.py"), Model);
         File.WriteAllText(Path.Combine(directory, "app.py"), client);
         string folder = directory.Replace('\\', '/');
         return IsFlower(client)

@@ -24,7 +24,7 @@ class ArrayModel(TensorSet):
 
     def __init__(self, model: Any, predict: Any) -> None:
         self.numpy, self.model, self.predict = optional_module("numpy"), model, predict
-        self.software, self.trained = "Python " + sys.version.split()[0], bool(model)
+        self.software, self.trained = getattr(model, "software", "Python " + sys.version.split()[0]), bool(model)
         super().__init__()
 
     def named(self) -> dict[str, Any]:

@@ -6,7 +6,7 @@ internal sealed class TrainerOutput
     private const int LinesMax = 1000;
 
     private readonly Lock _gate = new();
-    private readonly Dictionary<string, int> _said = [];
+    private readonly Dictionary<string, int> _said = [], _warned = [];
     private readonly Queue<string> _unheard = new();
     private bool _mayRepeat;
 
@@ -40,7 +40,10 @@ internal sealed class TrainerOutput
     {
         lock (_gate)
         {
-            if (!_mayRepeat && _said.Count < LinesMax && !_said.TryAdd(line, process) && _said[line] != process)
+            // Every simulated site's process gives the package's warnings, once each.
+            bool isWarning = line.StartsWith("fedactors: ", StringComparison.Ordinal);
+            Dictionary<string, int> said = isWarning ? _warned : _said;
+            if ((isWarning || !_mayRepeat) && said.Count < LinesMax && !said.TryAdd(line, process) && said[line] != process)
             {
                 return;
             }

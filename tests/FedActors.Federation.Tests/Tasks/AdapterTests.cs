@@ -1,0 +1,155 @@
+using System.Collections.Concurrent;
+using FedActors.Core;
+using FedActors.Core.Vectors;
+using FedActors.Federation.Configuration;
+using FedActors.Federation.Tasks;
+using FedActors.Hocon;
+using Shared;
+
+namespace FedActors.Federation.Tests.Tasks;
+
+/// <summary>Clients that were written for Flower and NVFlare, within one process.</summary>
+public sealed class AdapterTests : IDisposable
+{
+    private const int Sites = 3, Rounds = 3;
+
+    private readonly string _directory = Directory.CreateTempSubdirectory("fedactors-adapter-").FullName;
+    private readonly ConcurrentQueue<string> _said = new();
+
+    public void Dispose() => Directory.Delete(_directory, recursive: true);
+
+    [Theory]
+    [InlineData("flower")]
+    [InlineData("numpy-client")]
+    [InlineData("nvflare")]
+    public void A_client_gives_the_model_and_the_metrics_of_FedAvg_by_hand(string client)
+    {
+        Outcome outcome = Run(AdaptedApps.Named(client));
+
+        ModelVector model = outcome.Models.Find(outcome.End.Model)!;
+        Assert.Equal(AdaptedApps.Arrays, model.Shape.Tensors.Count);
+        Assert.All(model.Shape.Tensors, tensor => Assert.All(
+            model[tensor].ToArray(), value => Assert.Equal(AdaptedApps.Expected(tensor.Name, Sites, Rounds), value, 1e-5)));
+        IReadOnlyDictionary<string, double> metrics = outcome.Log.Rows[^1].NamedMetrics!;
+        double last = AdaptedApps.Expected("11", Sites, Rounds);
+        Assert.Equal(AdaptedApps.Mean(Sites, site => Math.Pow(last - site, 2)), metrics["distance"], 1e-4);
+        Assert.Equal(AdaptedApps.Mean(Sites, site => site), metrics["train_site"], 1e-9);
+        string[] replaced = client == "numpy-client" ? ["FedMedian", "1 rounds", "secure aggregation", "\"text\""] : [];
+        Assert.All(replaced, part => Assert.Single(_said, line => line.Contains("not carried over") && line.Contains(part)));
+        Assert.Equal(replaced.Length, _said.Count(line => line.Contains("not carried over")));
+    }
+
+    [Fact]
+    public void A_Flower_strategy_configures_each_round_although_a_site_misses_some()
+    {
+        string app = AdaptedApps.Flower.Replace("FedAvg().start", "Halving().start").Replace("share = ", """
+            config = message.content["config"]
+                assert config["scale"] == 0.5 ** config["server-round"] and context.node_config["path"] == f"data/{site}"
+                share =
+            """ + " ") + """
+
+            class Halving(FedAvg):
+                def configure_train(self, server_round, arrays, config, grid):
+                    config["scale"] /= 2
+                    return super().configure_train(server_round, arrays, config, grid)
+            """;
+
+        Outcome outcome = Run(app, "run { cohort = 1, rounds = 6, attempts-max = 1 }, trainer.settings.path = \"data/{SITE_INDEX}\"");
+
+        Assert.Equal(6, outcome.End.CommittedRounds);
+        Assert.DoesNotContain(_said, line => line.Contains("AssertionError"));
+    }
+
+    [Fact]
+    public void A_PyTorch_script_without_a_loop_keeps_its_types_and_its_buffers_are_only_averaged()
+    {
+        const string Script = """
+            import torch
+            import nvflare.client as flare
+
+            def net():
+                return torch.nn.Sequential(torch.nn.Linear(1, 1).bfloat16(), torch.nn.BatchNorm1d(1))
+
+            if __name__ == "__main__":
+                flare.init()
+                params = flare.receive().params
+                assert {name: each.dtype for name, each in params.items()} == {n: e.dtype for n, e in net().state_dict().items()}
+                params["1.running_var"] /= 4
+                params["1.bias"] += 1
+                params["1.num_batches_tracked"] += 1
+                flare.send(flare.FLModel(params=params))
+            """;
+
+        Outcome outcome = Run(Script, """
+            model { class = app.net, arguments = [] }, data.centres = 1
+            strategy { name = fedavgm, fedavgm.beta = 0.5 }
+            """, "torch");
+
+        ModelVector model = outcome.Models.Find(outcome.End.Model)!;
+        Assert.Equal(1.0 / 64, model[model.Shape.Find("1.running_var")!][0], 1e-6);
+        Assert.Equal(1 + 1.5 + 1.75, model[model.Shape.Find("1.bias")!][0], 1e-6);
+    }
+
+    [Theory]
+    [InlineData("flare.send(flare.FLModel(params={'0': [1.0, 2.0]}))", "sent 0 with the shape [2]; the first model has [1]")]
+    [InlineData("flare.send(flare.FLModel(params={'w': [1.0]}))", "sent tensors that the first model does not have")]
+    [InlineData("flare.send(flare.FLModel(params=got.params, meta={'NUM_STEPS_CURRENT_ROUND': 0.5}))", "must be a whole number")]
+    [InlineData("pass", "app.py ended without answering its task")]
+    [InlineData("import absent_module", "needs the module absent_module (app.py, line 3)")]
+    public void A_task_whose_result_cannot_be_averaged_is_declined_with_the_reason(string answer, string reason)
+    {
+        string script = $"import nvflare.client as flare\ngot = flare.receive()\nif got: {answer}";
+
+        Outcome outcome = Run(script, "data.centres = 1, run.attempts-max = 1");
+
+        Assert.Equal(0, outcome.End.CommittedRounds);
+        Assert.Contains(_said, line => line.Contains(reason));
+    }
+
+    [Theory]
+    [InlineData("nvflare", "import absent_module\n", "", "needs the module absent_module (app.py, line 1)")]
+    [InlineData("nvflare", "", "model.class = null", "the first model is not named")]
+    [InlineData("nvflare", "", "model.class = model.first", "Give its arguments in brackets")]
+    [InlineData("flower", "import absent_module\n", "", "needs the module absent_module (app.py, line 1)")]
+    public void A_client_that_cannot_start_gets_one_message(string client, string before, string settings, string reason) =>
+        Assert.Contains(reason, Assert.Throws<MalformedInputException>(() => Run(before + AdaptedApps.Named(client), settings)).Message);
+
+    [Fact]
+    public void A_script_that_imports_Opacus_does_not_draw_its_noise_from_the_seed_of_the_run()
+    {
+        const string Script = """
+            import array, random, fedactors, opacus
+            model = {"w": array.array("f", [0.0])}
+            for task in fedactors.tasks(model):
+                model["w"][0] += random.random()
+                task.count(1)
+            """;
+        File.WriteAllText(Path.Combine(_directory, "opacus.py"), "");
+        const string Plain = "model { kind = python, class = null }, data { source = none, centres = 1 }";
+
+        Assert.NotEqual(Run(Script, Plain).End.Model, Run(Script, Plain).End.Model);
+    }
+
+    [Theory]
+    [InlineData("strategy.name = scaffold", "strategy.name")]
+    [InlineData("data.source = blobs", "data.source")]
+    [InlineData("training.parameters = [head]", "training.parameters")]
+    public void A_setting_that_needs_the_loop_or_the_data_of_the_client_is_refused(string setting, string path) =>
+        Assert.Equal(path, Assert.Throws<HoconException>(() => Texts.Options($"model.kind = flower, {setting}")).Path);
+
+    private Outcome Run(string client, string settings = "", string? module = null)
+    {
+        (string run, string site) = AdaptedApps.Write(_directory, client);
+        FederationOptions options = Texts.Options($"""
+            {run}, {site}, trainer.python = "{Python.With(module ?? AdaptedApps.ModuleOf(client))}"
+            data.centres = {Sites}, run.rounds = {Rounds}
+            {settings}
+            """);
+        FederatedTask task = FederatedTaskFactory.Create(options);
+        using (task.Processes)
+        {
+            (task.Processes!.Output.Heard, task.Processes.Troubled) = (_said.Enqueue, _said.Enqueue);
+            return Outcome.Of(options, task: task);
+        }
+    }
+}
