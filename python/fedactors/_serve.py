@@ -8,7 +8,7 @@ from typing import Any, Callable, Iterator
 from . import _session as session
 from . import _state, _steps
 from ._batches import SiteData, of_site
-from ._errors import ShareableError
+from ._errors import ShareableError, warn_once
 from ._evaluation import Evaluator
 from ._fork import FORK
 from ._frameworks import seed_task
@@ -92,6 +92,10 @@ def tasks(
             else:
                 trained.load(numbers)
                 centre = max(0, text["centre"])
+                if text.get("site"):
+                    session.enter({**text, "centre": centre})
+                if text["set"] and test is not None:
+                    warn_once("test= is not used, because data.source supplies the examples. Remove it, or set data.source = none")
                 wanted = sets[text["set"]] if text["set"] else of_site(data if text["is_training"] else test, centre)
                 pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:

@@ -5,27 +5,17 @@ from __future__ import annotations
 import sys
 from typing import Any, Callable, Iterator, Mapping
 
+from ._batches import SiteData, rows_of
 from ._errors import ShareableError
 
-#: Rows of a batch if the data are a pair of arrays or a data set without a loader.
-BATCH_SIZE = 256
-
-
-def rows_in(batch: Any) -> int | None:
-    """The length of the first array in a batch; None if it has none."""
-    if getattr(batch, "shape", None):
-        return int(batch.shape[0])
-    if isinstance(batch, Mapping):
-        parts = list(batch.values())
-    elif isinstance(batch, (tuple, list)):
-        parts = list(batch)
-    else:
-        return getattr(batch, "num_graphs", None)
-    return next((rows for rows in map(rows_in, parts) if rows is not None), None)
+#: Rows of a batch if the data are arrays, and if they are a data set without a loader.
+BATCH_SIZE, DATASET_BATCH_SIZE = 256, 16
 
 
 def moved(batch: Any, device: Any) -> Any:
-    """The same structure with its tensors on a device."""
+    """The same structure with its tensors on a device. NumPy's arrays of numbers become tensors."""
+    if getattr(getattr(batch, "dtype", None), "kind", None) in ("b", "i", "u", "f") and hasattr(batch, "__array_interface__"):
+        batch = sys.modules["torch"].as_tensor(batch)
     if hasattr(batch, "to"):
         return batch.to(device)
     if type(batch) is dict:
@@ -44,17 +34,18 @@ class TestBatches:
         #: The examples of the longest pass so far.
         self.examples = 0
         torch = sys.modules.get("torch")
-        if torch is not None and isinstance(data, torch.utils.data.Dataset):
-            data = torch.utils.data.DataLoader(data, batch_size=32)
+        if torch is not None and (isinstance(data, torch.utils.data.Dataset) or hasattr(data, "column_names")):
+            data = torch.utils.data.DataLoader(data, batch_size=DATASET_BATCH_SIZE)
+        self._rows = SiteData(data, centre).size if isinstance(data, (tuple, Mapping)) else None
         self._data, self._device, self._progress = data, device, progress
 
     @property
     def dataset(self) -> Any:
         """As that of a data loader, for `len(batches.dataset)`."""
-        return range(len(self._data[-1])) if isinstance(self._data, tuple) else self._given().dataset
+        return self._given().dataset if self._rows is None else range(self._rows)
 
     def __len__(self) -> int:
-        return -(-len(self._data[-1]) // BATCH_SIZE) if isinstance(self._data, tuple) else len(self._given())
+        return len(self._given()) if self._rows is None else -(-self._rows // BATCH_SIZE)
 
     def __bool__(self) -> bool:
         return self._data is not None
@@ -67,8 +58,7 @@ class TestBatches:
     def __iter__(self) -> Iterator[Any]:
         seen, step = 0, 0
         for step, batch in enumerate(self._batches(), 1):
-            rows = rows_in(batch)
-            seen += rows if rows is not None else len(batch[-1]) if isinstance(batch, tuple) else 0
+            seen += rows_of(batch) or 0
             self.examples = max(self.examples, seen)
             self._progress(step)
             yield batch if self._device is None else moved(batch, self._device)
@@ -84,11 +74,12 @@ class TestBatches:
         return self._data
 
     def _batches(self) -> Any:
-        data = self._given()
-        if not isinstance(data, tuple):
-            return data
-        return (tuple(_rows(part, at) for part in data) for at in range(0, len(data[-1]), BATCH_SIZE))
+        return self._given() if self._rows is None else (_slice(self._data, at) for at in range(0, self._rows, BATCH_SIZE))
 
 
-def _rows(part: Any, at: int) -> Any:
-    return {name: _rows(each, at) for name, each in part.items()} if isinstance(part, Mapping) else part[at : at + BATCH_SIZE]
+def _slice(part: Any, at: int) -> Any:
+    if isinstance(part, Mapping):
+        return {name: _slice(each, at) for name, each in part.items()}
+    if isinstance(part, tuple) and not any(isinstance(each, (int, float, str)) for each in part):
+        return tuple(_slice(each, at) for each in part)
+    return getattr(part, "iloc", part)[at : at + BATCH_SIZE]

@@ -17,8 +17,12 @@ internal static class RoundFigures
         Add("privacy_epsilon", record.Privacy?.Epsilon);
         if (record.Best is { } best)
         {
-            Add($"best_{SettingType.Kebab(best.By).Replace('-', '_')}", best.Value);
+            Add($"best_{(best.Metric is { } metric ? NamedFigures.NameOf(metric.Name) : best.By.Name().Replace('-', '_'))}", best.Value);
         }
+
+        int back = record.Metrics.TestedSites is null ? 0 : 1;
+        figures.AddRange(NamedFigures.Of(record.Metrics.Named.Tested().ByLabel()).Select(figure => figure with { RoundsBack = back }));
+        figures.AddRange(NamedFigures.Of(record.Metrics.Named.Trained().ByLabel()));
 
         DateTimeOffset at = run.IsVirtualTime ? TimeProvider.System.GetUtcNow() : DateTimeOffset.UnixEpoch.AddMicroseconds(record.ClosedAt.Microseconds);
         return new News.Measured(run, record.Round.Value, null, at, figures) { IsOfRecord = true };

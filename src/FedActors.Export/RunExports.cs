@@ -90,6 +90,7 @@ internal sealed class RunExports : IDisposable
             if (_run is { } run && run.Options.Run.RunId == runId)
             {
                 Figure[] figures = Known([("accuracy", report.Accuracy ?? report.PersonalAccuracy), ("loss", report.Loss ?? report.PersonalLoss)]);
+                figures = [.. figures, .. NamedFigures.Of(report.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel())];
                 OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
                 if (isOfExported && run.Best is not null)
                 {
@@ -117,6 +118,23 @@ internal sealed class RunExports : IDisposable
             if (_run is { } run)
             {
                 Put(new News.Measured(run, round, null, TimeProvider.System.GetUtcNow(), Known(said)) { Replaces = true });
+            }
+        }
+    }
+
+    /// <summary>The scripts' test metrics of the model that the run leaves. It is told again if further sites report.</summary>
+    /// <param name="endsCurves">Whether no round's record has them, so that they are also the last points of their curves.</param>
+    public void JudgeNamed(int round, IReadOnlyDictionary<string, double>? metrics, bool endsCurves = true)
+    {
+        lock (_gate)
+        {
+            CatchUp();
+            Figure[] figures = [.. NamedFigures.Of(metrics)];
+            if (_run is { } run && figures.Length > 0)
+            {
+                IEnumerable<Figure> exported = figures.Select(figure => figure with { Name = $"exported_{figure.Name}" });
+                figures = [.. exported, .. endsCurves && run.Best is null ? figures : []];
+                Put(new News.Measured(run, round, null, TimeProvider.System.GetUtcNow(), figures) { Replaces = true });
             }
         }
     }

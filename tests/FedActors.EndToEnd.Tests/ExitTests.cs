@@ -31,7 +31,7 @@ public sealed partial class ExitTests
         [typeof(CentreReport)] = "Accuracy Loss Metrics PersonalAccuracy PersonalLoss Round Rows Scores",
         [typeof(SiteTable)] = "CellMin Classes Columns GivesSums IsSmall Label Lacks Magnitude MissingWords Picture RowsMagnitude",
         [typeof(SiteColumn)] = "HasOther IsBinary IsPercent IsTicked Kind Magnitude Name PassedOver Unit Words",
-        [typeof(JudgedModel)] = "CellMin Classes Outputs",
+        [typeof(JudgedModel)] = "CellMin Classes HasMetrics Outputs",
         [typeof(SiteDecision)] = "Decision Flaw Run",
     };
 

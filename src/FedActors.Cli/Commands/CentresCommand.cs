@@ -23,12 +23,13 @@ internal static class CentresCommand
     {
         if (centres.Rows.Count > 0)
         {
-            var table = new FittedTable(("site", 0), ("accuracy", 1), ("loss", 3), ("AUC", 1), ("test rows", 1), ("own accuracy", 0), ("own loss", 3), ("of round", 4), ("asked", 2), ("counted", 1), ("late", 5), ("vanished", 5), ("refused", 6));
+            var named = new NamedColumns(centres.Rows.Select(row => row.NamedMetrics));
+            var table = new FittedTable([("site", 0), ("accuracy", 1), ("loss", 3), .. named.Heads, ("AUC", 1), ("test rows", 1), ("own accuracy", 0), ("own loss", 3), ("of round", 4), ("asked", 2), ("counted", 1), ("late", 5), ("vanished", 5), ("refused", 6)]);
             foreach (CentreRow row in centres.Rows.OrderBy(row => row.PersonalAccuracy ?? row.Accuracy ?? 2))
             {
-                table.Add(row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), MetricWords.Auc(row.Metrics),
+                table.Add([row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), .. named.Cells(row.NamedMetrics), MetricWords.Auc(row.Metrics),
                     (row.TestRows ?? row.Metrics?.Examples) is { } rows ? $"{rows}" : "-", Figures.Percent(row.PersonalAccuracy), Figures.Loss(row.PersonalLoss),
-                    row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}");
+                    row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}"]);
             }
 
             table.Write(Screen.For(wantsJson: false).Out);
@@ -42,12 +43,17 @@ internal static class CentresCommand
             Console.Out.WriteLine(Screen.Printable($"{accuracy}on {CentreWords.JudgedOn(centres, all)}; {MetricWords.Line(all)}{worst}"));
         }
 
+        if (MetricWords.Named(centres) is { } pooled)
+        {
+            Console.Out.WriteLine(Screen.Printable(pooled));
+        }
+
         if (centres.Leak is { } leak)
         {
             Console.Out.WriteLine(Screen.Printable($"warning: {leak}"));
         }
 
-        if (centres is { MeasuredOn: null, Metrics: null })
+        if (centres is { MeasuredOn: null, Metrics: null, NamedMetrics: null })
         {
             Console.Out.WriteLine("No site has said how good the models are for it: it takes at least node.policy.cell-min test rows, and a policy that lets test-accuracy leave.");
         }

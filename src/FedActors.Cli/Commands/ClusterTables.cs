@@ -64,11 +64,13 @@ internal static class ClusterTables
                 return;
             }
 
-            var table = new FittedTable(("round", 0), ("accuracy", 0), ("loss", 1), ("asked", 5), ("counted", 1), ("late", 2), ("vanished", 3), ("epsilon", 8), ("seconds", 4), ("epoch", 6), ("model", 7));
+            var named = new NamedColumns(rounds.Select(row => row.NamedMetrics));
+            var table = new FittedTable([("round", 0), ("accuracy", 0), ("loss", 1), .. named.Heads, ("asked", 5), ("counted", 1), ("late", 2), ("vanished", 3), ("epsilon", 8), ("seconds", 4), ("epoch", 6), ("model", 7)]);
             foreach (Network.Admin.RoundRow row in rounds)
             {
-                table.Add($"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss), $"{row.Asked}", row.Centres is { } centres ? $"{row.Accepted} ({centres} centres)" : $"{row.Accepted}", $"{row.Stragglers}",
-                    $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}", $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)]);
+                table.Add([$"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss), .. named.Cells(row.NamedMetrics),
+                    $"{row.Asked}", row.Centres is { } centres ? $"{row.Accepted} ({centres} centres)" : $"{row.Accepted}", $"{row.Stragglers}",
+                    $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}", $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)]]);
             }
 
             table.WriteOr($"run {name} has no committed round from {first} on");

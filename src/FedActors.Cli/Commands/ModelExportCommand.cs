@@ -141,7 +141,7 @@ internal static class ModelExportCommand
         Console.Out.WriteLine(Screen.Printable($"{file}: {run}{new FileInfo(file).Length} bytes, {place.Digest}"));
         if (place is { BestBy: { } by, LastRound: { } last })
         {
-            Console.Out.WriteLine($"It is the run's best by {by} ({place.Value:0.####}{(place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed's test rows")}) of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
+            Console.Out.WriteLine($"It is the run's best by {by} ({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed's test rows")}) of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
         }
 
         Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has the five lines for Python" : $"Show it: {CommandText.Of("model", "show", file)}"));

@@ -23,6 +23,9 @@ internal static class StatusCommand
     private static RunStatus WithFigures(RunStatus run, CentresSummary? centres) => run with
     {
         Metrics = centres?.Metrics, MetricsRound = centres?.MetricsRound, ExportedRound = centres?.ExportedRound, Leak = centres?.Leak,
+        NamedMetrics = (centres?.NamedMetrics?.ToArray() ?? []).Concat((run.Measured?.Named).Trained().ByLabel()?.ToArray() ?? [])
+            .DistinctBy(metric => metric.Key).ToDictionary() is { Count: > 0 } named ? named : null,
+        NamedMetricsRound = centres?.NamedMetricsRound,
     };
 
     /// <summary>What the store has of the run's centres; null where it is away, or the seed is of a release that does not tell.</summary>
@@ -59,6 +62,30 @@ internal static class StatusCommand
         run is { Phase: "ended", MeasuredOn: "test" } && centres?.ExportedRound is { } round && round != run.Committed
             && connection.Ask(client => client.RoundsAsync(run.RunId, round, 1)) is [var found] ? found : null;
 
+    /// <summary>The scripts' metrics: of the exported model, of a later one, and of the last round's training.</summary>
+    private static IEnumerable<string> NamedLines(RunStatus run, CentresSummary? centres)
+    {
+        if (MetricWords.Named(centres) is { } exported)
+        {
+            yield return $"metrics: {exported}";
+        }
+
+        if (PooledMetrics.Of(run.Committed, run.Measured) is { } latest && !(centres?.NamedMetricsRound >= latest.Round))
+        {
+            yield return $"latest metrics: {MetricWords.Named(latest.Metrics.ByLabel(), latest.Round, latest.Sites)}";
+        }
+
+        if ((run.Measured?.Named).Trained().ByLabel() is { } trained)
+        {
+            yield return $"training in round {run.Committed}: {MetricWords.Named(trained)}";
+        }
+
+        if (run.Measured?.Problem is { } problem)
+        {
+            yield return $"warning: {problem}";
+        }
+    }
+
     internal static List<string> Lines(
         SeedStatus status, DateTimeOffset now, CentresSummary? centres = null, string[]? queued = null, RoundRow? best = null)
     {
@@ -86,6 +113,7 @@ internal static class StatusCommand
                 lines.Add(run.Next is { } next ? $"{detail}. What to do: {next}" : detail);
             }
 
+            lines.AddRange(NamedLines(run, centres));
             if (centres?.MeasuredOn is not null)
             {
                 lines.Add($"centres: {CentreWords.Line(centres)}");

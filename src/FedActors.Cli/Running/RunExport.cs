@@ -36,9 +36,13 @@ internal sealed class RunExport(ExportOptions options, Action<string> say) : IDi
             _exports.Judge(round, metrics);
         }
 
+        _exports.JudgeNamed(round, summary.Named.Tested().ByLabel(), endsCurves: false);
         foreach (CentreRow row in summary.Centres?.Rows ?? [])
         {
-            var report = new CentreReport(round, row.Accuracy, row.Loss, row.PersonalAccuracy, row.PersonalLoss);
+            var report = new CentreReport(round, row.Accuracy, row.Loss, row.PersonalAccuracy, row.PersonalLoss)
+            {
+                Metrics = row.NamedMetrics?.Select(metric => new NamedMetric(metric.Key, MetricKind.Mean, metric.Value, 1)).OrNull(),
+            };
             _exports.Hear(runId, new ClientId(row.Centre), report, isOfExported: true);
         }
     }

@@ -17,7 +17,9 @@ internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, 
 
         // With run.best-by a run leaves its best model, and not its last.
         ReportedRound? best = log.Rows.LastOrDefault(row => row.Round == summary.Best?.Round);
-        return TrialResult.Of(trial, rounds, best?.Accuracy ?? summary.Accuracy, best?.Loss ?? summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason) with { EndDetail = summary.EndDetail };
+        TrialResult result = TrialResult.Of(trial, rounds, best?.Accuracy ?? summary.Accuracy, best?.Loss ?? summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason);
+        double? kept = by == scenario.Options.Run.BestBy && summary.EndReason != "failed" ? summary.Best?.Value : null;
+        return result with { EndDetail = summary.EndDetail, Value = result.Value ?? kept };
     }
 
     public string CommandOf(Trial trial) => CommandText.Of(["simulate", path, .. CommandText.Changes(Of(trial))]);

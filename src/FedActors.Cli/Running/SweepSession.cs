@@ -17,7 +17,8 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
             stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of {_sweep.Runs}. The same again: {command}");
             string length = _sweep.Trials[0].Rounds is null ? $" of {string.Join(", then ", _sweep.Rungs)} rounds" : "";
             Say($"{plan.Options.Name}: {Figures.Count(_sweep.Trials.Count, "trial")}, {Figures.Count(_sweep.Runs, "run")}{length}");
-            foreach (TrialResult result in _sweep.Run((trial, rounds) => train(trial, rounds, plan.By, stop.Token)))
+            MetricGoal? metric = plan.By == ModelMeasure.Named ? plan.Options.Run.Goal : null;
+            foreach (TrialResult result in _sweep.Run((trial, rounds) => train(trial, rounds, plan.By, stop.Token) with { Metric = metric }))
             {
                 results.Add(result);
                 SayResult(result);
@@ -34,7 +35,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         Finish(report, commandOf);
         if (report.Best is null && code == ExitCode.Done)
         {
-            ErrorLine.Print($"no trial is the best, because none left a model whose {report.By.Name()} is known. Try other values, or another --by.");
+            ErrorLine.Print($"no trial is the best, because none left a model whose {report.Goal.Name} is known. Try other values, or another --by.");
             return ExitCode.Failed;
         }
 
@@ -46,7 +47,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
 
     private void SayResult(TrialResult result)
     {
-        string measure = result.By is ModelMeasure.Accuracy or ModelMeasure.Loss ? "" : $"{result.By.Name()} {SweepReport.Show(result.By, result.Value),7}  ";
+        string measure = result.By is ModelMeasure.Accuracy or ModelMeasure.Loss ? "" : $"{result.Goal.Name} {SweepReport.Show(result.By, result.Value),7}  ";
         Say($"trial {result.Trial.Number,3}  {Figures.Count(result.Rounds, "round"),10}  {measure}accuracy {Figures.Percent(result.Accuracy),7}  loss {Figures.Loss(result.Loss),7}  {string.Join("  ", result.Trial.Settings)}");
         if (result.EndReason != "rounds-done")
         {
@@ -59,7 +60,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         if (report.Best is { } best)
         {
             Say("");
-            Say($"The best by {report.By.Name()}:");
+            Say($"The best by {report.Goal.Name}:");
             foreach (TrialResult result in report.Ranked.Where(result => result.Value is not null).Take(ShownMax))
             {
                 Say($"  {report.Show(result.Value),8}  trial {result.Trial.Number,3}  {(_sweep.Rungs.Count > 1 ? $"{Figures.Count(result.Rounds, "round"),10}  " : "")}{string.Join("  ", result.Trial.Settings)}");

@@ -147,8 +147,8 @@ internal static class RunEnding
         }
 
         const int NamedAt = 3;
-        IReadOnlyList<string> labels = MetricWords.Labels(rows);
-        columns.InsertRange(NamedAt, labels.Select((label, place) => (label, place == 0 ? 1 : 5)));
+        var named = new NamedColumns(rows.Select(row => row.NamedMetrics));
+        columns.InsertRange(NamedAt, named.Heads);
         var table = new FittedTable(columns);
         foreach (ReportedRound row in Figures.Spread(rows.Count, RowsMax).Select(i => rows[i]))
         {
@@ -164,7 +164,7 @@ internal static class RunEnding
                 cells.Insert(cells.Count - 1, Figures.Seconds(row.ClosedSeconds));
             }
 
-            cells.InsertRange(NamedAt, labels.Select(label => Figures.Metric(row.Named?.FirstOrDefault(metric => metric.Label == label)?.Value)));
+            cells.InsertRange(NamedAt, named.Cells(row.NamedMetrics));
             table.Add([.. cells]);
         }
 

@@ -849,9 +849,13 @@ public sealed class ClientMachine
     private LocalUpdate.Ready Released(LocalUpdate.Ready update)
     {
         UpdateNote note = Metrics.Within(_task!.MayBeTold).Release(update.Note, Secrets);
-        if (_task.MayMaskMetrics && Metrics.Release(update.Note, Secrets) is var masked)
+        if (_task.MayMaskMetrics)
         {
-            note = note with { Metrics = masked.Metrics, HasMetricProblem = masked.HasMetricProblem };
+            note = note with
+            {
+                Metrics = Metrics.Release(update.Note.Metrics, Secrets),
+                HasMetricProblem = update.Note.HasMetricProblem && Metrics.Allows(SiteMetrics.NamedMetrics),
+            };
         }
 
         return update with { Note = note };

@@ -64,7 +64,7 @@ internal static class LocalRound
             task.Local.TellWithinClip ? isWithinClip : null,
             Score: score)
         {
-            Metrics = (tested?.Metrics).Tested().Concat(trained.Metrics.Trained()).OrNull(),
+            Metrics = (tested?.Metrics).Tested().Concat(trained.Metrics ?? []).OrNull(),
             HasMetricProblem = tested?.Problem is not null || trained.HasMetricProblem,
         })
         {

@@ -45,6 +45,22 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<string>? MetricsSites { get; init; }
 
+    /// <summary>The scripts' test metrics over all sites of a cluster, by name; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
+
+    /// <summary>The count behind each of them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetricCounts { get; init; }
+
+    /// <summary>The round that made the model that they are of: the exported one, once sites have evaluated it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? NamedMetricsRound { get; init; }
+
+    /// <summary>How many sites evaluated it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? NamedMetricsSites { get; init; }
+
     /// <summary>Null unless a cluster's model is nearly perfect.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
@@ -87,6 +103,12 @@ internal sealed record CentresSummary
             CountedMost = counted.Length == 0 ? 0 : counted.Max(),
         };
     }
+
+    public CentresSummary With(PooledMetrics? named) => this with
+    {
+        NamedMetrics = named?.Metrics.ByLabel(), NamedMetricCounts = named?.Metrics.CountsByLabel(),
+        NamedMetricsRound = named?.Round, NamedMetricsSites = named?.Sites,
+    };
 
     public CentresSummary With(IReadOnlyList<CentreRow> rows, string measuredOn) => this with
     {

@@ -45,6 +45,9 @@ internal static class ModelMeasures
         _ => null,
     };
 
+    /// <summary>The built-in measure of that name; <see cref="ModelMeasure.Named"/> for any other.</summary>
+    public static ModelMeasure Parse(string name) => Names.ToList().IndexOf(name) is >= 0 and var index ? (ModelMeasure)index : ModelMeasure.Named;
+
     public static string Name(this ModelMeasure measure) => measure == ModelMeasure.Named ? "named" : Names[(int)measure];
 }
 

@@ -29,8 +29,10 @@ public sealed record NamedMetric(string Name, MetricKind Kind, double Total, dou
     };
 
     /// <summary>Its name in tables and exports, where training and test figures stand side by side.</summary>
-    internal string Label => IsOfTraining ? (Name.StartsWith("train_", StringComparison.Ordinal) ? Name : $"train_{Name}")
-        : Name is "loss" or "accuracy" ? $"test_{Name}" : Name;
+    internal string Label => IsOfTraining ? (Name.StartsWith("train_", StringComparison.Ordinal) ? Name : $"train_{Name}") : LabelOf(Name);
+
+    /// <summary>The label of a metric of evaluation.</summary>
+    internal static string LabelOf(string name) => name is "loss" or "accuracy" ? $"test_{name}" : name;
 
     internal bool IsValid => IsName(Name) && Enum.IsDefined(Kind) && Math.Abs(Total) < SizeEnd && Count is >= 0 and < SizeEnd;
 

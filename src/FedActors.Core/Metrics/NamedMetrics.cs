@@ -62,4 +62,7 @@ internal static class NamedMetrics
     public static IReadOnlyDictionary<string, double>? ByLabel(this IEnumerable<NamedMetric>? metrics) => metrics
         ?.Where(metric => double.IsFinite(metric.Value)).DistinctBy(metric => metric.Label).OrNull()
         ?.ToDictionary(metric => metric.Label, metric => metric.Value);
+
+    public static IReadOnlyDictionary<string, double>? CountsByLabel(this IEnumerable<NamedMetric>? metrics) =>
+        metrics?.DistinctBy(metric => metric.Label).OrNull()?.ToDictionary(metric => metric.Label, metric => metric.Count);
 }

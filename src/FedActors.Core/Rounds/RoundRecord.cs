@@ -94,9 +94,6 @@ public sealed record RoundRecord
     /// <summary>Of how many centres the accepted updates are, where some are the sums of regions; else null.</summary>
     public int? CentresBehind => Accepted.Any(update => update.Centres is not null) ? Accepted.Sum(update => update.Centres ?? 1) : null;
 
-    /// <summary>The round that made the model of the named test metrics; 0 for the first model.</summary>
-    internal int TestedRound => Round.Value - (Metrics.TestedSites is null ? 0 : 1);
-
     /// <summary>What a node needs to compute the hash; null where the hash is that of the JSON.</summary>
     public RecordLink? Link => Format == 1 ? null : OwnLink;
 

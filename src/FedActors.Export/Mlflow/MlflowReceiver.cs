@@ -55,7 +55,7 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 
     public void Write(IReadOnlyList<News.Measured> news)
     {
-        var missing = news.SelectMany(each => each.Figures, (each, figure) => (Key: KeyOf(figure, each.Site), each.Round, each.At, figure.Value, each.Replaces))
+        var missing = news.SelectMany(each => each.Figures, (each, figure) => (Key: KeyOf(figure, each.Site), Round: each.Round - figure.RoundsBack, each.At, figure.Value, each.Replaces))
             .Where(each => double.IsFinite(each.Value) && (each.Replaces || _known.IsNews(each.Key, each.Round))).ToArray();
         foreach (var some in missing.Chunk(MetricsMax))
         {

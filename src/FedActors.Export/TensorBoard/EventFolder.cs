@@ -37,8 +37,8 @@ internal sealed class EventFolder
     public void Write(IEnumerable<News.Measured> news)
     {
         (int Round, DateTimeOffset At, Figure Figure)[] missing =
-            [.. news.SelectMany(each => each.Figures.Where(figure => each.Replaces || _known.IsNews(figure.Name, each.Round)),
-                (each, figure) => (each.Round, each.At, figure))];
+            [.. news.SelectMany(each => each.Figures.Where(figure => each.Replaces || _known.IsNews(figure.Name, each.Round - figure.RoundsBack)),
+                (each, figure) => (each.Round - figure.RoundsBack, each.At, figure))];
         if (missing.Length == 0)
         {
             return;

@@ -8,6 +8,10 @@ internal sealed record JudgedModel(int Classes, int Outputs)
     /// <summary>The site's disclosure threshold, which the seed applies to the totals; null from nodes that have none.</summary>
     public int? CellMin { get; init; }
 
-    /// <summary>Whether the node can take part.</summary>
+    /// <summary>Whether the site's script has named metrics to add.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HasMetrics { get; init; }
+
+    /// <summary>Whether the node can take part in a sum of the model's answers.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;
 }

@@ -15,6 +15,10 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>Whether the schema has no scales, because no site told its sums: each scales numbers by its own rows then.</summary>
     public bool IsUnscaled { get; init; }
 
+    /// <summary>With <see cref="RunStage.AddScores"/>: whether sites add up only their scripts' metrics, and no counts of answers.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfMetricsOnly { get; init; }
+
     /// <summary>With <see cref="RunStage.Sum"/>, whose schema is a draft: so many rows are 1 in the sums.</summary>
     public long RowsUnit { get; init; }
 

@@ -9,7 +9,8 @@ internal static class ScoresRun
     private const string Infix = ".scores-";
 
     /// <summary>Whether a run ends with it: sums without noise would break a promise of privacy.</summary>
-    public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared, DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
+    public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
+        && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
 
     /// <summary>What all such runs are called, as a pattern of a site's policy.</summary>
     public static string NamesFor(string run) => $"{run}{Infix}*";
@@ -26,9 +27,13 @@ internal static class ScoresRun
     /// <param name="sites">How many sites take part.</param>
     public static FederationOptions For(FederationOptions main, int round, Epoch epoch, int classes, int outputs, int sites, int cellMin = DataSetRules.CellMinDefault)
     {
-        int length = ScoreDigits.LengthFor(classes, outputs);
-        return new AddingRun(
+        int length = LengthFor(classes, outputs);
+        FederationOptions sum = new AddingRun(
             $"{main.Name}{Infix}{round}-{epoch.Value}", $"Adds up how good the model of round {round} of {main.Name} is.", ScoresTrainer.Kind, length, Rounds: 1, sites,
-            ScoreDigits.ElementMax * Math.Sqrt(length)).Of(main) with { CellMin = cellMin };
+            ScoreDigits.ElementMax * Math.Sqrt(length)).Of(main);
+        return sum with { CellMin = cellMin, Run = sum.Run with { Local = sum.Run.Local with { WantsMetrics = main.Run.Local.WantsMetrics } } };
     }
+
+    /// <summary>The length of a site's part. Named metrics travel beside it as in any masked round, so without answers it is one zero.</summary>
+    public static int LengthFor(int classes, int outputs) => classes + outputs == 0 ? 1 : ScoreDigits.LengthFor(classes, outputs);
 }

@@ -47,6 +47,7 @@ internal sealed class SiteModels(LocalCentre centre, IEvaluator? evaluator, stri
         {
             Scores = scores is null ? null : PackedScores.Of(scores),
             Rows = (global ?? personal)?.Examples,
+            Metrics = task.Local.WantsMetrics ? global?.Metrics.OrNull() : null,
         };
     }
 

@@ -147,7 +147,7 @@ internal static class RunSettings
 
     private static RunOptions WithBestBy(RunOptions options, string? name) =>
         name is null ? options with { BestBy = null, BestMetric = null }
-        : ModelMeasures.Names.ToList().IndexOf(name) is >= 0 and var index ? options with { BestBy = (ModelMeasure)index, BestMetric = null }
+        : ModelMeasures.Parse(name) is not ModelMeasure.Named and var known ? options with { BestBy = known, BestMetric = null }
         : options with { BestBy = ModelMeasure.Named, BestMetric = name };
 }
 

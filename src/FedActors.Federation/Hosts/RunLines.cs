@@ -14,6 +14,7 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
 
     // A round's record has one list for the sites that were lost and those that declined.
     private readonly HashSet<TaskKey> _declined = [];
+    private readonly HashSet<string> _metricProblems = [];
     private string? _storeTrouble;
     private (RoundNumber Round, string Reason) _failure;
     private Instant? _lastRoundLine;
@@ -141,6 +142,11 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
         int round = record.Round.Value;
         int declined = record.Dropouts.Count(slot => _declined.Contains(new TaskKey(record.Round, record.Attempt, slot))), lost = record.Dropouts.Count - declined;
         _declined.RemoveWhere(key => key.Round.Value <= round);
+        if (record.Metrics.Problem is { } problem && _metricProblems.Count < ToldMax && _metricProblems.Add(problem))
+        {
+            Say(LogLevel.Warning, "metrics-trouble", $"round {round}: {problem}", ("round", round), ("reason", problem));
+        }
+
         if (_lastRoundLine is { } last && now - last < RoundLineEvery && round < roundsMax)
         {
             _roundsUnsaid++;
@@ -156,10 +162,12 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
         long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
         string on = MetricWords.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
         string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
+        string named = (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricWords.Named(trained)}" : "")
+            + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricWords.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Info, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}" +
-            $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{dropouts}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{unsaid}",
+            $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{dropouts}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
             ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),
             ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("epsilon", record.Privacy?.Epsilon));

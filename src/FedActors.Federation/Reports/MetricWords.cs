@@ -44,6 +44,14 @@ internal static class MetricWords
     public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, string between = ", ") =>
         string.Join(between, (metrics ?? []).Select(metric => $"{metric.Key} {Figures.Metric(metric.Value)}"));
 
+    /// <summary>Test metrics that sites have pooled, with the model and the number of sites.</summary>
+    public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, int round, int sites) =>
+        $"{Named(metrics)} on the test data of {Figures.Count(sites, "site")}, {Model(round)}";
+
+    /// <inheritdoc cref="Named(IEnumerable{KeyValuePair{string, double}}, int, int)"/>
+    public static string? Named(CentresSummary? centres) => centres is { NamedMetricsRound: { } round, NamedMetricsSites: { } sites }
+        ? Named(centres.NamedMetrics, round, sites) : null;
+
     /// <summary>The labels of the named metrics in these rounds, those of evaluation first.</summary>
     public static IReadOnlyList<string> Labels(IEnumerable<ReportedRound> rows) =>
         [.. rows.SelectMany(row => row.Named ?? []).OrderBy(metric => metric.IsOfTraining).Select(metric => metric.Label).Distinct()];

@@ -18,7 +18,13 @@ internal sealed class ReportPage(ReportContents contents)
     {
         _html.Append(Begin(Text(Summary.Scenario)));
         DrawHead();
-        if (Summary.Best is { By: not ("accuracy" or "loss") and var by })
+        IReadOnlyList<string> labels = MetricWords.Labels(contents.Rows);
+        foreach (string label in labels)
+        {
+            DrawCurves(label, row => row.Named?.FirstOrDefault(metric => metric.Label == label)?.Value, value => Figures.Metric(value), isShare: false, "");
+        }
+
+        if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
         {
             DrawCurves(MetricWords.Title(by), row => row.Measure, value => MetricWords.Score(value), isShare: false, "Nobody measured it by round.");
         }

@@ -100,7 +100,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
             }
 
             Seconds = _earlierSeconds = (record.ClosedAt - origin).TotalSeconds;
-            Add(record, RowOf(record, (record.StartedAt - origin).TotalSeconds, _earlierSeconds) with { WallSeconds = 0 });
+            _rows.Add(RowOf(record, (record.StartedAt - origin).TotalSeconds, _earlierSeconds) with { WallSeconds = 0 });
             Participation.Enter(record);
             Best = record.Best;
             _stragglers += record.Stragglers.Count;
@@ -139,7 +139,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
                 _plan = null;
                 break;
             case RunEvent.RoundCommitted committed:
-                Add(committed.Record, RowOf(committed.Record, SecondsOf(committed.Record.StartedAt), SecondsOf(committed.Record.ClosedAt)));
+                _rows.Add(RowOf(committed.Record, SecondsOf(committed.Record.StartedAt), SecondsOf(committed.Record.ClosedAt)));
                 if (committed.Record.Round.CompareTo(Participation.Last) > 0)
                 {
                     // An aggregator that takes over may tell of a round again.
@@ -232,17 +232,6 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         _bars.Add(new TimelineBar(
             ended.Key.Round.Value, ended.Key.Attempt, ended.Key.Slot, ended.Client.Value,
             _invited.Remove(ended.Client, out double invited) ? invited : SecondsOf(plan.StartedAt), Seconds, ended.Outcome, ended.Detail));
-    }
-
-    /// <summary>Sites evaluate the model that a round starts from, so their test metrics go into the row that made it.</summary>
-    private void Add(RoundRecord record, ReportedRound row)
-    {
-        if (record.Metrics.TestedSites is not null && _rows is [.., var last] && last.Round == record.TestedRound)
-        {
-            _rows[^1] = last with { Named = record.Metrics.Named.Tested().Concat(last.Named.Trained()).OrNull() };
-        }
-
-        _rows.Add(row);
     }
 
     private ReportedRound RowOf(RoundRecord record, double startedSeconds, double closedSeconds)

@@ -42,8 +42,7 @@ internal sealed record RunSummary
 
     /// <summary>The count behind each of them.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public IReadOnlyDictionary<string, double>? NamedMetricCounts =>
-        Named?.DistinctBy(metric => metric.Label).ToDictionary(metric => metric.Label, metric => metric.Count);
+    public IReadOnlyDictionary<string, double>? NamedMetricCounts => Named.CountsByLabel();
 
     /// <summary>The last reason why an evaluation failed or a metric was missing; null if there was none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

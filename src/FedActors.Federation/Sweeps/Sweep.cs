@@ -78,7 +78,7 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
     [
         .. results.GroupBy(result => result.Trial, (_, runs) => (Turns: runs.Count(), Last: runs.Last()))
             .OrderBy(trial => trial.Last.Value is null).ThenByDescending(trial => trial.Turns)
-            .ThenBy(trial => trial.Last.By.IsMoreBetter() ? -trial.Last.Value : trial.Last.Value).ThenBy(trial => trial.Last.Trial.Number).Select(trial => trial.Last),
+            .ThenBy(trial => trial.Last.Goal.IsMoreBetter ? -trial.Last.Value : trial.Last.Value).ThenBy(trial => trial.Last.Trial.Number).Select(trial => trial.Last),
     ];
 
     private static int Next(int left) => (left + Factor - 1) / Factor;

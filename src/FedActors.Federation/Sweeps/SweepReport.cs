@@ -12,8 +12,10 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
 
     public ModelMeasure By => Ranked[0].By;
 
+    public MetricGoal Goal => Ranked[0].Goal;
+
     public static string Show(ModelMeasure by, double? value) =>
-        value is null ? "-" : by is ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 ? Figures.Loss(value) : Figures.Percent(value);
+        value is null ? "-" : by is ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 or ModelMeasure.Named ? Figures.Loss(value) : Figures.Percent(value);
 
     public string Show(double? value) => Show(By, value);
 
@@ -49,7 +51,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
     {
         scenario = Name,
         seed = Seed,
-        by = By.Name(),
+        by = Goal.Name,
         best = Best?.Trial.Number,
         doubts = Doubts(),
         runs = Results.Select(result => new
@@ -71,12 +73,12 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append($"""
             <header><h1>{Text(Name)}</h1><p>{Text(Description)}</p></header>
             <section><h2>Trials, the best first</h2>
-            <p class="soft">Judged by {By.Name()}{(By.IsMoreBetter() ? "" : ", less is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" Seed {Seed}, the same for all.")} {Text(string.Join(' ', Doubts()))}</p>
+            <p class="soft">Judged by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", less is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" Seed {Seed}, the same for all.")} {Text(string.Join(' ', Doubts()))}</p>
 
             """);
         bool allDone = Results.All(result => result.EndReason == "rounds-done");
         page.Append(ReportPage.Table(
-            [By.Name(), .. Settings.Select(setting => Text(setting.Path)), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
+            [Text(Goal.Name), .. Settings.Select(setting => Text(setting.Path)), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
             Ranked.Select(result => (IEnumerable<string>)
             [
                 Show(result.Value), .. Enumerable.Range(0, Settings.Count).Select(i => Text(ValueOf(result.Trial, i))), .. By == ModelMeasure.Loss ? Array.Empty<string>() : [Figures.Loss(result.Loss)],
@@ -105,7 +107,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
         string[] names = [.. Settings[setting].Values.Select(value => value.Trim('"'))];
         Axis along = range is null ? new Axis(Left, Width - Right, -0.5, names.Length - 0.5, names.Length) : new Axis(Left, Width - Right, Place(range.Low), Place(range.High), 5, range.IsWhole && !range.IsLogarithmic);
         var up = new Axis(Height - Bottom, Top, shown.Min(result => result.Value!.Value), shown.Max(result => result.Value!.Value), 4);
-        var svg = new SvgCanvas(Width, Height, Settings[setting].Path, $"{By.Name()} of {shown.Length} runs, best {Show(best.Value)} at {ValueOf(best.Trial, setting)}");
+        var svg = new SvgCanvas(Width, Height, Settings[setting].Path, $"{Goal.Name} of {shown.Length} runs, best {Show(best.Value)} at {ValueOf(best.Trial, setting)}");
         foreach (double tick in up.Ticks)
         {
             svg.Line(Left, up[tick], Width - Right, up[tick], "grid");

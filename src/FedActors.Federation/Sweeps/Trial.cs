@@ -14,6 +14,11 @@ internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, do
     /// <summary>Why it ended, as a sentence; null where <see cref="EndReason"/> says all.</summary>
     public string? EndDetail { get; init; }
 
+    /// <summary>The script's metric, if <see cref="By"/> is <see cref="ModelMeasure.Named"/>.</summary>
+    public MetricGoal? Metric { get; init; }
+
+    public MetricGoal Goal => Metric ?? MetricGoal.Of(By);
+
     /// <summary>On how many examples the sites have measured <see cref="Value"/>; null where it is a round's own figure.</summary>
     public long? Examples { get; init; }
 

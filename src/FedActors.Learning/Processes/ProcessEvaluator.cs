@@ -84,8 +84,11 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         try
         {
             using TrainerLease lease = processes.Take(examples, CancellationToken.None, site);
-            (TrainerMessage.Evaluated found, float[] answers) =
-                lease.Process.Evaluate(Question(lease, site, isTraining) with { WantsAnswers = wantsAnswers }, model.Span);
+            TrainerMessage.Evaluate question = Question(lease, site, isTraining) with
+            {
+                WantsAnswers = wantsAnswers, Site = processes.NameOf(Math.Max(0, site)),
+            };
+            (TrainerMessage.Evaluated found, float[] answers) = lease.Process.Evaluate(question, model.Span);
             (measured, scores) = (EvaluationOf(found, examples), CountsOf(found, answers, examples ?? Plain));
         }
         catch (TrainerException error)

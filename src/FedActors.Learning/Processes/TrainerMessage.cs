@@ -271,6 +271,9 @@ public static class TrainerMessage
         /// <summary>Whose examples, from 0; -1 for those of all.</summary>
         public required int Centre { get; init; }
 
+        /// <summary>The name of that site; null if it is not given.</summary>
+        public string? Site { get; init; }
+
         /// <summary>Of the trainer's own: those that it trains on, or those that it keeps for testing.</summary>
         public bool IsTraining { get; init; }
 

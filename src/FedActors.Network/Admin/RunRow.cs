@@ -29,10 +29,21 @@ internal sealed record RoundRow(
     int Round, int Attempt, long Epoch, DateTimeOffset StartedAt, DateTimeOffset ClosedAt, int Asked, int Accepted, int Stragglers, int Dropouts, int Refused,
     double? TrainLoss, double? EvaluatedLoss, double? EvaluatedAccuracy, double UpdateNorm, string Model, string Hash, double? Epsilon = null, int? Centres = null)
 {
+    /// <summary>The scripts' metrics of this round's training, and of its model once sites have evaluated it; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
+
+    /// <inheritdoc cref="Core.Rounds.RoundMetrics.Problem"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Problem { get; init; }
+
     public static RoundRow Of(Core.Rounds.RoundRecord record) => new(
         record.Round.Value, record.Attempt, record.Epoch.Value, Moment(record.StartedAt), Moment(record.ClosedAt), record.Cohort.Count, record.Accepted.Count,
         record.Stragglers.Count, record.Dropouts.Count, record.Refused.Count, record.Metrics.TrainLoss, record.Metrics.EvaluatedLoss,
-        record.Metrics.EvaluatedAccuracy, record.Metrics.UpdateNorm, record.NextModel.ToString(), record.Hash.ToString(), record.Privacy?.Epsilon, record.CentresBehind);
+        record.Metrics.EvaluatedAccuracy, record.Metrics.UpdateNorm, record.NextModel.ToString(), record.Hash.ToString(), record.Privacy?.Epsilon, record.CentresBehind)
+    {
+        Problem = record.Metrics.Problem,
+    };
 
     private static DateTimeOffset Moment(Core.Rounds.Instant instant) => DateTimeOffset.UnixEpoch.AddTicks(instant.Microseconds * TimeSpan.TicksPerMicrosecond);
 }
@@ -54,6 +65,10 @@ internal sealed record ModelPlace(
     /// <summary>The digest of the whole first model, where the run trains only some of its tensors: what is fetched has only these. Null where it trains all.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Whole { get; init; }
+
+    /// <summary>True if the measure is a script's metric, pooled over the sites; else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public bool? IsPooled { get; init; }
 
     /// <summary>The last round with an update of the site that asks in it, 0 for none; null where it did not ask for that.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]

@@ -51,6 +51,14 @@ internal sealed record RunStatus(string RunId, string Wish, string Phase, int Co
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
+    /// <summary>The scripts' test metrics over all sites and those of the last round's training; filled in as <see cref="Metrics"/> is.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, double>? NamedMetrics { get; init; }
+
+    /// <inheritdoc cref="CentresSummary.NamedMetricsRound"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? NamedMetricsRound { get; init; }
+
     /// <inheritdoc cref="CentresSummary.MetricsRound"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MetricsRound { get; init; }

@@ -13,6 +13,16 @@ internal static class MetricsPage
             Gauge(page, figure);
         }
 
+        if (status.Run?.Measured?.Named.ByLabel() is { } named)
+        {
+            Head(page, "named_metric", "A metric of the sites' scripts over all sites, as of the last committed round.", "gauge");
+            foreach ((string name, double value) in named)
+            {
+                string label = name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
+                page.Append(CultureInfo.InvariantCulture, $"fedactors_named_metric{{name=\"{label}\"}} {value:R}\n");
+            }
+        }
+
         Counter(page, "update_bytes_total", "Bytes of updates received.", metrics.ReceivedBytes);
         Counter(page, "blob_bytes_total", "Bytes of models sent by request.", metrics.SentBytes);
         Head(page, "refusals_total", "Requests, messages and sessions refused, by reason.", "counter");

@@ -6,6 +6,8 @@ namespace FedActors.Network.Server;
 /// <param name="IsEncrypted">Whether there may be more of them; how many exactly the sum judges.</param>
 internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compression, int HeadBytesMax, bool IsMasked = false, bool IsEncrypted = false)
 {
+    private const int MetricElements = MetricDigits.SlotsMax * MetricDigits.SlotLength;
+
     private readonly CodePlan? _plan = Compression.IsPlain || IsMasked ? null : new CodePlan(Compression, SharedLayout.PartsOf(Shape));
 
     /// <summary>Whether the sum of a region's centres is taken in the place of one update.</summary>
@@ -16,7 +18,8 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
 
     /// <summary>The longest file. What is encrypted is longer than a model, which is a short one then.</summary>
     public long BytesMax =>
-        Math.Max(Math.Max((TakesSums ? RegionBody.LengthFor(Shape.Dimension) : Shape.Dimension) * sizeof(float), _plan?.Bytes ?? 0), IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : 0) + HeadBytesMax;
+        Math.Max(Math.Max((TakesSums ? RegionBody.LengthFor(Shape.Dimension) : Shape.Dimension) * sizeof(float), _plan?.Bytes ?? 0), IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : 0) + HeadBytesMax
+        + (IsMasked ? MetricElements * sizeof(float) : 0);
 
     /// <summary>The head's length by the first eight bytes.</summary>
     public Problem? HeadLength(ReadOnlySpan<byte> prefix, long total, out int length)
@@ -61,7 +64,9 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
         SafetensorsException refused;
         try
         {
-            return IsMasked ? SafetensorsLayout.ReadRing(head, total, Shape.Dimension + 1, IsEncrypted ? int.MaxValue : Shape.Dimension + 1)
+            // Whether the round has room for metrics is for its sum to check.
+            int ring = Shape.Dimension + 1, extra = total > ((long)ring + MetricElements) * sizeof(float) ? MetricElements : 0;
+            return IsMasked ? SafetensorsLayout.ReadRing(head, total, ring, IsEncrypted ? int.MaxValue : ring + extra)
                 : _plan is not null ? CodedLayout.Read(head, total, _plan)
                 : SafetensorsLayout.Read(head, total, Shape, Compression.PlainValues);
         }

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace FedActors.Node.Exit;
 
 /// <summary>
@@ -171,14 +173,19 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
             return true;
         }
 
+        JsonNode? values = sum?.Values?.DeepClone();
+        if ((update?.HiddenMetrics ?? note.Metrics) is { } named)
+        {
+            (values ??= new JsonObject())["metrics"] = ReleaseText.Of(named);
+        }
+
         SiteLogEntry entry = exit.Release(part, sum?.Kind ?? "update", sum?.Summary ?? ReleaseText.Of(note)) with
         {
             Round = key.Round.Value,
             Bytes = update?.BodyBytes,
             Digest = update is null ? null : note.Body.ToString(),
             Masked = update?.IsHidden,
-            Values = sum?.Values is { } values ? SiteExit.ElementOf(values)
-                : (update?.HiddenMetrics ?? note.Metrics) is { } named ? SiteExit.ElementOf(ReleaseText.Of(named)) : null,
+            Values = values is null ? null : SiteExit.ElementOf(values),
         };
         bool isWritten = exit.Record(entry, first: part.PrepareUpdate);
         _uploaded = isWritten ? (part, key, note.Body) : default;

@@ -85,19 +85,25 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     }
 
     /// <summary>The site's part in the masked sum of a run's test scores.</summary>
-    public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, ScoreCounts scores)
+    public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, SiteScores scores)
     {
-        bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && scores.Examples >= part.Rules.CellMin;
-        var release = new SumRelease(ScoresKind, "counts of the model's answers on the test rows", needsMasks: true) { Values = Readable(scores) };
-        return (new NodeTask(new ScoresTrainer(scores, tellsStep), ModelShape.Flat(ScoreDigits.LengthFor(scores.Classes, scores.Outputs))), release);
+        ScoreCounts? counts = scores.Counts;
+        bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.CellMin;
+        string summary = counts is null ? "the script's metrics of the model on the test data" : "counts of the model's answers on the test rows";
+        var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
+        var shape = ModelShape.Flat(ScoresRun.LengthFor(counts?.Classes ?? 0, counts?.Outputs ?? 0));
+        return (new NodeTask(new ScoresTrainer(scores, tellsStep), shape), release);
     }
 
     /// <summary>Says that the run's model is evaluated here, and whether the site has scores to add up; nothing of how good they are.</summary>
-    public Task<RunBrief?> TellJudgedAsync(SiteRun? part, ScoreCounts? scores, CancellationToken cancellation)
+    public Task<RunBrief?> TellJudgedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
     {
         bool hasScores = scores is not null && part is { IsAccepted: true }
             && Record(Release(part, "message", "told the seed that the site has test scores for the masked sum"));
-        JudgedModel judged = hasScores ? new JudgedModel(scores!.Classes, scores.Outputs) { CellMin = part!.Rules.CellMin } : new JudgedModel(0, 0);
+        JudgedModel judged = !hasScores ? new JudgedModel(0, 0) : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
+        {
+            CellMin = part!.Rules.CellMin, HasMetrics = scores.Metrics is not null,
+        };
         return SendAsync(judged, AgreementJson.Default.JudgedModel, cancellation);
     }
 

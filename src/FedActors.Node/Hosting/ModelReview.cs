@@ -20,7 +20,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog l
     private TimeSpan _pause;
 
     /// <summary>What the run's exported model answers to this site's test rows; null until it is evaluated. No other model's scores may enter a masked sum.</summary>
-    public ScoreCounts? Scores { get; private set; }
+    public SiteScores? Scores { get; private set; }
 
     /// <summary>Hears what the client does; quick.</summary>
     public void Hear(ClientEffect effect)
@@ -90,7 +90,9 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog l
         try
         {
             CentreReport found = models.Judge(run, round, digest, model, last.Task, _stopping.Token);
-            Scores = isExported && link.Metrics.Allows(SiteMetrics.TestScores) ? found.Scores?.Open() : null;
+            Scores = !isExported ? null : SiteScores.Of(
+                link.Metrics.Allows(SiteMetrics.TestScores) ? found.Scores?.Open() : null,
+                ScoreDisclosure.Limit(found, link.Metrics.CellMin).Metrics?.Where(link.Metrics.Allows).OrNull());
             Say(run, found);
             await link.ReportAsync(asked, found, _stopping.Token);
         }
@@ -121,6 +123,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog l
         ModelMetrics? metrics = found.Scores?.Open() is { } counts ? ModelMetrics.Of(counts) : null;
         string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricWords.Rows("test", found.Rows)}";
         string more = metrics is null ? rows : $"{rows}: {MetricWords.Line(metrics)}";
+        string named = MetricWords.Named(found.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel());
+        more += named.Length == 0 ? "" : global.Length == 0 ? $" has {named} here" : $"; {named}";
         log.Say(LogLevel.Info, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
             ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss), ("ownAccuracy", found.PersonalAccuracy), ("ownLoss", found.PersonalLoss),
             ("ownModel", isOwn ? path : null),

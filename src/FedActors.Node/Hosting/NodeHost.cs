@@ -107,7 +107,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     /// <summary>Takes part until the run is over for this node, its gate closes, or it is asked to stop.</summary>
     /// <returns>The exit code where a stop was asked for, null where the next run may come; and what the last model answers here to the examples for testing.</returns>
-    public static (HostExit? Exit, ScoreCounts? Scores) RunOnce(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
+    public static (HostExit? Exit, SiteScores? Scores) RunOnce(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
     {
         StopRequest stop = node.Stop;
         var host = new NodeHost(node, task, gate, run);

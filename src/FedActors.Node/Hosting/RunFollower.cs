@@ -20,7 +20,7 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
     private Rehearsal? _rehearsal;
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
     private (SiteRun Part, string Flaw, long At)? _misfit;
-    private (SiteRun? Part, ScoreCounts? Scores) _judged;
+    private (SiteRun? Part, SiteScores? Scores) _judged;
     private int _judgedIn;
     private HostExit? _end;
 
@@ -168,14 +168,14 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
 
     private RunBrief? Finish(RunBrief brief)
     {
-        (SiteRun? part, ScoreCounts? scores) = _judged.Part?.Run == (ScoresRun.Of(brief.Run)?.Run ?? brief.Run) ? _judged : default;
+        (SiteRun? part, SiteScores? scores) = _judged.Part?.Run == (ScoresRun.Of(brief.Run)?.Run ?? brief.Run) ? _judged : default;
         switch (brief.Stage)
         {
             case RunStage.Judge when _judgedIn != brief.Version:
                 _judgedIn = brief.Version;
                 return Await(token => _exit.TellJudgedAsync(part, scores, token));
-            case RunStage.AddScores when scores is not null && part!.IsAccepted:
-                (NodeTask task, SumRelease release) = SiteExit.TestScores(part, scores);
+            case RunStage.AddScores when (brief.IsOfMetricsOnly ? scores?.Metrics is not null : scores?.Counts is not null) && part!.IsAccepted:
+                (NodeTask task, SumRelease release) = SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
                 NodeOptions own = ForSums(part, ScoresTrainer.Kind, ScoresRun.NamesFor) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
                 _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Sum = release }).Exit;
                 break;
@@ -232,7 +232,7 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
 
         NodeOptions own = LocalSchema.ForTraining(brief, part, _log);
         var run = new HostedRun(brief.Run) { HasServed = _hasServed, Judged = () => _exit.TellJudgedAsync(null, null, CancellationToken.None) };
-        (_end, ScoreCounts? scores) = NodeHost.RunOnce(node with { Options = own }, TaskOf(own), new SingleRunGate(part), run);
+        (_end, SiteScores? scores) = NodeHost.RunOnce(node with { Options = own }, TaskOf(own), new SingleRunGate(part), run);
         (_judged, _hasServed) = ((part, scores), true);
     }
 

@@ -18,6 +18,12 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
     /// <summary>Told of the evaluated round and of the figures that are published.</summary>
     public Action<int, ModelMetrics>? Published { get; init; }
 
+    /// <summary>Told of the scripts' metrics over all sites.</summary>
+    public Action<PooledMetrics>? NamedPublished { get; init; }
+
+    /// <summary>Reads the scripts' metrics from the store, once they are added up.</summary>
+    public Func<PooledMetrics?>? StoredNamed { get; init; }
+
     /// <summary>Completes when the scores are in the store, or cannot be had; fails only where it is cancelled.</summary>
     /// <param name="sites">The nodes that were in the run at its end and ask here what is wanted; none where this seed leads only since then, and does not know.</param>
     public async Task RunAsync(IReadOnlyCollection<ClientId> sites, CancellationToken cancellation)
@@ -39,7 +45,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
                 return;
             }
 
-            Say(await AddAsync(judged, cancellation));
+            await AddAsync(judged, cancellation);
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
@@ -66,23 +72,45 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
 
             if ((sites.Count > 0 && sites.All(judged.ContainsKey)) || passed >= left)
             {
-                return [.. judged.Values.Where(each => each.HasScores)];
+                return Participants([.. judged.Values]);
             }
 
             await _heard.WaitAsync(left - passed, cancellation);
         }
     }
 
-    private async Task<PublishedScores> AddAsync(IReadOnlyList<JudgedModel> judged, CancellationToken cancellation)
+    /// <summary>The sites that have counts of answers; if they are too few, those that have named metrics, without their counts.</summary>
+    private JudgedModel[] Participants(JudgedModel[] judged)
+    {
+        JudgedModel[] scored = [.. judged.Where(each => each.HasScores)], named = [.. judged.Where(each => each.HasMetrics)];
+        return scored.Length >= Math.Max(run.Run.UploadsMin, SecAggSetting.CohortMin) || named.Length <= scored.Length ? scored
+            : [.. named.Select(each => each with { Classes = 0, Outputs = 0 })];
+    }
+
+    private async Task AddAsync(IReadOnlyList<JudgedModel> judged, CancellationToken cancellation)
     {
         FederationOptions scores = ScoresRun.For(run, round, epoch, judged[0].Classes, judged[0].Outputs, judged.Count,
             judged.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
         SeedTask task = AddingRun.TaskOf(scores);
         Task<RunEnd> ending = ports.Sum(scores, task, null);
-        desk.Tell(new RunBrief(scores.Name, RunStage.AddScores));
+        desk.Tell(new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !judged[0].HasScores });
         RunEnd end = await ending.WaitAsync(AddMax, time, cancellation);
-        return end.Reason == RunEndReason.RoundsDone && ports.Read(scores, task.Shape, end.Model) is { } sums && ScoreDigits.Read(sums.Values) is { } found
-            ? PublishedScores.Of(found, scores.CellMin) : throw new IOException($"adding it up has ended early: {end.Detail}");
+        if (end.Reason != RunEndReason.RoundsDone || ports.Read(scores, task.Shape, end.Model) is not { } sums)
+        {
+            throw new IOException($"adding it up has ended early: {end.Detail}");
+        }
+
+        if (judged[0].HasScores)
+        {
+            Say(PublishedScores.Of(ScoreDigits.Read(sums.Values) ?? throw new IOException("the sites' parts do not belong together"), scores.CellMin));
+        }
+
+        if (StoredNamed?.Invoke() is { } named)
+        {
+            NamedPublished?.Invoke(named);
+            log.Say(LogLevel.Info, "model", $"run {run.Name}: {MetricWords.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
+                ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
+        }
     }
 
     private void Say(PublishedScores found)

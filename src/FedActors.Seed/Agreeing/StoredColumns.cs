@@ -92,4 +92,11 @@ internal static class StoredScores
 
         return null;
     }
+
+    /// <summary>The scripts' metrics of the exported model that the sites have added up; null if they have not.</summary>
+    /// <param name="last">The run's last record.</param>
+    public static PooledMetrics? NamedOf(RoundRecord last, IReadOnlyList<RegisteredRun> known, FederationStore store) => known
+        .Where(each => ScoresRun.Of(each.RunId) == (last.RunId, last.Round.Value)).Reverse()
+        .Select(scores => PooledMetrics.Of(1, store.LastEntry(scores.RunId)?.Open(store.Name).Metrics))
+        .FirstOrDefault(found => found is not null) is { } named ? named with { Round = (last.Best?.Round ?? last.Round).Value } : null;
 }

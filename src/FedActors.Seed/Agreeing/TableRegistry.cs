@@ -132,7 +132,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             : new Refusal(Reasons.ColumnsFirst, "the sites add up the columns of their tables first; connect again.", Retryable: true, RetryAfterMilliseconds: 200));
 
     /// <summary>While scores are added up, a node that has none has to wait; null for the others.</summary>
-    public Refusal? RefusalOfScores(PeerIdentity node) => _gate.Read<Refusal?>(() => _judged.GetValueOrDefault(node.Client!.Value) is { HasScores: true } ? null : ScoresFirst);
+    public Refusal? RefusalOfScores(PeerIdentity node) => _gate.Read<Refusal?>(() => _judged.GetValueOrDefault(node.Client!.Value) is { } judged
+        && (_brief is { IsOfMetricsOnly: true } ? judged.HasMetrics : judged.HasScores) ? null : ScoresFirst);
 
     /// <summary>Why nobody trains while the sites say how good a run's last model is.</summary>
     public static Refusal ScoresFirst { get; } =

@@ -9,6 +9,9 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
     /// <summary>Told of the round and the metrics of the exported model.</summary>
     public Action<int, ModelMetrics>? Told { get; init; }
 
+    /// <summary>Told of the round and the scripts' metrics of the exported model.</summary>
+    public Action<int, IReadOnlyDictionary<string, double>>? NamedTold { get; init; }
+
     public LeakWatch? Leaks { get; init; }
 
     /// <summary>A site has judged a model of a run that is over. Completes when that is said, or will be with what others say.</summary>
@@ -44,7 +47,15 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
 
     private void Say(string run)
     {
-        if (centresOf(run) is not { Metrics: { } metrics } centres)
+        CentresSummary? centres = centresOf(run);
+        if (centres is { NamedMetrics: { } named, NamedMetricsRound: { } evaluated } && evaluated == centres.ExportedRound)
+        {
+            NamedTold?.Invoke(evaluated, named);
+            log.Say(LogLevel.Info, "model", $"run {run}: {MetricWords.Named(centres)}",
+                ("run", run), ("round", evaluated), ("sites", centres.NamedMetricsSites));
+        }
+
+        if (centres?.Metrics is not { } metrics)
         {
             return;
         }

@@ -117,8 +117,40 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     private static RunRow Row(RegisteredRun run, int committed) =>
         new(run.RunId, run.Wish.ToString().ToLowerInvariant(), committed, run.CreatedAt, run.Configuration.ToString(), run.InitialModel.ToString());
 
-    public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) =>
-        Find(run) is null ? null : [.. Journal().Read(run, from, countMax).Select(RoundRow.Of)];
+    public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax)
+    {
+        if (Find(run) is null)
+        {
+            return null;
+        }
+
+        // Sites evaluate a round's model in the next round, or after the last one.
+        IReadOnlyList<RoundRecord> records = Journal().Read(run, from, countMax + 1);
+        return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
+        {
+            NamedMetrics = (TestedOf(record, records.ElementAtOrDefault(at + 1))?.Metrics ?? []).Concat(record.Metrics.Named.Trained()).ByLabel(),
+        })];
+
+        PooledMetrics? TestedOf(RoundRecord record, RoundRecord? next) => next is not null ? PooledMetrics.Of(next.Round.Value, next.Metrics)
+            : NamedOf(record, Reports(run)) is { } named && named.Round == record.Round.Value ? named : null;
+    }
+
+    /// <summary>The scripts' test metrics of the exported model, or until sites have evaluated it, the latest ones.</summary>
+    private PooledMetrics? NamedOf(RoundRecord? last, IEnumerable<(ClientId Client, CentreReport Report)> reports)
+    {
+        if (last is null)
+        {
+            return null;
+        }
+
+        int exported = (last.Best?.Round ?? last.Round).Value;
+        RoundRecord? next = exported < last.Round.Value && Journal().Read(last.RunId, exported + 1, 1) is [var found] ? found : null;
+        PooledMetrics?[] ofExported =
+        [
+            StoredScores.NamedOf(last, Known.All(), door.Store), PooledMetrics.Of(exported, reports), PooledMetrics.Of(exported + 1, next?.Metrics),
+        ];
+        return ofExported.OfType<PooledMetrics>().MaxBy(each => each.Sites) ?? PooledMetrics.Of(last.Round.Value, last.Metrics);
+    }
 
     public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) => ModelOf(run, round, out problem) is not { } place ? null
         : site is { } client ? place with { LastCounted = ParticipationBook.LastCountedOf(Journal(), run, client).Value } : place;
@@ -154,8 +186,12 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         RoundRecord? last = round is null ? journal.Last(run) : null;
         if (last?.Best is { } best)
         {
+            bool isPooled = best.Metric is not null || journal.Read(run, best.Round.Value + 1, 1) is [var next] && next.Metrics.Named.ValueOf(best.Goal.Name) == best.Value;
             problem = KeptModels.Missing(known, best.Round.Value, best.Model, journal, [.. door.Store.ListBlobs()]);
-            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name, best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null) { Whole = known.WholeModel?.ToString() };
+            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name, best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null && !isPooled)
+            {
+                Whole = known.WholeModel?.ToString(), IsPooled = isPooled ? true : null,
+            };
         }
 
         RoundRecord? record = round switch
@@ -196,7 +232,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
                 : StoredScores.Of(run, last?.Round.Value ?? 0, Known.All(), door.Store, classes);
             ReportedScores? pooled = summed is null ? ReportedScores.Together(said, exported, classes) : null;
             HashSet<int> covered = [.. pooled?.Sites.Select(site => site.Value) ?? []];
-            CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test") with
+            CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test").With(NamedOf(last, said.Select(site => (site.Key, site.Value)))) with
             {
                 Metrics = summed?.Metrics ?? pooled?.Metrics,
                 MetricsCentres = summed?.Sites ?? pooled?.Sites.Count,
@@ -243,7 +279,10 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         Exports?.Hear(run, client, report, isOfExported);
         if (standing.EndOf(run) is not null)
         {
-            _judged ??= new JudgedModels(Centres, log, OthersMax) { Told = (round, metrics) => Exports?.Judge(round, metrics), Leaks = _leaks };
+            _judged ??= new JudgedModels(Centres, log, OthersMax)
+            {
+                Told = (round, metrics) => Exports?.Judge(round, metrics), NamedTold = (round, named) => Exports?.JudgeNamed(round, named), Leaks = _leaks,
+            };
             _ = _judged.HearAsync(run);
         }
 
@@ -412,6 +451,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         Loss = said?.Loss,
         TestRows = said?.Rows,
         Metrics = ReportedScores.Of(said),
+        NamedMetrics = said?.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel(),
         PersonalAccuracy = said?.PersonalAccuracy,
         PersonalLoss = said?.PersonalLoss,
     };

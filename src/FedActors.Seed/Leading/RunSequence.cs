@@ -491,7 +491,10 @@ internal sealed class RunSequence
     /// <summary>Has the sites say together how good the last model is, where none may say it alone.</summary>
     private async Task ScoreAsync(RunEnd end, Epoch epoch, CancellationToken leading)
     {
-        if (end.CommittedRounds == 0 || _above is not null || !ScoresRun.Follows(_run) || StoredScores.Of(_run.Name, end.CommittedRounds, _aggregators.Store.Runs.All(), _aggregators.Store) is not null)
+        PooledMetrics? Named() => _aggregators.Store.LastEntry(_run.Name)?.Open(_aggregators.Store.Name) is { } last
+            ? StoredScores.NamedOf(last, _aggregators.Store.Runs.All(), _aggregators.Store) : null;
+        if (end.CommittedRounds == 0 || _above is not null || !ScoresRun.Follows(_run) || Named() is not null
+            || StoredScores.Of(_run.Name, end.CommittedRounds, _aggregators.Store.Runs.All(), _aggregators.Store) is not null)
         {
             return;
         }
@@ -504,6 +507,8 @@ internal sealed class RunSequence
             {
                 BestRound = _aggregators.Store.LastEntry(_run.Name)?.Open(_aggregators.Store.Name).Best?.Round.Value,
                 Published = _exports.Judge,
+                NamedPublished = named => _exports.JudgeNamed(named.Round, named.Metrics.ByLabel()),
+                StoredNamed = Named,
             }.RunAsync(sites, leading);
         }
     }

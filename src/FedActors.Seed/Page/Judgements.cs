@@ -3,16 +3,16 @@ namespace FedActors.Seed.Page;
 /// <summary>How good somebody found a run's models: a line for each measure that is told.</summary>
 internal sealed class Judgements
 {
-    private readonly SortedDictionary<ModelMeasure, JudgedLine> _lines = [];
+    private readonly SortedDictionary<string, JudgedLine> _lines = new(StringComparer.Ordinal);
 
-    public IEnumerable<ModelMeasure> Measures => _lines.Keys;
+    public IEnumerable<string> Measures => _lines.Keys;
 
     public int LastRound => _lines.Count == 0 ? 0 : _lines.Values.Max(line => line.LastRound);
 
     /// <summary>A model has been judged; the parameters are those of <see cref="JudgedLine.Add"/>.</summary>
-    public void Add(int round, IEnumerable<(ModelMeasure By, double? Value)> said, long order)
+    public void Add(int round, IEnumerable<(string By, double? Value)> said, long order)
     {
-        foreach ((ModelMeasure by, double? value) in said)
+        foreach ((string by, double? value) in said)
         {
             if (value is { } known && double.IsFinite(known))
             {
@@ -22,5 +22,5 @@ internal sealed class Judgements
     }
 
     /// <summary>A line's points; the parameters are those of <see cref="JudgedLine.Points"/>.</summary>
-    public IReadOnlyList<double[]> Of(ModelMeasure measure, long after, long last) => _lines.TryGetValue(measure, out JudgedLine? line) ? [.. line.Points(after, last)] : [];
+    public IReadOnlyList<double[]> Of(string measure, long after, long last) => _lines.TryGetValue(measure, out JudgedLine? line) ? [.. line.Points(after, last)] : [];
 }

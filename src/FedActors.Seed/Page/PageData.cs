@@ -43,6 +43,13 @@ internal sealed record PageData
     /// <summary>How good the sites together found the models on their test rows, by that measure: round and value.</summary>
     public IReadOnlyList<double[]> Judged { get; init; } = [];
 
+    /// <summary>Whether these are a script's metric, pooled over the sites in every round.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPooled { get; init; }
+
+    /// <summary>Why a metric of the last round is missing; null if none is, and for those who may not know.</summary>
+    public string? MetricsProblem { get; init; }
+
     /// <summary>Of how many sites the test rows are in it; 0 where that is not known.</summary>
     public int JudgedBy { get; init; }
 

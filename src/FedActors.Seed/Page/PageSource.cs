@@ -142,7 +142,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
 
     private PageData ForOperator(Look look, (int Round, long Heard) after, string? wanted)
     {
-        (IReadOnlyList<ModelMeasure> measures, ModelMeasure? measure) = MeasuresOf(look, wanted, null);
+        (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, null);
         string run = look.Status.Run?.RunId ?? "";
         return Base(look, "", after, measures, measure, isOperator: true) with
         {
@@ -151,10 +151,11 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
             Queued = look.Queued,
             RegionOf = look.Status.RegionOf,
             Alarms = [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[]],
+            MetricsProblem = look.Status.Run?.Measured?.Problem,
             Result = PageResult.Of(look.Result, measure),
             News = view.News?.Lines() ?? [],
             Judged = measure is { } shown ? Together(look, run, shown, after) : [],
-            JudgedBy = SummedOf(look) is null ? sites.Pooled(run) : 0,
+            JudgedBy = look.Status.Run?.Measured?.TestedSites ?? (SummedOf(look) is null ? sites.Pooled(run) : 0),
             Spent = view.Spending?.Most(look.Members),
             SitesHidden = view.SitesHidden,
             Delay = view.IsAsynchronous ? null : sites.Delay(run),
@@ -164,11 +165,19 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         };
     }
 
-    private IReadOnlyList<double[]> Together(Look look, string run, ModelMeasure measure, (int Round, long Heard) after)
+    private IReadOnlyList<double[]> Together(Look look, string run, string measure, (int Round, long Heard) after)
     {
+        lock (_rounds)
+        {
+            if (_rounds.Tested(run, after.Round, measure) is { } points)
+            {
+                return PageResult.NamedOf(look.Result, measure) is { } last ? [.. points.Where(point => point[0] != last[0]).Append(last).OrderBy(point => point[0])] : points;
+            }
+        }
+
         if (SummedOf(look) is { } summed)
         {
-            return measure.In(summed.Metrics) is { } value ? [[summed.Round, Math.Round(value, 4)]] : [];
+            return ModelMeasures.Parse(measure).In(summed.Metrics) is { } value ? [[summed.Round, Math.Round(value, 4)]] : [];
         }
 
         lock (_rounds)
@@ -179,19 +188,22 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
     }
 
     /// <summary>What the run has, and which of it is drawn: what is wanted, else by what the run names its best model, else the plainest.</summary>
-    private (IReadOnlyList<ModelMeasure> All, ModelMeasure? Drawn) MeasuresOf(Look look, string? wanted, ClientId? reader)
+    private (IReadOnlyList<string> All, string? Drawn) MeasuresOf(Look look, string? wanted, ClientId? reader)
     {
         string run = look.Status.Run?.RunId ?? "";
         lock (_rounds)
         {
-            ModelMeasure[] first = [.. Enum.GetValues<ModelMeasure>().Where(_rounds.IsBestBy), ModelMeasure.Accuracy, ModelMeasure.R2];
-            ModelMeasure[] found =
+            IEnumerable<string> summed = ModelMeasures.Names.Where(name => SummedOf(look) is { } all && ModelMeasures.Parse(name).In(all.Metrics) is not null);
+            string[] found =
             [
-                .. _rounds.Measures(run, reader is null).Concat(sites.Measures(run, reader)).Concat(Enum.GetValues<ModelMeasure>().Where(measure => SummedOf(look) is { } summed && measure.In(summed.Metrics) is not null))
-                    .Distinct().OrderBy(measure => Array.IndexOf(first, measure) is var place and >= 0 ? place : first.Length).ThenBy(measure => measure),
+                .. _rounds.Measures(run, reader is null).Concat(sites.Measures(run, reader)).Concat(summed)
+                    .Distinct().OrderBy(Rank).ThenBy(ModelMeasures.Parse).ThenBy(name => name, StringComparer.Ordinal),
             ];
-            return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure.Name() == wanted, found[0]));
+            return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure == wanted, found[0]));
         }
+
+        int Rank(string name) => _rounds.IsBestBy(name) ? 0 : name.StartsWith("train_", StringComparison.Ordinal) ? 5
+            : ModelMeasures.Parse(name) switch { ModelMeasure.Named => 1, ModelMeasure.Accuracy => 2, ModelMeasure.R2 => 3, _ => 4 };
     }
 
     /// <summary>All, or of very many those that the run counts on most.</summary>
@@ -201,7 +213,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
     /// <summary>Its own site, how far the run is, and what the seed itself has measured: what the sites say of the model may tell of their data, and is not for each other.</summary>
     private PageData ForNode(Look look, PeerIdentity who, (int Round, long Heard) after, string? wanted)
     {
-        (IReadOnlyList<ModelMeasure> measures, ModelMeasure? measure) = MeasuresOf(look, wanted, who.Client ?? new ClientId(-1));
+        (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, who.Client ?? new ClientId(-1));
         return Base(look, who.Name, after, measures, measure, isOperator: false) with
         {
             Run = look.Status.Run is not { } run ? null
@@ -212,7 +224,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
         };
     }
 
-    private PageData Base(Look look, string reader, (int Round, long Heard) after, IReadOnlyList<ModelMeasure> measures, ModelMeasure? measure, bool isOperator)
+    private PageData Base(Look look, string reader, (int Round, long Heard) after, IReadOnlyList<string> measures, string? measure, bool isOperator)
     {
         lock (_rounds)
         {
@@ -225,20 +237,21 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
                 Now = time.GetUtcNow(),
                 Standing = look.Status.Standing,
                 LeaderAddress = look.Status.Standing == "following" ? look.Status.LeaderAddress : null,
-                Measures = [.. measures.Select(each => each.Name())],
-                Measure = measure?.Name(),
+                Measures = measures,
+                Measure = measure,
+                IsPooled = isOperator && measure is not null && _rounds.Tested(look.Status.Run?.RunId, int.MaxValue, measure) is not null,
                 Rounds = _rounds.After(look.Status.Run?.RunId, after.Round, measure, isOperator, look.Status.RegionOf is not null),
                 Best = isOperator && _rounds.Run == look.Status.Run?.RunId ? _rounds.Best : null,
-                IsApproximate = measure == ModelMeasure.Auc && (sites.HasMergedScores || (isOperator && look.Result?.Metrics?.IsApproximate == true)),
+                IsApproximate = measure == "auc" && (sites.HasMergedScores || (isOperator && look.Result?.Metrics?.IsApproximate == true)),
                 Heard = look.Heard,
                 Sites = [],
             };
         }
     }
 
-    private PageSite SiteOf(Look look, MemberRow member, ModelMeasure? measure, (int Round, long Heard) after)
+    private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after)
     {
-        (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? default, after.Heard, look.Heard);
+        (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? "", after.Heard, look.Heard);
         return new PageSite(
             member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, StateOf(member, look.Status.Run?.Round), member.Since, member.Examples, member.Asked, member.Counted,
             [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], view.SitesHidden is null ? judged : [])

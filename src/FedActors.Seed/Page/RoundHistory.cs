@@ -7,7 +7,7 @@ internal sealed class RoundHistory
     private const int PointsMax = 900, WholeMin = 100, ReadMax = 1000;
 
     private readonly List<Round> _rounds = [];
-    private readonly SortedSet<ModelMeasure> _measures = [], _measuresOfSeed = [];
+    private readonly HashSet<string> _measures = [], _measuresOfSeed = [], _tested = [];
 
     /// <summary>The run; null before the first.</summary>
     public string? Run { get; private set; }
@@ -24,6 +24,7 @@ internal sealed class RoundHistory
             _rounds.Clear();
             _measures.Clear();
             _measuresOfSeed.Clear();
+            _tested.Clear();
         }
 
         IReadOnlyList<RoundRecord> read;
@@ -35,6 +36,7 @@ internal sealed class RoundHistory
             {
                 _measures.UnionWith(round.Measures(isOfOperator: true));
                 _measuresOfSeed.UnionWith(round.Measures(isOfOperator: false));
+                _tested.UnionWith(round.Named.Tested().Select(metric => metric.Name));
             }
 
             Best = read is [.., { Best: { } best }] ? new PageBest(best.Goal.Name, best.Round.Value, best.Value) : Best;
@@ -45,14 +47,19 @@ internal sealed class RoundHistory
     /// <summary>By which measures rounds say how good the model is.</summary>
     /// <param name="run">Of which run; of another than this one nothing is told.</param>
     /// <param name="isOfOperator">Whether all may be told; else only what the seed itself has measured.</param>
-    public IEnumerable<ModelMeasure> Measures(string? run, bool isOfOperator) => run != Run ? [] : isOfOperator ? _measures : _measuresOfSeed;
+    public IEnumerable<string> Measures(string? run, bool isOfOperator) => run != Run ? [] : isOfOperator ? _measures.Concat(_tested) : _measuresOfSeed;
+
+    /// <summary>A script's test metric over all sites: round and value, after the given round. Null if no round has it.</summary>
+    public IReadOnlyList<double[]>? Tested(string? run, int after, string name) => run != Run || !_tested.Contains(name) ? null
+        : [.. Thinned(after).Where(round => round.Number > 1 && round.Named.ValueOf(name) is not null)
+            .Select(round => new[] { round.Number - 1, Shown(round.Named.ValueOf(name))!.Value })];
 
     /// <summary>Whether the run keeps its best model by that.</summary>
-    public bool IsBestBy(ModelMeasure measure) => Best?.By == measure.Name();
+    public bool IsBestBy(string measure) => Best?.By == measure;
 
     /// <summary>What the sites say of models by the measure that names the best one: round and value, after the given round.</summary>
-    public IReadOnlyList<double[]> Judged(string? run, int after, ModelMeasure measure) => run != Run ? []
-        : [.. Thinned(after).Where(round => !round.IsOfSeed && round.By == measure && round.Measure is not null).Select(round => new[] { round.Number - 1, Math.Round(round.Measure!.Value, 4) })];
+    public IReadOnlyList<double[]> Judged(string? run, int after, string measure) => run != Run ? []
+        : [.. Thinned(after).Where(round => !round.IsOfSeed && round.By?.Name() == measure && round.Measure is not null).Select(round => new[] { round.Number - 1, Math.Round(round.Measure!.Value, 4) })];
 
     /// <summary>Rounds after the given one; of many, the last hundred, and some that stand for the others.</summary>
     /// <param name="run">Of which run; of another than this one nothing is told.</param>
@@ -60,7 +67,7 @@ internal sealed class RoundHistory
     /// <param name="measure">By what they say how good the model is.</param>
     /// <param name="isOfOperator">Whether all may be told; else only what the seed itself has measured.</param>
     /// <param name="isRegion">Whether a record without tasks and updates stands for a round that the run above made alone.</param>
-    public PageRounds After(string? run, int after, ModelMeasure? measure, bool isOfOperator, bool isRegion)
+    public PageRounds After(string? run, int after, string? measure, bool isOfOperator, bool isRegion)
     {
         Round[] told = run == Run ? Thinned(after) : [];
         return new PageRounds
@@ -81,21 +88,25 @@ internal sealed class RoundHistory
     }
 
     /// <summary>In as many digits as a page can show; null for what is no number.</summary>
-    public static double? Shown(double? value) => value is { } known && double.IsFinite(known) ? Math.Round(known, 4) : null;
+    public static double? Shown(double? value) => value is not { } known || !double.IsFinite(known) ? null
+        : Math.Round(known, Math.Abs(known) < 0.001 ? 12 : 4);
 
     private readonly record struct Round(int Number, double Seconds, int Asked, int Counted, double? Loss, double? Accuracy, ModelMeasure? By, double? Measure, bool IsOfSeed)
     {
-        public double? Of(ModelMeasure measure, bool isOfOperator) => !isOfOperator && !IsOfSeed ? null
-            : measure == ModelMeasure.Accuracy ? Accuracy : measure == ModelMeasure.Loss ? Loss : IsOfSeed && measure == By ? Measure : null;
+        public IReadOnlyList<NamedMetric>? Named { get; init; }
 
-        public IEnumerable<ModelMeasure> Measures(bool isOfOperator)
+        public double? Of(string measure, bool isOfOperator) => !isOfOperator && !IsOfSeed ? null
+            : measure == "accuracy" ? Accuracy : measure == "loss" ? Loss : IsOfSeed && measure == By?.Name() ? Measure
+            : isOfOperator ? Named.Trained().FirstOrDefault(metric => metric.Label == measure)?.Value : null;
+
+        public IEnumerable<string> Measures(bool isOfOperator)
         {
             Round round = this;
-            return Enum.GetValues<ModelMeasure>().Where(measure => round.Of(measure, isOfOperator) is not null);
+            return ModelMeasures.Names.Concat(Named.Trained().Select(metric => metric.Label)).Where(measure => round.Of(measure, isOfOperator) is not null);
         }
 
         public static Round Of(RoundRecord record) => new(
             record.Round.Value, (record.ClosedAt - record.StartedAt).TotalSeconds, record.Cohort.Count, record.Accepted.Count, record.Metrics.Loss, record.Metrics.Accuracy, record.Best?.By, record.Metrics.Measure,
-            record.Metrics.EvaluatedLoss is not null);
+            record.Metrics.EvaluatedLoss is not null) { Named = record.Metrics.Named };
     }
 }

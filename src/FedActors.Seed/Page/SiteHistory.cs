@@ -10,7 +10,7 @@ internal sealed class SiteHistory
     private readonly Dictionary<ClientId, Site> _sites = [];
     private readonly PooledScores _pool = new();
     private readonly RoundWaits _waits = new();
-    private readonly SortedSet<ModelMeasure> _measures = [];
+    private readonly SortedSet<string> _measures = new(StringComparer.Ordinal);
     private Judgements _together = new();
     private string? _run;
     private long _heard;
@@ -70,7 +70,7 @@ internal sealed class SiteHistory
             site.Add(new SiteTask(ended.Key.Round.Value, took.TotalSeconds, ended.Outcome, ++_heard));
             if (ended is { Score: { } score, Key.Round.Value: > 1 and var round })
             {
-                site.Judged.Add(round - 1, [(score.By, score.Value)], _heard);
+                site.Judged.Add(round - 1, [(score.By.Name(), score.Value)], _heard);
                 _measures.UnionWith(site.Judged.Measures);
             }
         }
@@ -86,9 +86,13 @@ internal sealed class SiteHistory
                 return;
             }
 
-            (ModelMeasure, double?)[] whole = [(ModelMeasure.Accuracy, report.Accuracy ?? report.PersonalAccuracy), (ModelMeasure.Loss, report.Loss ?? report.PersonalLoss)];
+            (string, double?)[] whole = [("accuracy", report.Accuracy ?? report.PersonalAccuracy), ("loss", report.Loss ?? report.PersonalLoss)];
             Site site = SiteOf(client);
-            site.Judged.Add(report.Round, [.. Said(ReportedScores.Of(report)), .. whole], ++_heard);
+
+            // A site that keeps changing its names must not make the seed's memory grow.
+            IEnumerable<(string, double?)> named = report.Metrics.Tested()
+                .Where(metric => _measures.Count < MetricDigits.SlotsMax || _measures.Contains(metric.Name)).Select(metric => (metric.Name, (double?)metric.Value));
+            site.Judged.Add(report.Round, [.. Said(ReportedScores.Of(report)), .. named, .. whole], ++_heard);
             _measures.UnionWith(site.Judged.Measures);
             HasMergedScores |= report.Scores is { Detail: not ScoreDetail.Exact };
             _together.Add(Math.Max(report.Round, _together.LastRound), Said(_pool.Add(client, report)), _heard);
@@ -96,7 +100,7 @@ internal sealed class SiteHistory
     }
 
     /// <summary>What was heard of a site beyond the first so much, up to the last; of its models by one measure.</summary>
-    public (IReadOnlyList<SiteTask> Tasks, IReadOnlyList<double[]> Judged) Of(string run, ClientId client, ModelMeasure measure, long after, long last)
+    public (IReadOnlyList<SiteTask> Tasks, IReadOnlyList<double[]> Judged) Of(string run, ClientId client, string measure, long after, long last)
     {
         lock (_gate)
         {
@@ -116,7 +120,7 @@ internal sealed class SiteHistory
     }
 
     /// <summary>What all sites together found of the models by that measure, heard as above.</summary>
-    public IReadOnlyList<double[]> Together(string run, ModelMeasure measure, long after, long last)
+    public IReadOnlyList<double[]> Together(string run, string measure, long after, long last)
     {
         lock (_gate)
         {
@@ -129,7 +133,7 @@ internal sealed class SiteHistory
 
     /// <summary>By which measures sites judge the models.</summary>
     /// <param name="only">Of which site; null for all.</param>
-    public IReadOnlyList<ModelMeasure> Measures(string run, ClientId? only = null)
+    public IReadOnlyList<string> Measures(string run, ClientId? only = null)
     {
         lock (_gate)
         {
@@ -137,8 +141,8 @@ internal sealed class SiteHistory
         }
     }
 
-    private static IEnumerable<(ModelMeasure By, double? Value)> Said(ModelMetrics? metrics) =>
-        metrics is null ? [] : Enum.GetValues<ModelMeasure>().Select(measure => (measure, measure.In(metrics)));
+    private static IEnumerable<(string By, double? Value)> Said(ModelMetrics? metrics) =>
+        metrics is null ? [] : Enum.GetValues<ModelMeasure>().Select(measure => (measure.Name(), measure.In(metrics)));
 
     private Site SiteOf(ClientId client) => _sites.TryGetValue(client, out Site? site) ? site : _sites[client] = new Site();
 

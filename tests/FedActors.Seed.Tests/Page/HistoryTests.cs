@@ -25,12 +25,12 @@ public sealed class HistoryTests
             history.Hear("the run before", Client, new CentreReport(round, Accuracy: 0));
         }
 
-        IReadOnlyList<double[]> points = history.Of("trial", Client, ModelMeasure.Accuracy, after: 0, history.Heard).Judged;
+        IReadOnlyList<double[]> points = history.Of("trial", Client, "accuracy", after: 0, history.Heard).Judged;
         Assert.InRange(points.Count, 30, 60);
         Assert.Equal((1, 200, 1), (points[0][0], points[^1][0], points[^1][1]));
         Assert.Equal(points.Select(point => point[0]).Distinct().Order(), points.Select(point => point[0]));
-        Assert.Equal([200], history.Of("trial", Client, ModelMeasure.Accuracy, history.Heard - 1, history.Heard).Judged.Select(point => point[0]));
-        Assert.Empty(history.Of("another", Client, ModelMeasure.Accuracy, after: 0, history.Heard).Judged);
+        Assert.Equal([200], history.Of("trial", Client, "accuracy", history.Heard - 1, history.Heard).Judged.Select(point => point[0]));
+        Assert.Empty(history.Of("another", Client, "accuracy", after: 0, history.Heard).Judged);
     }
 
     [Fact]
@@ -42,8 +42,8 @@ public sealed class HistoryTests
         history.Hear("trial", default, new RunEvent.ClientAsked(key, Client));
         history.Hear("trial", default, new RunEvent.SlotEnded(key, Client, SlotOutcome.Counted, null) { Score = new SiteScore(ModelMeasure.Auc, 0.75) });
         history.Hear("trial", Client, new CentreReport(4, Accuracy: 0.5));
-        Assert.Equal([ModelMeasure.Accuracy, ModelMeasure.Auc], history.Measures("trial"));
-        Assert.All([(ModelMeasure.Auc, 0.75), (ModelMeasure.Accuracy, 0.5)], said => Assert.Equal([4, said.Item2], Assert.Single(history.Of("trial", Client, said.Item1, 0, history.Heard).Judged)));
+        Assert.Equal(["accuracy", "auc"], history.Measures("trial"));
+        Assert.All([("auc", 0.75), ("accuracy", 0.5)], said => Assert.Equal([4, said.Item2], Assert.Single(history.Of("trial", Client, said.Item1, 0, history.Heard).Judged)));
     }
 
     [Fact]
@@ -54,7 +54,7 @@ public sealed class HistoryTests
         history.Hear("trial", new ClientId(1), Scored(round: 1, right: 1, wrong: 3));
         history.Hear("trial", new ClientId(2), Scored(round: 2, right: 4, wrong: 0));
         history.Hear("trial", new ClientId(1), Scored(round: 3, right: 3, wrong: 1));
-        Assert.Equal([[1, 0.25], [2, 0.625], [3, 0.875]], history.Together("trial", ModelMeasure.Accuracy, 0, history.Heard));
+        Assert.Equal([[1, 0.25], [2, 0.625], [3, 0.875]], history.Together("trial", "accuracy", 0, history.Heard));
     }
 
     [Fact]
