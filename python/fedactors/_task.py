@@ -45,6 +45,9 @@ class Task:
         self._rows_of_pass: int | None = 0
         self._counted: tuple[int, int | None] | None = None
         self._loss, self._losses, self._told = 0.0, 0, time.monotonic()
+        # When the task began and when its first batch ended; the answer's fields if it was told to stop.
+        self._began = self._warmed_up = self._told
+        self._stopped: dict[str, Any] = {"stopped": False}
         self._last_step: int | None = None
         self._start: list[int] | None = None
         self.flaw: str | None = None
@@ -136,8 +139,21 @@ class Task:
                     yield batch
                 self._batches += 1
                 self.progress(self._batches)
+                if self._batches == 1:
+                    self._warmed_up = time.monotonic()
+                if "keep" in self._turn:
+                    self._stopped = {"stopped": True, "seconds_left": self._seconds_left()}
                 if self.flaw or self._training.flaw or "keep" in self._turn or 0 < options["steps_max"] <= self._batches:
                     return
+
+    def _seconds_left(self) -> float | None:
+        """Estimates the time of the remaining batches. The first batch is slower than the others, and counts only if alone."""
+        try:
+            left = max(0, self._count_batches() - self._batches)
+        except TypeError:
+            return None
+        since = self._warmed_up if self._batches > 1 else self._began
+        return left * (time.monotonic() - since) / max(1, self._batches - 1)
 
     def _steps_taken(self) -> int:
         stated = self._counted[1] if self._counted else None
@@ -184,4 +200,4 @@ class Task:
                     "of an optimizer for this model's parameters?"
                 )
         weight, loss = self._weight(), self._loss / self._losses if self._losses else None
-        return {"examples": weight, "steps": steps or 1, "loss": loss, **self._reports.answer(weight)}, numbers
+        return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **self._reports.answer(weight)}, numbers

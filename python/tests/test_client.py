@@ -71,6 +71,14 @@ class LocalRunTests(InFolder):
         self.assertEqual(weights(model), weights(scored.out / "model.safetensors"))
         self.assertEqual([1, 1, 1], [site["counted"] for site in records(scored.sites())])
 
+    @needs("safetensors", "numpy")
+    def test_weights_are_those_that_safetensors_reads(self) -> None:
+        from safetensors.numpy import load_file
+
+        run = fedactors.run("run.conf", progress=False)
+        found, wanted = run.weights(), load_file(run.out / "model.safetensors")
+        self.assertEqual({name: array.tolist() for name, array in wanted.items()}, {name: found[name].tolist() for name in found})
+
     @needs("nbclient", "ipykernel", "torch", "pandas")
     def test_the_sample_notebook_runs(self) -> None:
         import nbclient

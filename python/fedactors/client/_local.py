@@ -3,17 +3,17 @@
 from __future__ import annotations
 
 import atexit
+import contextlib
 import json
 import os
 import shutil
 import subprocess
 import tempfile
 import time
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
 from pathlib import Path
 from typing import Any
 
-from .._files import load
 from ._program import FedActorsError, FilePath, Program, failure, set_options, warn_of
 from ._progress import Progress
 from ._run import Run
@@ -70,9 +70,6 @@ class LocalRun(Run):
             return Path(shutil.copyfile(self._model_file(), to))
         return super().export(to, format)
 
-    def load(self, model: Any) -> Any:
-        return load(model, self._model_file())
-
     def log(self) -> str:
         """Warnings, errors and what the script has printed so far."""
         return self._log.read_text("utf-8", errors="replace")
@@ -118,6 +115,10 @@ class LocalRun(Run):
 
     def _model_options(self) -> list[str]:
         return ["--model", str(self._model_file())]
+
+    @contextlib.contextmanager
+    def _fetched(self) -> Iterator[Path]:
+        yield self._model_file()
 
     def _model_file(self) -> Path:
         path = self.wait().out / "model.safetensors"
@@ -169,7 +170,15 @@ def run(
         started.stop()
 
 
-def check(config: FilePath, settings: Mapping[str, Any] | None = None, *, program: FilePath | None = None) -> dict[str, Any]:
-    """The report of fedactors check --json. Its list "problems" is empty if the site can take part."""
-    report: dict[str, Any] = Program(program).ask("check", os.fspath(config), *set_options(settings), accepted=(0, 1))
+def check(
+    config: FilePath,
+    settings: Mapping[str, Any] | None = None,
+    *,
+    run: FilePath | None = None,
+    seconds: float | None = None,
+    program: FilePath | None = None,
+) -> dict[str, Any]:
+    """The report of fedactors check --json, whose options these are. Its list "problems" is empty if the check has passed."""
+    options = [*(["--run", os.fspath(run)] if run else []), *(["--seconds", str(seconds)] if seconds else [])]
+    report: dict[str, Any] = Program(program).ask("check", os.fspath(config), *set_options(settings), *options, accepted=(0, 1))
     return report

@@ -3,13 +3,17 @@
 from __future__ import annotations
 
 import abc
+import contextlib
 import os
 import tempfile
 import time
+from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, TypeVar
 
 from .._files import load
+from .._safetensors import TensorFile
+from .._values import TYPES
 from ._program import FilePath, Program
 from ._progress import Progress, ProgressBar
 from ._tables import flat, table
@@ -65,8 +69,24 @@ class Run(abc.ABC):
 
     def load(self, model: Any) -> Any:
         """Gives a model the run's weights, as fedactors.load does, and returns it."""
+        with self._fetched() as path:
+            return load(model, path)
+
+    def weights(self) -> dict[str, Any]:
+        """The tensors of the run's model as NumPy arrays, by name. bfloat16 becomes float32."""
+        import numpy
+
+        with self._fetched() as path:
+            file, arrays = TensorFile(path), {}
+            for name, entry in file.entries.items():
+                arrays[name] = numpy.empty(entry["shape"], "float32" if entry["dtype"] == "BF16" else TYPES[entry["dtype"]])
+                file.fill(name, arrays[name])
+            return arrays
+
+    @contextlib.contextmanager
+    def _fetched(self) -> Iterator[Path]:
         with tempfile.TemporaryDirectory() as folder:
-            return load(model, self.export(Path(folder, "model.safetensors")))
+            yield self.export(Path(folder, "model.safetensors"))
 
     @abc.abstractmethod
     def metrics(self) -> dict[str, Any]:

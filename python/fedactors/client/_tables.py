@@ -22,7 +22,7 @@ def flat(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 def named(fields: Mapping[str, Any]) -> dict[str, Any]:
     """A script's own metrics, under the names that it gave them."""
-    return {}
+    return {re.sub("^test_(?=loss$|accuracy$)", "", name): value for name, value in (fields.get("namedMetrics") or {}).items()}
 
 
 def figures(fields: Mapping[str, Any]) -> dict[str, Any]:

@@ -48,6 +48,7 @@ internal static class CommandLine
             SimulateCommand.Build(),
             SweepCommand.Build(),
             RunCommand.Build(),
+            Checks.CheckCommand.Build(),
             DemoCommand.Build(),
             ChaosCommand.Build(),
             DatasetCommand.Build(),

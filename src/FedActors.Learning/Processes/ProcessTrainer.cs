@@ -23,6 +23,7 @@ internal sealed class ProcessTrainer(TrainerProcesses processes, int centre, Exa
                 taken => processes.Progressed?.Invoke($"{what}: {taken} steps so far"), cancellation, task.Enough, state);
             lease.IsStateless = trained.IsStateless;
             processes.Succeeded();
+            processes.LastTrained = trained;
             cancellation.ThrowIfCancellationRequested();
             TrainingOutcome outcome = Checked(what, task, trained, received, model, update);
             if (outcome is TrainingOutcome.Trained)

@@ -258,6 +258,12 @@ public static class TrainerMessage
         /// <summary>Whether the process holds nothing that the site's next task needs.</summary>
         public bool IsStateless { get; init; }
 
+        /// <summary>Whether a stop frame has cut training short; null if the trainer does not say.</summary>
+        public bool? Stopped { get; init; }
+
+        /// <summary>After a stop, how long the rest would have taken; null if that is unknown.</summary>
+        public double? SecondsLeft { get; init; }
+
         /// <summary>The tensors that the trainer holds in 16 bits, each with BF16 or F16; null for none.</summary>
         public IReadOnlyDictionary<string, string>? Rounded { get; init; }
     }

@@ -76,6 +76,9 @@ internal sealed class TrainerProcesses : IDisposable
 
     public TrainerTensors Tensors { get; }
 
+    /// <summary>The latest answer to a task, for a caller that runs one task at a time.</summary>
+    public TrainerMessage.Trained? LastTrained { get; set; }
+
     public ModelShape Shape => Tensors.Shape;
 
     public int Centres => _start.Centres;

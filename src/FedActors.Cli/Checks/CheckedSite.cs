@@ -1,0 +1,86 @@
+namespace FedActors.Cli.Checks;
+
+/// <summary>The site that <c>fedactors check</c> tries: its data and script, with the settings of the run.</summary>
+internal sealed record CheckedSite(FederationOptions Options) : IDisposable
+{
+    /// <summary>The node with the chosen data set; null for a run's file.</summary>
+    public NodeOptions? Node { get; private init; }
+
+    /// <summary>The run's file that was named beside a node's; else null.</summary>
+    public FederationOptions? Run { get; private init; }
+
+    private SiteRows? Rows { get; init; }
+
+    public static CheckedSite Read(string file, string[] settings, string? runFile, string? dataSet)
+    {
+        ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), settings);
+        if (root.HasValue("node"))
+        {
+            NodeOptions node = NodeReader.Read(root);
+            SettingWarnings.Print(node.Ineffective);
+            FederationOptions? run = runFile is null ? null
+                : FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
+            return Of(node, run, dataSet ?? run?.Data.RequestForSites.Set);
+        }
+
+        if (runFile is not null || dataSet is not null)
+        {
+            throw new UsageException($"--run and --data-set go with a node's file, and {file} has no section node. Leave them out.");
+        }
+
+        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root);
+        return options is { Data.Source: DataSource.Declared, DrawsUpdates: false }
+            ? throw new UsageException($"{file} has data.source = declared, so the data are at the sites. "
+                + $"Check it at a site: {CommandText.Of("check", "node.conf", "--run", file)}")
+            : new CheckedSite(options with { Threads = 1 });
+    }
+
+    /// <summary>The part of the data to try. The largest part takes longest.</summary>
+    public ClientId Choose(int? given, FederatedTask task)
+    {
+        if (Options.Site is { Centre: var own } && given is not null && given != own)
+        {
+            throw new UsageException($"this node has part {own} of the data. Leave --centre out, or change node.centre with --set.");
+        }
+
+        int part = given ?? Node?.Centre
+            ?? Enumerable.Range(0, Math.Min(task.Centres, CentresSummary.RowsMax)).MaxBy(each => task.ExamplesOf(new ClientId(each)));
+        return part >= 0 && part < task.Centres ? new ClientId(part)
+            : throw new UsageException($"there is no centre {part}: data.centres is {task.Centres}, and they count from 0.");
+    }
+
+    public void Dispose() => Rows?.Dispose();
+
+    /// <summary>Combines the two files as a node combines its own with the run that it is told of.</summary>
+    private static CheckedSite Of(NodeOptions all, FederationOptions? run, string? dataSet)
+    {
+        NodeOptions node = all.WithDataSet(dataSet) ?? throw new UsageException(
+            $"the node has no {(dataSet is null ? "default data set" : $"data set {dataSet}")}. Name one of node.data-sets with "
+            + $"--data-set: {string.Join(", ", all.DataSets.Select(set => set.Name).DefaultIfEmpty("there are none"))}.");
+        FederationOptions own = node.Federation with { Threads = 1 };
+        if (node.Centre is not null || own.Data.Centres == 1)
+        {
+            string? name = File.Exists(Path.Combine(node.Kit, SiteKit.CertificateFile)) ? SiteKit.Load(node.Kit).Identity.Name : null;
+            own = own with { Site = new LocalSite(node.Centre ?? 0, name, IsTrial: false) };
+        }
+
+        bool followsRun = node.Centre is null && Scopes.FollowsRun(own);
+        SiteRows? rows = followsRun && own.Data.IsTable ? SiteRows.Open(own.Data, run?.Data.RequestForSites ?? DataRequest.None) : null;
+        own = own with { Data = rows?.Data ?? own.Data };
+        if (run is not null)
+        {
+            run = own.Data.IsTable ? run : TableTraining.WithoutTables(run);
+            ModelOptions model = followsRun ? ModelTerms.Of(run.Model).Over(own.Model) : own.Model;
+            own = own with
+            {
+                Name = run.Name,
+                Run = run.Run,
+                Strategy = run.Strategy with { Catalogue = own.Strategy.Catalogue },
+                Model = model.IsOfScript ? ScriptInputs.Over(ScriptInputs.Of(run.Model), model) : model,
+                Data = own.Data with { AgreedSchema = followsRun && run.Data.Schema is { IsScaled: true } schema ? schema : null },
+            };
+        }
+
+        return new CheckedSite(own) { Node = node, Run = run, Rows = rows };
+    }
+}

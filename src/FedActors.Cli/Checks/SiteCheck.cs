@@ -1,0 +1,199 @@
+namespace FedActors.Cli.Checks;
+
+/// <summary>Does the first task of a run as a node would, and keeps and sends nothing.</summary>
+internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId centre)
+{
+    // A loop that does not use task.batches() cannot be stopped early, so it gets more time before it is ended.
+    private const int PatienceFactor = 6;
+
+    private readonly RunOptions _run = site.Options.Run;
+    private readonly DataSetRules _rules = site.Node?.Rules ?? new DataSetRules();
+    private readonly IEvaluator? _tests = task.EvaluatorOf(centre) ?? task.Evaluator;
+    private readonly ConcurrentQueue<string> _warnings = [];
+    private readonly List<string> _problems = [];
+
+    /// <param name="limit">When training is asked to stop.</param>
+    public CheckReport Run(TimeSpan limit)
+    {
+        task.Processes?.Output.Heard = Hear;
+        CheckSettings();
+        long began = TimeProvider.System.GetTimestamp();
+        Evaluation? tested = Evaluate();
+
+        // Sites evaluate within a round only if its task asks for metrics.
+        began = _run.Local is { WantsMetrics: false, Measure: null } ? TimeProvider.System.GetTimestamp() : began;
+        var trainer = new TimedTraining(task.TrainerOf(centre), task.Processes, SharedLayout.ModelOf(task.Shape));
+        LocalUpdate.Ready? update = Train(trainer, limit);
+        double spent = TimeProvider.System.GetElapsedTime(began).TotalSeconds;
+        double? seconds = update is null ? null : spent + trainer.SecondsLeft;
+        if (update is not null)
+        {
+            CheckUpdate(trainer, update);
+            CheckMetrics(update.Note, tested);
+            CheckTime(seconds, spent);
+        }
+
+        return new CheckReport
+        {
+            Centre = centre.Value,
+            Centres = task.Centres,
+            Notes = site.Node is null || site.Run is not null ? task.DataLines
+                : [.. task.DataLines, "without --run FILE, training settings and run.deadline are those of this file, or defaults"],
+            Examples = task.Processes?.ExamplesMax is null ? trainer.Examples
+                : trainer.SecondsLeft == 0 && !_run.IsEvaluation ? update?.Note.Examples : null,
+            TestExamples = tested is { Metrics: not [] } ? tested.Examples : null,
+            Tensors = [.. Disclosures.Tensors(task)],
+            DownloadBytes = (long)(task.Shape.Dimension * _run.Download.BitsPerValue / 8),
+            UploadBytes = update?.BodyBytes,
+            Metrics = [.. Disclosures.Metrics(update?.Note, tested, _run, _rules.Metrics)],
+            RoundSeconds = seconds,
+            IsEstimated = trainer.SecondsLeft > 0,
+            DeadlineSeconds = _run.Deadline.TotalSeconds,
+            Warnings = [.. _warnings.Distinct()],
+            Problems = _problems,
+        };
+    }
+
+    /// <summary>The package marks its own warnings. What the script prints is shown as it comes.</summary>
+    private void Hear(string line)
+    {
+        const string Mark = "fedactors: ";
+        if (line.StartsWith(Mark, StringComparison.Ordinal))
+        {
+            _warnings.Enqueue(line[Mark.Length..]);
+        }
+        else
+        {
+            Console.Error.WriteLine(Screen.Printable(line));
+        }
+    }
+
+    private void Note(bool isProblem, string text) => (isProblem ? _problems.Add : (Action<string>)_warnings.Enqueue)(text);
+
+    private void CheckSettings()
+    {
+        if (site.Run is { } run && _rules.Policy is { } policy && Judge(policy, run) is { } broken)
+        {
+            _problems.Add($"node.policy refuses the run by its rule {broken.Rule}: {broken.Detail}.");
+        }
+
+        if (task.ExamplesPerClassOf(centre) is { } counts && counts.Count(count => count > 0) == 1)
+        {
+            _warnings.Enqueue("all training examples of this site have the same class. Check the label, or how the data are divided.");
+        }
+    }
+
+    private PolicyRefusal? Judge(SitePolicy policy, FederationOptions run) =>
+        RunProtection.Of(run.Run).Judge(policy, run.Name, new SiteMemory(() => default))
+            ?? (site.Options.Model.IsOfScript ? ScriptInputs.Of(run.Model)?.Judge(policy, run.Name) : null);
+
+    private Evaluation? Evaluate()
+    {
+        if (_tests is null)
+        {
+            Note(isProblem: _run.IsEvaluation, "the site has no test examples, so it cannot evaluate models. Set data.test-share, "
+                + "or pass test= or evaluate= to fedactors.tasks.");
+            return null;
+        }
+
+        Evaluation tested = _tests.Evaluate(task.InitialModel.Memory);
+        if (tested.Problem is { } problem)
+        {
+            Note(isProblem: _run.IsEvaluation || _run.BestBy is not null, problem);
+        }
+        else if (site.Node is not null && tested.Examples > 0 && tested.Examples < _rules.CellMin)
+        {
+            _warnings.Enqueue($"no test metric leaves the site: it has {Figures.Count(tested.Examples, "test example")}, "
+                + $"and node.policy.cell-min is {_rules.CellMin}.");
+        }
+
+        return tested;
+    }
+
+    private LocalUpdate.Ready? Train(ITrainer trainer, TimeSpan limit)
+    {
+        TimeSpan patience = TimeSpan.FromSeconds(Math.Max(limit.TotalSeconds * PatienceFactor, Math.Min(300, _run.Deadline.TotalSeconds)));
+        using CancellationTokenSource enough = new(limit), cancelled = new(patience);
+        var asked = new TrainingTask(_run.Seed, new RoundNumber(1), centre, _run.Local with { ClipNorm = ClipNorm }) { Enough = enough.Token };
+        var local = new LocalCentre(trainer) { Strategies = site.Options.Strategy.Catalogue };
+        try
+        {
+            LocalUpdate update = LocalRound.Run(local, asked, task.InitialModel, cancelled.Token);
+            _problems.AddRange(update is LocalUpdate.None none ? [none.Reason] : []);
+            return update as LocalUpdate.Ready;
+        }
+        catch (OperationCanceledException)
+        {
+            bool isLate = patience >= _run.Deadline;
+            Note(isLate, $"the task did not end within {Figures.Seconds(patience.TotalSeconds)}"
+                + (isLate ? ", so it would miss run.deadline. Raise run.deadline or train less in each round."
+                    : ", and only a loop over task.batches() can be stopped early. Allow more time with --seconds."));
+            return null;
+        }
+    }
+
+    private double? ClipNorm => _run.Privacy?.ClipNorm ?? _run.Local.ClipNorm;
+
+    private void CheckUpdate(TimedTraining trainer, LocalUpdate.Ready update)
+    {
+        if (trainer.Norm == 0)
+        {
+            _problems.Add("training has changed no tensor. Check that the optimizer has this model's parameters and takes a step.");
+        }
+        else if (trainer.Unchanged is [_, ..] unchanged)
+        {
+            _warnings.Enqueue("these tensors are sent although training has not changed them: "
+                + $"{CheckText.Names([.. unchanged.Select(tensor => tensor.Name)])}. Freeze those that are not meant to be trained.");
+        }
+
+        if (trainer.Norm > 2 * ClipNorm)
+        {
+            _warnings.Enqueue($"the update has norm {trainer.Norm:G3} and is clipped to {ClipNorm}, which slows training. "
+                + $"Raise {(_run.Privacy is null ? "training" : "privacy")}.clip-norm or lower the learning rate.");
+        }
+
+        foreach (TensorShape tensor in SharedLayout.ModelOf(task.Shape).Tensors.Where(tensor => tensor.Length > 0))
+        {
+            float largest = Math.Abs(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(update.Values.AsSpan(tensor.Offset, tensor.Length)));
+            if (largest > _run.UpdateValueMax)
+            {
+                _problems.Add($"a value of {tensor.Name} changes by {largest:G3}, and updates above run.update-value-max "
+                    + $"({_run.UpdateValueMax}) are refused. Scale the inputs, lower the learning rate, or raise that setting.");
+                break;
+            }
+        }
+    }
+
+    private void CheckMetrics(UpdateNote note, Evaluation? tested)
+    {
+        if (note.HasMetricProblem && tested?.Problem is null)
+        {
+            _warnings.Enqueue("a metric of task.report is left out. The script's output above says why.");
+        }
+
+        if (note.TrainLoss > 10 * tested?.MeasuredLoss && note.TrainLoss > 10)
+        {
+            _warnings.Enqueue($"the training loss is {note.TrainLoss:G3}, and the test loss before training was {tested!.Loss:G3}. "
+                + "Training may diverge: lower the learning rate.");
+        }
+    }
+
+    private void CheckTime(double? seconds, double spent)
+    {
+        const string Fix = "Raise run.deadline, or lower training.epochs or training.steps-max.";
+        double deadline = _run.Deadline.TotalSeconds, least = seconds ?? spent;
+        string found = $"a round takes {(seconds is null ? "more than" : "about")} {Figures.Seconds(least)} here";
+        if (least > deadline && !_run.TaskSizing.Enabled)
+        {
+            _problems.Add($"{found}, and run.deadline is {Figures.Seconds(deadline)}. {Fix}");
+        }
+        else if (seconds is null)
+        {
+            _warnings.Enqueue($"{found}; the data have no length to estimate the rest from. Allow a whole task with --seconds.");
+        }
+        else if (least > deadline / 2 && !_run.TaskSizing.Enabled)
+        {
+            _warnings.Enqueue($"{found}, more than half of run.deadline, which must also cover the network. {Fix}");
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using FedActors.Learning.Processes;
+
+namespace FedActors.Cli.Checks;
+
+/// <summary>A trainer that notes the first update before it is clipped or compressed, and the time that an early stop saved.</summary>
+internal sealed class TimedTraining(ITrainer trainer, TrainerProcesses? processes, ModelShape shape) : ITrainer
+{
+    public long Examples => trainer.Examples;
+
+    /// <summary>The estimated time of the steps that were left out; null if a script's data have no length.</summary>
+    public double? SecondsLeft { get; private set; } = 0;
+
+    /// <summary>Null until something is trained.</summary>
+    public double? Norm { get; private set; }
+
+    public IReadOnlyList<TensorShape> Unchanged { get; private set; } = [];
+
+    public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        long began = TimeProvider.System.GetTimestamp();
+        TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
+        if (outcome is not TrainingOutcome.Trained trained)
+        {
+            return outcome;
+        }
+
+        if (task.Enough.IsCancellationRequested && !task.Local.GradientOnly)
+        {
+            // Only a script knows the size of its batches, and whether it has stopped at all.
+            double share = (double)Math.Max(1, trained.Steps) / task.Local.StepsOn(Examples);
+            SecondsLeft += processes?.LastTrained is { Stopped: { } stopped } script ? stopped ? script.SecondsLeft : 0
+                : TimeProvider.System.GetElapsedTime(began).TotalSeconds * Math.Max(0, (1 / share) - 1);
+        }
+
+        if (Norm is null)
+        {
+            List<TensorShape> unchanged = [];
+            foreach (TensorShape tensor in shape.Tensors)
+            {
+                unchanged.AddRange(update.Slice(tensor.Offset, tensor.Length).ContainsAnyExcept(0f) ? [] : [tensor]);
+            }
+
+            (Norm, Unchanged) = (Math.Sqrt(Reductions.NormSquared(update)), unchanged);
+        }
+
+        return outcome;
+    }
+}
