@@ -58,7 +58,9 @@ class CheckTests(InFolder):
         for tensor in report["tensors"]:
             roles[tensor["role"], tensor["travels"]] = roles.get((tensor["role"], tensor["travels"]), 0) + tensor["values"]
         self.assertEqual({("parameter", True): 22, ("buffer", True): 10, ("frozen", False): 20}, roles)
-        self.assertEqual((40, 128, 128, 3600), tuple(report[k] for k in ("examples", "uploadBytes", "downloadBytes", "deadlineSeconds")))
+        self.assertEqual(
+            (40, 128, 128, 3600), tuple(report[k] for k in ("examples", "uploadBytes", "downloadBytes", "deadlineSeconds"))
+        )
         sent = {("training", "examples"): "clear", ("test", "dice"): "clear"}
         self.assertEqual({**sent, ("training", "steps"): "no", ("training", "loss"): "no"}, leaving(report))
         self.assertEqual(0.25, report["metrics"][-1]["value"])
@@ -74,18 +76,26 @@ class CheckTests(InFolder):
         self.assertRegex(" ".join(report["warnings"]), "no test examples.*has not changed them: idle")
 
     def test_a_script_that_fails_or_learns_nothing_or_too_much_is_a_problem(self) -> None:
-        for step, words in (("pass", "changed no tensor"), ("1 / 0", "ZeroDivisionError"), ("model['w'][1] = 5000", "w changes by")):
+        for step, words in (
+            ("pass", "changed no tensor"),
+            ("1 / 0", "ZeroDivisionError"),
+            ("model['w'][1] = 5000", "w changes by"),
+        ):
             with self.subTest(step):
                 self.assertIn(words, " ".join(self.check_arrays(step)["problems"]))
 
     def test_a_table_is_checked_with_the_model_and_masks_of_the_run(self) -> None:
         write_table("rows.csv", 200, seed=1)
-        Path("node.conf").write_text('data { source = csv, csv { file = rows.csv, label = y } }, node.seeds = ["https://localhost:1"]')
+        Path("node.conf").write_text(
+            'data { source = csv, csv { file = rows.csv, label = y } }, node.seeds = ["https://localhost:1"]'
+        )
         Path("run.conf").write_text(
             "data.source = declared, model { kind = mlp, hidden = [7] }, aggregation.encryption = secagg-plus\n"
             "training.clip-norm = 0.001, run { cohort = 4, uploads-min = 3 }"
         )
         text = command("check", "node.conf", "--run", "run.conf")
-        self.assertRegex(text, f"(?s)4 tensors, {2 * 7 + 7 + 7 * 2 + 2} values, sent.*first model, sent masked: loss.*clipped to 0.001")
+        self.assertRegex(
+            text, f"(?s)4 tensors, {2 * 7 + 7 + 7 * 2 + 2} values, sent.*first model, sent masked: loss.*clipped to 0.001"
+        )
         with self.assertRaisesRegex(fedactors.FedActorsError, "check node.conf --run run.conf"):
             fedactors.check("run.conf")

@@ -11,12 +11,15 @@ from typing import Any
 from ._program import FedActorsError, FilePath, Program, set_options
 from ._progress import Progress
 from ._run import Run
-from ._tables import figures, flat, headline, table
+from ._tables import figures, flat, headline, named, table
 
 ROUNDS_PER_REQUEST = 1000
 
 # A change of leader takes less than this.
 OUTAGE_SECONDS = 60
+
+# How long metrics() waits for further sites once it has figures.
+STRAGGLER_SECONDS = 20
 
 
 class Cluster:
@@ -74,26 +77,24 @@ class ClusterRun(Run):
         Waits for the end of the run, and then up to timeout seconds for the sites to evaluate the model.
         """
         self.wait()
-        deadline, before = time.monotonic() + timeout, None
+        began = time.monotonic()
         while True:
-            centres = self._centres()
-            found = figures({name: centres.get(name) for name in ("measuredOn", "metrics", "named")})
-            is_final = bool(found) and centres.get("metricsRound") == centres.get("exportedRound")
+            centres, waited = self._centres(), time.monotonic() - began
+            found = _final_metrics(centres)
             # Masked sums come at once. Otherwise each site reports in its own time, and some policies allow no report.
-            reported = [row.get("round") for row in centres.get("rows") or [] if row["counted"] and row.get("round") is not None]
-            everyone = centres.get("metricsCentres") == centres["tookPart"] or not reported
-            if is_final and (everyone or (centres == before and time.monotonic() >= deadline - timeout + 10)):
+            reported = [row.get("round") for row in centres.get("rows") or [] if row["counted"]]
+            is_complete = not any(reported) or all(each == centres.get("exportedRound") for each in reported)
+            if found and (is_complete or waited >= min(timeout, STRAGGLER_SECONDS)):
                 return found
-            if not found and (rounds := self._rounds()) and rounds[-1].get("evaluatedLoss") is not None:
-                return figures(self._measured_by_seed(rounds, centres))
-            if time.monotonic() >= deadline:
+            if not found and (of_seed := self._measured_by_seed(centres.get("exportedRound"))):
+                return of_seed
+            if waited >= timeout:
                 warnings.warn(
-                    f"not all sites have reported metrics for the model of run {self.name} within {timeout} s. "
-                    "They need test examples, and a node.policy that allows their metrics.",
+                    f"no site has reported metrics for the model of run {self.name} within {timeout} s. "
+                    "Sites need test examples, and a node.policy that allows their metrics.",
                     stacklevel=2,
                 )
-                return found
-            before = centres
+                return {}
             time.sleep(self._poll_seconds)
 
     def pause(self) -> None:
@@ -108,10 +109,12 @@ class ClusterRun(Run):
         """Stops the run permanently. Committed rounds are kept."""
         self._ask("stop", "--yes")
 
-    @staticmethod
-    def _measured_by_seed(rounds: list[dict[str, Any]], centres: dict[str, Any]) -> dict[str, Any]:
-        row = rounds[(centres.get("exportedRound") or len(rounds)) - 1]
-        return {"loss": row.get("evaluatedLoss"), "accuracy": row.get("evaluatedAccuracy"), "measuredOn": "test"}
+    def _measured_by_seed(self, round: int | None) -> dict[str, Any]:
+        """The metrics on a seed node's own test examples, if it has any."""
+        rows = self._ask("rounds", *(["--from", str(round)] if round else []), "--count", "1")["rounds"]
+        if not rows or rows[0].get("evaluatedLoss") is None:
+            return {}
+        return figures({"loss": rows[0]["evaluatedLoss"], "accuracy": rows[0].get("evaluatedAccuracy"), "measuredOn": "test"})
 
     def _poll(self) -> Progress:
         try:
@@ -153,7 +156,7 @@ class ClusterRun(Run):
             page = self._ask("rounds", "--from", str(len(rows) + 1), "--count", str(ROUNDS_PER_REQUEST))["rounds"]
             rows += page
             if len(page) < ROUNDS_PER_REQUEST:
-                return [_as_local(row) for row in rows]
+                return _as_local(rows)
 
     def _centres(self) -> dict[str, Any]:
         centres: dict[str, Any] = self._ask("centres")
@@ -166,15 +169,22 @@ class ClusterRun(Run):
         return self._cluster._ask(*arguments, "--run", self.name)
 
 
-def _as_local(row: dict[str, Any]) -> dict[str, Any]:
-    """Adds the columns that local runs have under other names."""
-    loss = row.get("evaluatedLoss")
-    return {
-        **row,
-        "counted": row["accepted"],
-        "loss": row.get("trainLoss") if loss is None else loss,
-        "accuracy": row.get("evaluatedAccuracy"),
+def _final_metrics(centres: dict[str, Any]) -> dict[str, Any]:
+    """The metrics that are of the exported model. Until the sites have evaluated it, the seed shows those of an earlier one."""
+    final = {
+        name: centres.get(name)
+        for name in ("metrics", "namedMetrics")
+        if centres.get(f"{name}Round") == centres.get("exportedRound")
     }
+    found = figures(final)
+    return found and {**found, "measured_on": "test"}
+
+
+def _as_local(rows: list[dict[str, Any]]) -> list[dict[str, Any]]:
+    """Adds the columns that local runs have under other names. loss is the training loss only if no round has a test loss."""
+    is_tested = any(row.get("evaluatedLoss") is not None or "loss" in named(row) for row in rows)
+    loss = "evaluatedLoss" if is_tested else "trainLoss"
+    return [{**row, "counted": row["accepted"], "loss": row.get(loss), "accuracy": row.get("evaluatedAccuracy")} for row in rows]
 
 
 def connect(kit: FilePath | None = None, *, seed: str | None = None, program: FilePath | None = None) -> Cluster:

@@ -10,9 +10,7 @@ from typing import Any
 def flat(fields: Mapping[str, Any]) -> dict[str, Any]:
     """The plain values of an object and of its metrics."""
     row = {
-        re.sub("[A-Z]", r"_\g<0>", name).lower(): value
-        for name, value in fields.items()
-        if not isinstance(value, (dict, list))
+        re.sub("[A-Z]", r"_\g<0>", name).lower(): value for name, value in fields.items() if not isinstance(value, (dict, list))
     }
     for name, value in flat(fields["metrics"]).items() if fields.get("metrics") else ():
         name = "test_examples" if name == "examples" else name
