@@ -10,12 +10,15 @@ internal static class SharedLayout
     public const string Prefix = "strategy.";
 
     /// <summary>The tensors of the whole vector.</summary>
-    public static ModelShape Of(ModelShape model, Strategy strategy) =>
-        strategy.SharedVectors.Count + strategy.SharedNumbers.Count == 0 ? model : ModelShape.Of(
+    public static ModelShape Of(ModelShape model, Strategy strategy) => Of(model, strategy.SharedVectors, strategy.SharedNumbers);
+
+    /// <summary>The same by the names of what the strategy shares.</summary>
+    public static ModelShape Of(ModelShape model, IReadOnlyList<string> vectors, IReadOnlyList<string> numbers) =>
+        vectors.Count + numbers.Count == 0 ? model : ModelShape.Of(
         [
             .. model.Tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray())),
-            .. strategy.SharedVectors.SelectMany(vector => model.Tensors.Select(tensor => ($"{Prefix}{vector}.{tensor.Name}", tensor.Dimensions.ToArray()))),
-            .. strategy.SharedNumbers.Select(number => ($"{Prefix}{number}", new[] { 1 })),
+            .. vectors.SelectMany(vector => model.Tensors.Select(tensor => ($"{Prefix}{vector}.{tensor.Name}", tensor.Dimensions.ToArray()))),
+            .. numbers.Select(number => ($"{Prefix}{number}", new[] { 1 })),
         ]).WithBuffers(model.Buffers.Select(buffer => buffer.Name).ToHashSet().Contains);
 
     /// <summary>Why the strategy's vectors do not fit one vector, as a sentence without its end; null if they do.</summary>

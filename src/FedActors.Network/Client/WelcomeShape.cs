@@ -14,7 +14,7 @@ internal static class WelcomeShape
     public static string? Validate(WelcomeTerms terms, ModelShape? own, Sha256Digest? rest, out ModelShape? shape, IModelFit? fit = null)
     {
         shape = own;
-        if (terms.Tensors.Count == 0)
+        if (terms.Tensors.Count == 0 && (terms.Outline is null || own is null))
         {
             return null;
         }
@@ -22,12 +22,19 @@ internal static class WelcomeShape
         ModelShape run;
         try
         {
-            run = ModelShape.Of([.. terms.Tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
-                .WithBuffers(terms.Tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
+            run = terms.Outline is { } outline && own is not null ? SharedLayout.Of(own, outline.Vectors, outline.Numbers)
+                : ModelShape.Of([.. terms.Tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
+                    .WithBuffers(terms.Tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
         }
         catch (Exception error) when (error is ArgumentException or OverflowException)
         {
             return $"the seed describes a model that cannot be: {error.Message}";
+        }
+
+        if (terms.Outline is { } expected && ShapeOutline.DigestOf(run) != expected.Digest)
+        {
+            return $"run '{terms.RunId}' trains other tensors than this node, which is set up for {Short(own ?? run)}. They are too many "
+                + "to be listed here; compare with \"fedactors model show\" of the run's first model.";
         }
 
         // A strategy may share more than the model: the node trains the model, and sends a change for all of it.
@@ -51,7 +58,7 @@ internal static class WelcomeShape
         // Validate gives the node's own shape back where it cannot read the run's.
         if (own is null || run is null || ReferenceEquals(own, run))
         {
-            return "the node cannot read the tensors of the run's model";
+            return "the node's model differs from the run's, or it cannot read the run's tensors";
         }
 
         string[] here = Listed(own), there = Listed(SharedLayout.ModelOf(run));

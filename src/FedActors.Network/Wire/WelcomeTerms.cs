@@ -61,6 +61,34 @@ internal sealed record WelcomeTerms
 
     /// <summary>The digest of the run's description, which a site decides on; null from seeds of earlier releases.</summary>
     public Sha256Digest? Description { get; init; }
+
+    /// <summary>Stands for <see cref="Tensors"/> if they do not fit a message; otherwise null.</summary>
+    public ShapeOutline? Outline { get; init; }
+
+    /// <summary>These terms with the model's tensors, or with their outline.</summary>
+    public WelcomeTerms Describing(ModelShape shape, Strategy strategy)
+    {
+        // For the fields that are filled in for each node.
+        const int Room = 256;
+        WelcomeTerms listed = this with
+        {
+            Tensors = [.. shape.Tensors.Select(tensor => new WireTensor(tensor.Name, tensor.Dimensions) { IsBuffer = tensor.IsBuffer })],
+        };
+        return WireJson.Write(listed, new ArrayBufferWriter<byte>()) <= WireLimits.MessageBytesMax - Room ? listed
+            : this with { Tensors = [], Outline = new(ShapeOutline.DigestOf(shape), strategy.SharedVectors, strategy.SharedNumbers) };
+    }
+}
+
+/// <summary>Lets a node derive the run's tensors from its own model, and check them.</summary>
+/// <param name="Digest">Of all tensors, the strategy's included.</param>
+/// <param name="Vectors">The vectors that the strategy shares beside the model.</param>
+/// <param name="Numbers">The numbers that it shares.</param>
+internal sealed record ShapeOutline(
+    Sha256Digest Digest,
+    [property: MaxLength(WireLimits.SharedMax)] IReadOnlyList<string> Vectors,
+    [property: MaxLength(WireLimits.SharedMax)] IReadOnlyList<string> Numbers)
+{
+    public static Sha256Digest DigestOf(ModelShape shape) => Sha256Digest.Of(Encoding.UTF8.GetBytes(shape.ToString()));
 }
 
 /// <summary>One tensor of the model.</summary>

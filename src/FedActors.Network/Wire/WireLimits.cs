@@ -18,6 +18,9 @@ internal static class WireLimits
     public const int TensorsMax = 4096;
     public const int DimensionsMax = 16;
 
+    /// <summary>The most vectors, and the most numbers, that the outline of a model names.</summary>
+    public const int SharedMax = 64;
+
     /// <summary>The greatest cohort whose updates are masked: its keys with their certificates fit a letter in any case.</summary>
     public const int MaskedCohortMax = 1 << 13;
 

@@ -105,7 +105,7 @@ internal sealed partial class SeedNetwork : IDisposable
                 Incarnation = default,
                 Epoch = led.Epoch,
                 RunId = run.RunId,
-                Tensors = [.. shape.Tensors.Select(tensor => new WireTensor(tensor.Name, tensor.Dimensions) { IsBuffer = tensor.IsBuffer })],
+                Tensors = [],
                 Seeds = [Address, .. seeds.Where(seed => seed != Address)],
                 Rest = task.Rest,
                 Kept = task.Kept,
@@ -115,7 +115,7 @@ internal sealed partial class SeedNetwork : IDisposable
                 ChunkBytesMax = ChunkBytesMax,
                 EnclosedBytesMax = EnclosedBytesMax,
                 UpdateDtype = run.Local.Compression.PlainValues == ValueCode.Float16 ? "float16" : "float32",
-            },
+            }.Describing(shape, task.Strategy),
         });
     }
 
