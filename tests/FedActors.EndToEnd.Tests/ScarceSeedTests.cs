@@ -43,6 +43,17 @@ public sealed class ScarceSeedTests
     }
 
     [Fact]
+    public void A_seed_whose_memory_cannot_hold_model_and_sum_does_not_start()
+    {
+        using var cluster = new Cluster(Large);
+        HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x3C00000");
+        (int code, string errors) = poor.End();
+
+        Assert.Equal(2, code);
+        Assert.Contains("needs 68 MiB for a model of 6000000 values, and this process may use 60 MiB", errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_seed_with_two_threads_for_everything_commits_the_same_rounds()
     {
         using var cluster = new Cluster(Small);

@@ -53,6 +53,43 @@ public sealed class ScriptClusterTests
     }
 
     [Fact]
+    public void A_model_of_many_tensors_and_several_pieces_is_summed_under_masks()
+    {
+        const int Tensors = 1100, Length = 1000;
+        RequirePython();
+        using var cluster = new Cluster("""
+            name = many
+            run { rounds = 1, cohort = 4, members-min = 4, deadline = 120 s }
+            aggregation.encryption = secagg
+            training.clip-norm = 4
+            model { kind = python, from = first.safetensors }
+            data { source = declared, declared.classes = 2 }
+            """);
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, script = Path.Combine(directory, "train.py");
+        File.WriteAllText(script, $$"""
+            import array, fedactors
+            model = {f"model.layers.{i:04}.self_attn.q_proj.weight": array.array("f", [i] * {{Length}}) for i in range({{Tensors}})}
+            for task in fedactors.tasks(model, data=([[0.0]], [0])):
+                for values in model.values():
+                    values[-1] += 1 / 16
+            """);
+        string node = Path.Combine(directory, "node.conf"), result = Path.Combine(directory, "result.safetensors");
+        File.WriteAllText(node, "model { kind = python, script = train.py }, data.source = none, node.seeds = [\"https://localhost:1\"]");
+        OperatorCommand.Run("model", "first", node, "--to", Path.Combine(directory, "first.safetensors"));
+        Site seed = cluster.Seed();
+        foreach (int site in Enumerable.Range(0, 4))
+        {
+            cluster.Node(site, "model.from=null", $"model.script=\"{script}\"", "data.source=none");
+        }
+
+        seed.Until("run-ended");
+        OperatorCommand.Ask("model", "export", "--to", result, "--kit", cluster.Operator());
+
+        float[] expected = [.. Enumerable.Range(0, Tensors * Length).Select(i => (i / Length) + (i % Length == Length - 1 ? 1 / 16f : 0))];
+        Assert.True(File.ReadAllBytes(result).AsSpan().EndsWith(System.Runtime.InteropServices.MemoryMarshal.AsBytes(expected.AsSpan())));
+    }
+
+    [Fact]
     public void A_site_whose_model_has_other_tensors_is_turned_away_and_the_others_train_on()
     {
         RequirePython();
