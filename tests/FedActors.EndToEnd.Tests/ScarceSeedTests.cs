@@ -49,7 +49,7 @@ public sealed class ScarceSeedTests
         HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x3C00000");
         (int code, string errors) = poor.End();
 
-        Assert.Equal(2, code);
+        Assert.Equal(3, code);
         Assert.Contains("needs 68 MiB for a model of 6000000 values, and this process may use 60 MiB", errors, StringComparison.Ordinal);
     }
 

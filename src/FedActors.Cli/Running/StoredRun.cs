@@ -22,7 +22,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
         _epoch = _store.Lease.Claim(new LeaseClaim(_self, "https://localhost", LeaseTime)).Epoch;
         _journal = _store.OpenJournal(_self);
         Ledger = _store.OpenLedger(_self);
-        Models = _store.OpenModels(options.Run.RunId, shape, _self, _epoch);
+        Models = new SharedModels(_store.OpenModels(options.Run.RunId, shape, _self, _epoch));
     }
 
     /// <summary>Is called before the first round is committed.</summary>

@@ -119,35 +119,29 @@ public sealed record MaskingOrder(LocalUpdate.Ready Update, long Weight, CohortC
     public LocalUpdate.Ready? Run(out string? refusal)
     {
         SecAggSetting setting = Task.Setting;
-        var body = GC.AllocateUninitializedArray<float>(setting.BodyLength / sizeof(float));
-        Span<byte> bytes = MemoryMarshal.AsBytes(body.AsSpan()), ring = setting.IsMasked ? bytes : new byte[setting.RingLength];
-        RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;
-        Span<byte> elements = ring[(setting.CountsClip ? setting.Encoding.ElementLength : 0)..];
+        float[] ring = LargeVectors.AllocateUninitialized(setting.RingValues), body = setting.IsMasked ? ring : new float[setting.BodyValues];
         IReadOnlyList<NamedMetric>? metrics = setting.MetricSlots > 0 ? Update.Note.Metrics : null;
-        setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), elements);
-        elements = elements[(setting.MetricElements * setting.Encoding.ElementLength)..];
-        if (Update.Note.Region is { } share)
-        {
-            // The sum of a region is in the ring's own units already.
-            setting.Encoding.Write(RegionBody.RingOf(Update.Values), elements);
-            setting.Encoding.Write([share.Weight], elements[^setting.Encoding.ElementLength..]);
-        }
-        else
-        {
-            setting.Encoding.Encode(Update.Values, Math.Clamp(Weight, 1, setting.Encoding.WeightMax), elements, rounding: null, noise);
-        }
-
+        Span<byte> digits = setting.Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, setting.MetricElements);
+        setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), digits);
+        Encode(setting, ring);
         if (Task.CountDeviation is { } ofCount)
         {
             Span<long> bit = [Update.Note.WithinClip == true ? NoiseShare.CountUnits / 2 : -NoiseShare.CountUnits / 2];
             NoiseShare.Draw(Task.Noise, ofCount, Secrets)(bit);
-            setting.Encoding.Write(bit, ring);
+            setting.Encoding.Write(bit, setting.Encoding.BytesOf(ring, 0, 1));
         }
 
         refusal = null;
         try
         {
-            Client.Hide(Inbox, ring, bytes);
+            if (Client is SecAggClient masking)
+            {
+                masking.Hide(Inbox, ring);
+            }
+            else
+            {
+                Client.Hide(Inbox, MemoryMarshal.AsBytes(ring.AsSpan()), MemoryMarshal.AsBytes(body.AsSpan()));
+            }
         }
         catch (SecAggException refused)
         {
@@ -160,5 +154,34 @@ public sealed record MaskingOrder(LocalUpdate.Ready Update, long Weight, CohortC
             Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(metrics), HasMetricProblem = Update.Note.HasMetricProblem,
         };
         return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = metrics };
+    }
+
+    /// <summary>Writes the update and its weight to the end of the vector, in pieces.</summary>
+    private void Encode(SecAggSetting setting, float[] ring)
+    {
+        RingEncoding encoding = setting.Encoding;
+        long length = Update.Note.Region is null ? setting.Dimension : RegionBody.LengthFor(setting.Dimension);
+        if (Update.Values.Length != length)
+        {
+            throw new ArgumentException($"The update has {Update.Values.Length} values; the ring has room for {length}.");
+        }
+
+        RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;
+        for (int at = 0, first = setting.Elements - setting.Dimension - 1; at < setting.Dimension; at += LargeVectors.PieceValues)
+        {
+            // Each piece ends with the weight, which the next piece overwrites.
+            int count = Math.Min(LargeVectors.PieceValues, setting.Dimension - at);
+            Span<byte> piece = encoding.BytesOf(ring, first + at, count + 1);
+            if (Update.Note.Region is { } share)
+            {
+                // The sum of a region is in the ring's own units already.
+                encoding.Write(RegionBody.RingOf(Update.Values).Slice(at, count), piece);
+                encoding.Write([share.Weight], piece[^encoding.ElementLength..]);
+            }
+            else
+            {
+                encoding.Encode(Update.Values.AsSpan(at, count), Math.Clamp(Weight, 1, encoding.WeightMax), piece, rounding: null, noise);
+            }
+        }
     }
 }

@@ -114,8 +114,8 @@ internal abstract class CohortServer
             Stage <= SecAggStage.Masking,
             $"The body of slot {slot} came at stage {Stage}; the survivors are settled, and its secrets may be asked for as those of a drop-out.");
         Participant participant = RequireSender(slot, SecAggStage.Masking, Context);
-        long length = (long)body.Length * sizeof(float);
-        SecAggRule.WrongLength.Require(length == Setting.BodyLength, $"The body of slot {slot} has {length} bytes; the setting says {Setting.BodyLength}.");
+        long length = (long)body.Length * sizeof(float), wanted = (long)Setting.BodyValues * sizeof(float);
+        SecAggRule.WrongLength.Require(length == wanted, $"The body of slot {slot} has {length} bytes; the setting says {wanted}.");
         AddBody(body);
         participant.Reached = SecAggStage.Signing;
     }
@@ -212,7 +212,7 @@ internal abstract class CohortServer
     private protected abstract bool CanBeOpenedBySigners();
 
     /// <summary>Gives the sum over the survivors back, as the ring's elements.</summary>
-    private protected abstract byte[] Open(IRangeRunner runner);
+    private protected abstract float[] Open(IRangeRunner runner);
 
     private protected bool HasSigned(int slot) => Participants.GetValueOrDefault(slot)?.Signature is not null;
 

@@ -20,6 +20,9 @@ internal sealed class MaskStream : IDisposable
     /// <summary>Masks are made in pieces of this many bytes, which stay in the second-level cache.</summary>
     public const int ChunkLength = 1 << 16;
 
+    /// <summary>The same in float32 places.</summary>
+    public const int ChunkValues = ChunkLength / sizeof(float);
+
     private const int BlockLength = 16, BlocksPerChunk = ChunkLength / BlockLength;
 
     // The counters of the first chunk; those of another differ only in the bits above.
@@ -45,6 +48,15 @@ internal sealed class MaskStream : IDisposable
             ReadOnlySpan<byte> mask = Chunk(chunk, length);
             AddModulo(ring[..length], mask, ringBits, isSubtracted);
             ring = ring[length..];
+        }
+    }
+
+    /// <summary>The same for a whole vector in the form in which it travels, which may have more bytes than a span.</summary>
+    public void Apply(Span<float> ring, int ringBits, bool isSubtracted)
+    {
+        for (int at = 0; at < ring.Length; at += ChunkValues)
+        {
+            Apply(MemoryMarshal.AsBytes(ring.Slice(at, Math.Min(ChunkValues, ring.Length - at))), at / ChunkValues, ringBits, isSubtracted);
         }
     }
 

@@ -85,13 +85,13 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
         _opened.Add((place, numbers));
     }
 
-    private protected override byte[] Open(IRangeRunner runner)
+    private protected override float[] Open(IRangeRunner runner)
     {
         SecAggRule.TooFew.Require(
             _opened.Count >= Setting.Threshold, $"{_opened.Count} holders of keys opened their share of the sum; {Setting.Threshold} are needed. The attempt is given up.");
         var values = new long[Setting.Elements];
         SumSharing.Combine(_opened[..Setting.Threshold], values);
-        return MemoryMarshal.AsBytes(values.AsSpan()).ToArray();
+        return MemoryMarshal.Cast<long, float>(values.AsSpan()).ToArray();
     }
 
     private PaillierPublicKey? KeyOf(int holder) => Participants.GetValueOrDefault(holder)?.Keys.SumKey;

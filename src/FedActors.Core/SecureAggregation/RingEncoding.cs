@@ -163,6 +163,10 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         ? Math.Clamp(value, -ValueMax, ValueMax)
         : throw new ArgumentException($"An element of the update is {value}; only finite ones can be summed. Nothing was sent.");
 
+    /// <summary>The bytes of some elements of a vector that lies in float32 places.</summary>
+    internal Span<byte> BytesOf(float[] ring, int first, int count) =>
+        MemoryMarshal.AsBytes(ring.AsSpan(first * (ElementLength / sizeof(float)), count * (ElementLength / sizeof(float))));
+
     /// <summary>Writes elements, wrapping around at the ring's ends.</summary>
     internal void Write(ReadOnlySpan<long> values, Span<byte> ring)
     {

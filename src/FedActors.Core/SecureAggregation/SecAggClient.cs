@@ -19,6 +19,12 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
             throw new ArgumentException($"The body has {body.Length} bytes; the setting says {Setting.BodyLength}.", nameof(body));
         }
 
+        Hide(inbox, MemoryMarshal.Cast<byte, float>(body));
+    }
+
+    /// <summary>Masks a vector of any length in place.</summary>
+    internal void Hide(ShareInbox inbox, Span<float> body)
+    {
         AcceptShares(inbox);
         AddMasks(body);
     }
@@ -118,9 +124,9 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
         return opened;
     }
 
-    private void AddMasks(Span<byte> body)
+    private void AddMasks(Span<float> body)
     {
-        using var scratch = new MaskScratch(body.Length);
+        using var scratch = new MaskScratch(Math.Min(body.Length, MaskStream.ChunkValues) * sizeof(float));
         AddMask(body, Cohort.Key(_selfSecret, KeyPurpose.SelfMask, Slot, Slot), isSubtracted: false, scratch);
         KeyValuePair<int, Neighbour>[] masking = [.. _neighbours.Where(one => one.Value.HasShares)];
         byte[][] agreements = MaskKey!.Agree([.. masking.Select(one => one.Value.MaskKey)]);
@@ -132,10 +138,10 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
         }
     }
 
-    private void AddMask(Span<byte> body, byte[] key, bool isSubtracted, MaskScratch scratch)
+    private void AddMask(Span<float> body, byte[] key, bool isSubtracted, MaskScratch scratch)
     {
         using var stream = new MaskStream(key, scratch);
-        stream.Apply(body, 0, Setting.Encoding.RingBits, isSubtracted);
+        stream.Apply(body, Setting.Encoding.RingBits, isSubtracted);
         CryptographicOperations.ZeroMemory(key);
     }
 

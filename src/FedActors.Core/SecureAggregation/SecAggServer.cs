@@ -10,7 +10,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     private const int PartsPerThread = 4;
 
     private CohortGraph? _graph;
-    private byte[] _sum = [];
+    private float[] _sum = [];
 
     /// <summary>Whether every secret that is needed has as many shares as the threshold.</summary>
     public override bool CanUnmask => Stage == SecAggStage.Revealing && Needed().All(owner => owner.Revealed.Count >= Setting.Threshold);
@@ -19,23 +19,23 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
 
     private protected override IReadOnlyList<int> ReceiversOf(int slot) => _graph!.NeighboursOf(slot);
 
-    private protected override void OpenSum() => _sum = new byte[Setting.BodyLength];
+    private protected override void OpenSum() => _sum = LargeVectors.Allocate<float>(Setting.BodyValues);
 
     private protected override void ForgetSum()
     {
-        CryptographicOperations.ZeroMemory(_sum);
+        Array.Clear(_sum);
         _sum = [];
     }
 
     private protected override void AddBody(IUpdateSource body)
     {
-        if (body is UpdateVector held)
+        if (body is UpdateVector { Length: <= LargeVectors.PieceValues } held)
         {
-            MaskStream.AddModulo(_sum, MemoryMarshal.AsBytes(held.Values), Setting.Encoding.RingBits);
+            MaskStream.AddModulo(MemoryMarshal.AsBytes(_sum.AsSpan()), MemoryMarshal.AsBytes(held.Values), Setting.Encoding.RingBits);
             return;
         }
 
-        var chunk = new byte[Math.Min(MaskStream.ChunkLength, _sum.Length)];
+        var chunk = new float[Math.Min(MaskStream.ChunkValues, _sum.Length)];
         int added = 0;
         try
         {
@@ -89,22 +89,23 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         }
     }
 
-    private protected override byte[] Open(IRangeRunner runner)
+    private protected override float[] Open(IRangeRunner runner)
     {
         Participant[] needed = [.. Needed()];
         var masks = new MaskKey[needed.Length][];
         runner.Run(needed.Length, index => masks[index] = MasksOf(needed[index]));
         RemoveMasks([.. masks.SelectMany(keys => keys)], runner);
-        byte[] ring = _sum;
+        float[] ring = _sum;
         _sum = [];
         return ring;
     }
 
-    private void AddChunk(IUpdateSource body, int offset, Span<byte> chunk, bool isSubtracted)
+    private void AddChunk(IUpdateSource body, int offset, Span<float> chunk, bool isSubtracted)
     {
-        Span<byte> stretch = _sum.AsSpan(offset, Math.Min(chunk.Length, _sum.Length - offset));
-        body.Read(offset / sizeof(float), MemoryMarshal.Cast<byte, float>(chunk[..stretch.Length]));
-        MaskStream.AddModulo(stretch, chunk[..stretch.Length], Setting.Encoding.RingBits, isSubtracted);
+        chunk = chunk[..Math.Min(chunk.Length, _sum.Length - offset)];
+        body.Read(offset, chunk);
+        Span<byte> stretch = MemoryMarshal.AsBytes(_sum.AsSpan(offset, chunk.Length));
+        MaskStream.AddModulo(stretch, MemoryMarshal.AsBytes(chunk), Setting.Encoding.RingBits, isSubtracted);
     }
 
     private bool IsSurvivor(int slot) => Array.BinarySearch(Survivors, slot) >= 0;
@@ -176,12 +177,12 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     /// <summary>Each part owns a stretch of the sum and takes all masks from it, so that threads cost no second model.</summary>
     private void RemoveMasks(MaskKey[] masks, IRangeRunner runner)
     {
-        int chunks = (_sum.Length + MaskStream.ChunkLength - 1) / MaskStream.ChunkLength;
+        int chunks = (_sum.Length + MaskStream.ChunkValues - 1) / MaskStream.ChunkValues;
         int perPart = Math.Clamp(chunks / (runner.Width * PartsPerThread), 1, ChunksPerPartMax);
         runner.Run((chunks + perPart - 1) / perPart, part =>
         {
-            int begin = part * perPart * MaskStream.ChunkLength;
-            Span<byte> stretch = _sum.AsSpan(begin, Math.Min(perPart * MaskStream.ChunkLength, _sum.Length - begin));
+            int begin = part * perPart * MaskStream.ChunkValues;
+            Span<byte> stretch = MemoryMarshal.AsBytes(_sum.AsSpan(begin, Math.Min(perPart * MaskStream.ChunkValues, _sum.Length - begin)));
             using var scratch = new MaskScratch(stretch.Length);
             foreach (MaskKey mask in masks)
             {

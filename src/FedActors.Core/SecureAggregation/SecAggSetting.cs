@@ -70,6 +70,15 @@ public sealed record SecAggSetting
     /// <summary>The length of what a client sends in bytes: the masked vector, or one encrypted share of it for each holder of a key.</summary>
     public int BodyLength => IsMasked ? RingLength : checked(Degree * SumLength);
 
+    /// <summary>The length of a client's vector in float32 places. Unlike its bytes, they can be counted for any model.</summary>
+    internal int RingValues => checked(Elements * (Encoding.ElementLength / sizeof(float)));
+
+    /// <summary>The same of what a client sends.</summary>
+    internal int BodyValues => IsMasked ? RingValues : BodyLength / sizeof(float);
+
+    // Count, metrics and weight come on top.
+    private int DimensionMax => (ModelShape.DimensionMax / (Encoding.ElementLength / sizeof(float))) - 1_000_000;
+
     public int SumLength => checked(Packing.CiphersFor(Elements) * PaillierPublicKey.CipherLengthOf(KeyBits));
 
     /// <summary>The stage in which a client gives its word that the sum may be opened: by shares of its own or, where others hold the keys, by its signature.</summary>
@@ -98,8 +107,8 @@ public sealed record SecAggSetting
         : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are possible.")
         : MetricSlots is < 0 or > MetricDigits.SlotsMax ? Refused($"There is room for {MetricSlots} metrics; 0 to {MetricDigits.SlotsMax} are possible.")
         : Encoding.Validate(CohortMax) is { } ring ? ring
-        : Dimension < 1 || Dimension >= (Array.MaxLength / Encoding.ElementLength) - 1
-            ? Refused($"The update has {Dimension} elements; 1 to {(Array.MaxLength / Encoding.ElementLength) - 2} are possible.")
+        : Dimension < 1 || Dimension > DimensionMax
+            ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are possible.")
         : (IsMasked ? null : ValidateKeys()) ?? ValidateThreshold();
 
     /// <exception cref="ArgumentException">The setting cannot be kept.</exception>

@@ -7,22 +7,22 @@ internal sealed class SecAggSum : IClosedSum
 {
     private const int HashedAtOnce = 4096;
 
-    private readonly ReadOnlyMemory<byte> _update;
+    private readonly float[] _ring;
+    private readonly int _first;
 
     /// <param name="ring">The elements of the setting: the count where there is one, the metrics, d elements, the weight.</param>
     /// <param name="survivors">Whose updates are in it, in rising order.</param>
-    internal SecAggSum(SecAggSetting setting, ReadOnlyMemory<byte> ring, IReadOnlyList<int> survivors)
+    internal SecAggSum(SecAggSetting setting, float[] ring, IReadOnlyList<int> survivors)
     {
-        Invariant.Require(ring.Length == setting.RingLength);
-        int element = setting.Encoding.ElementLength;
+        Invariant.Require(ring.Length == setting.RingValues);
         (Encoding, Survivors, Dimension) = (setting.Encoding, survivors, setting.Dimension);
-        _update = ring.Slice(ring.Length - ((Dimension + 1) * element), Dimension * element);
-        TotalWeight = Element(ring[^element..]);
-        WithinClip = setting.CountsClip ? (double)Element(ring[..element]) / NoiseShare.CountUnits : null;
+        (_ring, _first) = (ring, setting.Elements - Dimension - 1);
+        TotalWeight = Element(setting.Elements - 1);
+        WithinClip = setting.CountsClip ? (double)Element(0) / NoiseShare.CountUnits : null;
         if (setting.MetricSlots > 0)
         {
             MetricSums = new long[setting.MetricElements];
-            Encoding.Read(ring.Span.Slice(setting.CountsClip ? element : 0, MetricSums.Length * element), MetricSums);
+            Encoding.Read(Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, MetricSums.Length), MetricSums);
         }
     }
 
@@ -46,7 +46,14 @@ internal sealed class SecAggSum : IClosedSum
     public int Dimension { get; }
 
     /// <summary>Reads a stretch in units of the ring, exact.</summary>
-    public void Read(int offset, Span<long> values) => Encoding.Read(Stretch(offset, values.Length), values);
+    public void Read(int offset, Span<long> values)
+    {
+        for (int at = 0; at < values.Length; at += LargeVectors.PieceValues)
+        {
+            Span<long> piece = values.Slice(at, Math.Min(LargeVectors.PieceValues, values.Length - at));
+            Encoding.Read(Stretch(offset + at, piece.Length), piece);
+        }
+    }
 
     public void MeanInto(Span<double> destination, int offset, double divisor) => Encoding.Decode(Stretch(offset, destination.Length), divisor, destination);
 
@@ -70,10 +77,10 @@ internal sealed class SecAggSum : IClosedSum
         return new Sha256Digest(hash.GetHashAndReset());
     }
 
-    private long Element(ReadOnlyMemory<byte> bytes)
+    private long Element(int index)
     {
         Span<long> value = stackalloc long[1];
-        Encoding.Read(bytes.Span, value);
+        Encoding.Read(Encoding.BytesOf(_ring, index, 1), value);
         return value[0];
     }
 
@@ -81,6 +88,6 @@ internal sealed class SecAggSum : IClosedSum
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfGreaterThan(count, Dimension - offset);
-        return _update.Span.Slice(offset * Encoding.ElementLength, count * Encoding.ElementLength);
+        return Encoding.BytesOf(_ring, _first + offset, count);
     }
 }

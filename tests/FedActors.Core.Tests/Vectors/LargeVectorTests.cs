@@ -1,5 +1,11 @@
 using System.Runtime.InteropServices;
 using System.Security.Cryptography;
+using FedActors.Core.Compression;
+using FedActors.Core.Identity;
+using FedActors.Core.Protocol;
+using FedActors.Core.Rounds;
+using FedActors.Core.Strategies;
+using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Vectors;
 
@@ -101,7 +107,7 @@ public sealed class LargeVectorTests : IDisposable
     [Fact]
     public void Features_that_cannot_take_a_model_name_their_limit()
     {
-        var run = new RunOptions { RunId = "large", RoundsMax = 1, CohortSize = 4, UploadsMin = 4 };
+        var run = new RunOptions { RunId = "large", Seed = 1, RoundsMax = 1, CohortSize = 4, UploadsMin = 4 };
         RunOptions sparse = run with { Local = run.Local with { Compression = new UpdateCompression { TopShare = 0.5 } } };
         run.ForModel(ModelShape.DimensionMax);
         sparse.ForModel(1_000_000_000);

@@ -1,3 +1,9 @@
+using FedActors.Core.Identity;
+using FedActors.Core.Strategies;
+using FedActors.Core.Vectors;
+using FedActors.Network.Client;
+using FedActors.Network.Wire;
+
 namespace FedActors.Network.Tests.Wire;
 
 /// <summary>Models with more tensors than a welcome can list.</summary>

@@ -1,0 +1,21 @@
+namespace FedActors.Cli.Running;
+
+/// <summary>Gives all sites of this process the aggregator's own copy of the newest model, instead of reading one for each.</summary>
+/// <remarks>That is safe because the aggregator of one process never writes to a model that it has stored.</remarks>
+internal sealed class SharedModels(IModelStore store) : IModelStore
+{
+    private volatile Tuple<Sha256Digest, ModelVector>? _newest;
+
+    public Sha256Digest Put(ModelVector model)
+    {
+        Sha256Digest digest = store.Put(model);
+        _newest = new(digest, model);
+        return digest;
+    }
+
+    public void Keep(Sha256Digest digest) => store.Keep(digest);
+
+    public void KeepBest(Sha256Digest digest) => store.KeepBest(digest);
+
+    public ModelVector? Find(Sha256Digest digest) => _newest is { } newest && newest.Item1 == digest ? newest.Item2 : store.Find(digest);
+}
