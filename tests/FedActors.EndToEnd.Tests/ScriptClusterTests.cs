@@ -60,7 +60,7 @@ public sealed class ScriptClusterTests
         using var cluster = new Cluster("""
             name = many
             run { rounds = 1, cohort = 4, members-min = 4, deadline = 120 s }
-            aggregation.encryption = secagg
+            aggregation { encryption = secagg-plus, dropout-rate = 0, corruption-rate = 0, stage-timeout = 60 s }
             training.clip-norm = 4
             model { kind = python, from = first.safetensors }
             data { source = declared, declared.classes = 2 }
