@@ -120,20 +120,19 @@ class TorchModel(TensorSet):
         return tensor.detach().reshape(-1)[::step].clone()
 
     def sees(self) -> bool:
-        """Whether the model takes pictures as such, and not as rows. What goes wrong with one example will go wrong with the first batch: it is said before that."""
+        """Whether the model takes images as such, and not as rows. Warns if it fails on one example."""
         flaws = []
         for shape in ([session.picture] if session.picture else []) + ([[session.features]] if session.features else []):
             try:
                 made = self.predict(self.torch.zeros(1, *shape))
                 if not isinstance(made, self.torch.Tensor) or made.dim() not in (1, 2):
-                    raise ValueError(
-                        "its forward lacks a return"
-                        if made is None
-                        else f"it answers with {list(getattr(made, 'shape', [type(made).__name__]))}, and not with a row for each example"
-                    )
+                    found = list(getattr(made, "shape", [type(made).__name__]))
+                    wrong = f"it answers with {found}, and not with a row for each example"
+                    raise ValueError("its forward lacks a return" if made is None else wrong)
             except Exception as error:
                 flaws.append(
-                    f"the model fails when it is asked with a float32 tensor {[1, *shape]}, as the node's examples are: {type(error).__name__}: {error}"
+                    f"the model fails when it is asked with a float32 tensor {[1, *shape]}, as the node's examples are: "
+                    f"{type(error).__name__}: {error}"
                 )
                 continue
             self.doubt(made)
@@ -148,11 +147,13 @@ class TorchModel(TensorSet):
         width, wanted = made.numel(), session.classes or session.targets
         if width < wanted and (width, session.classes) != (1, 2):
             warn_once(
-                f"the model answers with {width} values for each example; the data have {wanted} {'classes' if session.classes else 'values'}"
+                f"the model answers with {width} values for each example; "
+                f"the data have {wanted} {'classes' if session.classes else 'values'}"
             )
         elif session.classes and width > 1 and made.min() >= 0 and abs(float(made.sum()) - 1) < 1e-4:
             warn_once(
-                "the model's answers add up to 1, as after a softmax. cross_entropy applies one itself: if that is the loss, return the values before it"
+                "the model's answers add up to 1, as after a softmax. cross_entropy applies one itself: "
+                "if that is the loss, return the values before it"
             )
 
     def rows(self, numbers: Any, width: int, is_class: bool) -> Any:
