@@ -236,7 +236,7 @@ public sealed class ScriptClusterTests
         Assert.Equal((0, ""), seed.End());
     }
 
-    private static void RequirePython()
+    internal static void RequirePython()
     {
         try
         {

@@ -9,7 +9,7 @@ from .. import _session as session
 from .. import _values
 from .._errors import ShareableError, warn_once
 from .._pipe import Incoming
-from .._tensor_stream import read_into
+from .._tensor_stream import checksums, read_into
 from .peft import describe_adapter
 from .roles import BUFFER, FROZEN, KEPT, PARAMETER, Entry, TensorSet, identity
 
@@ -28,6 +28,9 @@ class TorchModel(TensorSet):
         super().__init__()
         self.adapter = describe_adapter(model, self.entries)
         self._samples: dict[Entry, Any] = {}
+        # The buffers' checksums at the start of the previous task and of this one.
+        self._received: tuple[dict[str, int], dict[str, int]] = ({}, {})
+        self._changed: set[str] = set()
         self.trained = any(entry.role in (PARAMETER, FROZEN) for entry in self.entries)
         self.software = f"PyTorch {self.torch.__version__} on {'the processor' if str(self.device) == 'cpu' else self.device}"
 
@@ -57,7 +60,8 @@ class TorchModel(TensorSet):
             return KEPT
         if value.requires_grad and value.is_leaf:
             return PARAMETER
-        if isinstance(value, self.torch.nn.Parameter):
+        # Keras holds the statistics of batch normalisation in parameters without gradients.
+        if isinstance(value, self.torch.nn.Parameter) and not name.endswith(("moving_mean", "moving_variance")):
             return FROZEN
         return KEPT if _values.has_infinity(value) else BUFFER
 
@@ -90,6 +94,8 @@ class TorchModel(TensorSet):
         for entry in self.vector:
             for tensor in entry.values:
                 tensor.grad = None
+        if task is not None:
+            self._received = (self._received[1], self._buffer_checksums())
 
     def finish(self) -> dict[str, Any]:
         named = self.refresh()
@@ -101,11 +107,14 @@ class TorchModel(TensorSet):
                     raise ShareableError(late)
                 warn_once(late)
         for entry, sample in self._samples.items():
-            if not _values.equal(self._sample(entry.value), sample):
+            # The script may have cast the model to 16 bits and back.
+            now, types = self._sample(entry.value), (sample.dtype, self.torch.bfloat16, self.torch.float16)
+            if not any(_values.equal(now, sample.to(dtype)) for dtype in types):
                 raise ShareableError(
-                    f"{entry.name} is frozen and does not travel, but the script has changed it. To federate it, name it in "
-                    "training.parameters, or leave its requires_grad true until fedactors.tasks has begun"
+                    f"{entry.name} is frozen and does not travel, but the script has changed it. To train it, name it in "
+                    "training.parameters, or freeze it only inside the loop over tasks. To average it, make it a buffer"
                 )
+        self._warn_of_moved_constants()
         return super().finish()
 
     def read_vector(self, numbers: Incoming) -> list[Any]:
@@ -114,6 +123,19 @@ class TorchModel(TensorSet):
         for part in parts:
             read_into(part, numbers)
         return parts
+
+    def _buffer_checksums(self) -> dict[str, int]:
+        buffers = [entry for entry in self.vector if entry.role == BUFFER]
+        return dict(zip((entry.name for entry in buffers), checksums(entry.value for entry in buffers)))
+
+    def _warn_of_moved_constants(self) -> None:
+        before, received = self._received
+        self._changed |= {name for name, checksum in self._buffer_checksums().items() if checksum != received.get(name)}
+        if moved := [name for name in before if before[name] != received[name] and name not in self._changed]:
+            warn_once(
+                f"the buffer {moved[0]} never changes in training here, but the run changes it. If it is a constant, keep "
+                "noise and compression away from it: leave it out of training.parameters, or register it with persistent=False"
+            )
 
     def _sample(self, tensor: Any) -> Any:
         step = tensor.numel() // _SAMPLED_VALUES | 1

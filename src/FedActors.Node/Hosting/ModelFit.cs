@@ -47,20 +47,20 @@ internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOpt
             [.. run.Tensors.Where(tensor => !tensor.IsBuffer && tensors.Find(tensor.Name)?.Role == role).Select(tensor => tensor.Name)];
         if (options.Trained.Count == 0 && Sent(TrainerMessage.Tensor.Frozen) is [_, ..] frozen)
         {
-            Warn($"{TensorPatterns.Some(frozen, 3)} are frozen, so they travel and get the run's noise, if it adds any");
+            Warn($"which tensors are frozen ({TensorPatterns.Some(frozen, 3)}), so these travel and get any noise of the run");
         }
 
         if (Sent(TrainerMessage.Tensor.Buffer) is [_, ..] buffers)
         {
-            Warn($"{TensorPatterns.Some(buffers, 3)} are buffers, so they take the strategy's step, which only plain averaging suits");
+            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so any momentum or adaptive step applies to these");
         }
 
         if (terms.Rest is null && tensors.Arranged?.FrozenDigest is not null)
         {
-            Warn("the model has a frozen base, so the sites' bases are not compared");
+            Warn("the digest of the frozen base, so the sites' bases are not compared");
         }
 
         void Warn(string found) => log.Say(
-            LogLevel.Warning, "tensor-roles", $"the seeds of run {terms.RunId} do not know that {found}. Use seeds of this release, and {WriteFirst}");
+            LogLevel.Warning, "tensor-roles", $"the seeds of run {terms.RunId} do not know {found}. Use seeds of this release, and {WriteFirst}");
     }
 }

@@ -84,8 +84,10 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
             return;
         }
 
-        int length = SharedLayout.ModelOf(before.Shape).Dimension;
-        double norm = Distance(before, after, length), noted = record.Metrics.UpdateNorm;
+        // A file has its tensors by name, so those of a strategy may lie between the model's.
+        double norm = Math.Sqrt(before.Shape.Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
+            .Sum(tensor => ChangeSquared(before, after, tensor.Offset, tensor.Length)));
+        double noted = record.Metrics.UpdateNorm;
         bool agrees = norm.Equals(noted) || Math.Abs(norm - noted) <= NormTolerance * Math.Max(norm, noted);
         notes.Require(agrees, record.RunId, record.Round, $"its model changed by {norm:R}; the record says {noted:R}.");
     }
@@ -95,18 +97,18 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
 
     private FileStream? Open(Sha256Digest digest) => store.Blobs.Find(digest) is { } path ? File.OpenRead(path) : null;
 
-    private static double Distance(SafetensorsFile before, SafetensorsFile after, int length)
+    private static double ChangeSquared(SafetensorsFile before, SafetensorsFile after, int offset, int length)
     {
         float[] from = new float[Math.Min(length, LargeVectors.PieceValues)], to = new float[from.Length];
         double total = 0;
         for (int at = 0; at < length; at += from.Length)
         {
             int count = Math.Min(from.Length, length - at);
-            before.Read(at, from.AsSpan(0, count));
-            after.Read(at, to.AsSpan(0, count));
+            before.Read(offset + at, from.AsSpan(0, count));
+            after.Read(offset + at, to.AsSpan(0, count));
             total += RoundClose.ChangeSquared(from.AsSpan(0, count), to.AsSpan(0, count));
         }
 
-        return Math.Sqrt(total);
+        return total;
     }
 }

@@ -1,0 +1,80 @@
+using FedActors.Core.Protocol;
+using FedActors.Core.Vectors;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>Tensor roles on a cluster, whose seed knows the model only from a file.</summary>
+public sealed class TensorRoleClusterTests
+{
+    private const string Run = """
+        name = roles
+        run { rounds = 2, cohort = 1, uploads-min = 1, members-min = 1, deadline = 60 s }
+        strategy.name = fedavgm
+        model { kind = python, from = first.safetensors }
+        data.source = none
+        """;
+
+    private const string Script = """
+        import array, fedactors
+        class Model(dict):
+            buffers = {"mean"}
+        model = Model(base=array.array("f", [5]), mean=array.array("f", [0]), order=array.array("q", [3]), w=array.array("f", [0]))
+        for task in fedactors.tasks(model, data=([[0.0]], [0])):
+            model["mean"][0] += 1
+            model["w"][0] += model["order"][0]
+        """;
+
+    [Fact]
+    public void Nodes_with_another_base_or_other_integers_say_so_and_stay_and_the_export_is_whole()
+    {
+        const string Trained = "training.parameters = [w, mean]";
+        ScriptClusterTests.RequirePython();
+        using var cluster = new Cluster($"{Run}\n{Trained}");
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, configuration = Path.Combine(directory, "first.conf");
+        File.WriteAllText(configuration, $"{Trained}, model.kind = python, {string.Join(", ", Settings(directory, "same", Script))}");
+        OperatorCommand.Run("model", "first", configuration, "--to", Path.Combine(directory, "first.safetensors"));
+        Site seed = cluster.Seed();
+
+        Site otherBase = cluster.Node(0, Settings(directory, "base", Script.Replace("[5]", "[6]", StringComparison.Ordinal)));
+        Site otherOrder = cluster.Node(1, Settings(directory, "order", Script.Replace("[3]", "[4]", StringComparison.Ordinal)));
+        otherBase.Await("not-connected", line => $"{line}".Contains("the tensors of the frozen base (base) differ", StringComparison.Ordinal));
+        otherOrder.Await("not-connected", line => $"{line}".Contains("constant buffers (order) differ", StringComparison.Ordinal));
+        cluster.Node(2, Settings(directory, "same", Script));
+        seed.Until("run-ended");
+
+        Assert.Equal([5, 2, 3, 3 + 3 + (0.9f * 3)], Export(cluster), (a, b) => Math.Abs(a - b) < 1e-5);
+        otherBase.Terminate();
+        Assert.Equal((0, ""), otherBase.End());
+    }
+
+    [Fact]
+    public void A_node_follows_a_first_model_without_roles_and_warns()
+    {
+        ScriptClusterTests.RequirePython();
+        using var cluster = new Cluster(Run);
+        string directory = Path.GetDirectoryName(cluster.RunFile)!;
+
+        // As an earlier release wrote it: the integers are in the vector.
+        var first = new ModelVector(ModelShape.Of(("base", [1]), ("mean", [1]), ("order", [1]), ("w", [1])), [5, 0, 10, 0]);
+        File.WriteAllBytes(Path.Combine(directory, "first.safetensors"), SafetensorsWriter.ToArray(first));
+        Site seed = cluster.Seed("strategy.name=fedavg"), node = cluster.Node(0, Settings(directory, "same", Script));
+        seed.Until("run-ended");
+
+        Assert.Contains("which tensors are buffers (mean)", node.Await("tensor-roles").Sentence, StringComparison.Ordinal);
+        Assert.Equal([5, 2, 10, 20], Export(cluster));
+    }
+
+    private static string[] Settings(string directory, string name, string script)
+    {
+        string path = Path.Combine(directory, $"{name}.py");
+        File.WriteAllText(path, script);
+        return ["model.from=null", "data.source=none", $"model.script=\"{path}\""];
+    }
+
+    private static float[] Export(Cluster cluster)
+    {
+        string kit = cluster.Operator(), file = Path.Combine(kit, "model.safetensors");
+        OperatorCommand.Ask("model", "export", "--kit", kit, "--to", file);
+        return SafetensorsReader.ReadModel(File.ReadAllBytes(file), file).Values.ToArray();
+    }
+}
