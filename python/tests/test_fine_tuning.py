@@ -130,8 +130,7 @@ class FineTuningTests(InFolder):
 
         rows = torch.stack([row["input_ids"] for row in runpy.run_path("texts.py")["load_texts"](0, "test")])
         tuned = perplexity(peft.PeftModel.from_pretrained(base(), "adapter"))
-        (measured,) = (metric["value"] for metric in summary["namedMetrics"] if metric["name"] == "perplexity")
-        self.assertAlmostEqual(tuned / measured, 1, 2)
+        self.assertAlmostEqual(tuned / summary["namedMetrics"]["perplexity"], 1, 2)
         self.assertLess(tuned, 0.8 * perplexity(base()))
         for source in ("out", "adapter"):
             fresh = peft.get_peft_model(base(), peft.LoraConfig.from_pretrained("adapter"))
