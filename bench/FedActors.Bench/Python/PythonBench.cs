@@ -21,19 +21,15 @@ internal static class PythonBench
             return;
         }
 
-        // Rounds 2 and 3 are timed: the first compiles code, and the start of the fourth ends the third.
+        // Tasks 2 and 3 are timed: the first compiles code, and the start of the fourth ends the third.
         double seconds = report.IsQuick ? 1 : TaskSeconds;
         using var federation = new ScriptFederation("lora.py", FormattableString.Invariant(
             $$$"""{"llama": {{{Small}}}, "seconds": {"2": {{{seconds}}}, "3": {{{seconds}}}}}"""));
         double plain = Plain(federation);
         federation.Start(rounds: 4);
-        federation.AwaitRounds(1);
-        double before = HostSeconds(federation);
-        federation.AwaitRounds(3);
-        double hosts = (HostSeconds(federation) - before) / 2;
         federation.AwaitRounds(4);
         Memory(report, "LoRA on 124 M", federation, plain);
-        Time(report, federation, hosts);
+        Time(report, federation);
     }
 
     public static void LargeLora(BenchReport report)
@@ -80,21 +76,25 @@ internal static class PythonBench
         report.Ours($"{what}: seed", ProcessFacts.Megabytes(federation.Seed, "VmHWM") / 1000, "GB", atMost: HostMax);
     }
 
-    /// <summary>Processor time does not count waiting for a core, so the first row holds on a busy machine.</summary>
-    private static void Time(BenchReport report, ScriptFederation federation, double hosts)
+    /// <summary>
+    /// A task is lengthened by what the trainer does beside the script's steps, and by what seed and node do between two tasks.
+    /// Both are taken as processor time, which does not count waiting for a core and so holds on a busy machine.
+    /// </summary>
+    private static void Time(BenchReport report, ScriptFederation federation)
     {
         Dictionary<string, double>[] tasks =
             [.. File.ReadLines(federation.PathOf("tasks.jsonl")).Select(line => JsonSerializer.Deserialize<Dictionary<string, double>>(line)!)];
-        double steps = (tasks[1]["steps"] + tasks[2]["steps"]) / 2, trainer = ((tasks[3]["processor"] - tasks[1]["processor"]) / 2) - steps;
-        double wait = (tasks[2]["began"] - tasks[1]["ended"] + tasks[3]["began"] - tasks[2]["ended"]) / 2;
-        report.Ours($"processor time added to a LoRA task of {steps:0} s", 100 * (hosts + trainer) / steps, "%", atMost: report.IsQuick ? null : 2,
+        double steps = Mean(i => tasks[i]["steps"]), trainer = Mean(i => tasks[i + 1]["processor"] - tasks[i]["processor"]) - steps;
+        double hosts = Mean(i => tasks[i + 1]["hostsBegan"] - tasks[i]["hostsEnded"]);
+        report.Ours($"time added to a LoRA task of {steps:0} s", 100 * (hosts + trainer) / steps, "%", atMost: report.IsQuick ? null : 2,
             note: string.Create(CultureInfo.InvariantCulture, $"seed and node {1000 * hosts:0} ms, trainer {1000 * trainer:0} ms a round"));
-        report.Ours("wait of the script between two tasks", 1000 * wait, "ms",
+        report.Ours("wait of the script between two tasks", 1000 * Mean(i => tasks[i + 1]["began"] - tasks[i]["ended"]), "ms",
             note: string.Create(CultureInfo.InvariantCulture, $"by the clock; load average {Machine.LoadNow():0.0}"));
-    }
+        double beside = Mean(i => tasks[i]["hostsEnded"] - tasks[i]["hostsBegan"]) / Mean(i => tasks[i]["ended"] - tasks[i]["began"]);
+        report.Ours("seed and node while the script trains", 100 * beside, "% of a core", note: "in their first minute, compiling included");
 
-    private static double HostSeconds(ScriptFederation federation) =>
-        ProcessFacts.ProcessorSeconds(federation.Seed) + ProcessFacts.ProcessorSeconds(federation.Node);
+        static double Mean(Func<int, double> ofTask) => (ofTask(1) + ofTask(2)) / 2;
+    }
 
     /// <summary>The peak of the script alone, in GB.</summary>
     private static double Plain(ScriptFederation federation) =>

@@ -67,6 +67,7 @@ internal sealed class ScriptFederation : IDisposable
             {{script}}node { kit = "{{_cluster.Kits(1)[0]}}", seeds = ["{{_seed.Address}}"], state = node, log.format = json }
             """);
         _node = SeedProcess.LaunchNode("node", PathOf("node.conf"));
+        File.WriteAllText(PathOf("hosts.txt"), $"{Seed} {Node}");
     }
 
     /// <summary>Waits until the seed has committed that many rounds.</summary>

@@ -41,6 +41,12 @@ def train(batches, seconds):
     return spent
 
 
+def host_seconds():
+    """The processor time of seed and node so far. Linux derives the id of a process's clock from its process id."""
+    with open("hosts.txt") as file:
+        return sum(time.clock_gettime(~int(process) << 3 | 2) for process in file.read().split())
+
+
 if "--plain" in sys.argv:
     for _ in range(2):
         train(lambda: [(tokens, tokens)], 0)
@@ -50,7 +56,7 @@ else:
     import fedactors
 
     for task in fedactors.tasks(model, data=[(tokens, tokens)]):
-        line = {"began": time.monotonic(), "processor": time.process_time()}
+        line = {"began": time.monotonic(), "processor": time.process_time(), "hostsBegan": host_seconds()}
         line["steps"] = train(task.batches, sizes["seconds"].get(str(task.round), 0))
         with open("tasks.jsonl", "a") as file:
-            print(json.dumps({**line, "ended": time.monotonic()}), file=file)
+            print(json.dumps({**line, "ended": time.monotonic(), "hostsEnded": host_seconds()}), file=file)
