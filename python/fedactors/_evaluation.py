@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import inspect
 import os
 import sys
@@ -32,10 +33,12 @@ class Evaluator:
             raise ValueError(f"outputs= is {outputs!r}. Use one of {', '.join(OUTPUTS)}, or give evaluate= instead")
         if outputs is not None and evaluate is not None:
             raise ValueError("outputs= describes the model for the built-in evaluation, which evaluate= replaces. Remove one")
+        torch, model = sys.modules.get("torch"), getattr(trained, "model", None)
+        if evaluate is not None and _takes_model(evaluate):
+            evaluate = functools.partial(evaluate, model)
         if evaluate is not None and not _accepts(evaluate, 1) and not _accepts(evaluate, 0):
             raise ValueError("evaluate= is called with the test batches only. Write evaluate=lambda batches: f(model, batches)")
         self._trained, self._evaluate, self._outputs = trained, evaluate, outputs
-        torch, model = sys.modules.get("torch"), getattr(trained, "model", None)
         self._module: Any = model if torch is not None and isinstance(model, torch.nn.Module) else None
         self._told = time.monotonic()
 
@@ -55,6 +58,15 @@ class Evaluator:
             else:
                 scores = score_rows(self._trained, batches, self._outputs, wants_answers)
         return self._built_in(scores, batches.examples)
+
+    def describe(self, data: Any) -> str:
+        """One evaluation in words, for a script that is started by hand."""
+        try:
+            answer = self.measure(data)[0]
+        except ShareableError as error:
+            return str(error)
+        found = [f"{each['name']} {Metric.of(each).value:.6g}" for each in answer["metrics"]]
+        return ", ".join([*found, *filter(None, [answer.get("problem")])])
 
     @staticmethod
     def _built_in(scores: Scores, examples: int) -> tuple[dict[str, Any], bytes]:
@@ -119,6 +131,13 @@ def _answer(found: MetricSet, examples: int) -> dict[str, Any]:
         "accuracy": accuracy.value if accuracy is not None and 0 <= accuracy.value <= 1 else None,
         **found.answer(),
     }
+
+
+def _takes_model(function: Callable[..., Any]) -> bool:
+    with contextlib.suppress(ValueError):
+        for first in inspect.signature(function).parameters.values():
+            return first.name in ("model", "net") and first.default is first.empty
+    return False
 
 
 def _accepts(function: Callable[..., Any], count: int) -> bool:

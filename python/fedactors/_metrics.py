@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import re
-from typing import Any
+from typing import Any, Mapping
 
 from ._errors import ShareableError, warn_once
 
@@ -36,6 +36,13 @@ class Metric:
             self.total, self.count = number(total), number(count)
         except ShareableError as error:
             raise ShareableError(f"fedactors.{type(self).__name__} was given {str(error).split('. ')[0]}") from None
+
+    @staticmethod
+    def of(fields: Mapping[str, Any]) -> Metric:
+        """The metric that an entry of an answer's `metrics` stands for."""
+        metric = object.__new__(next(kind for kind in (Mean, Perplexity, RootMean, Sum) if kind.kind == fields["kind"]))
+        metric.total, metric.count = fields["total"], fields["count"]
+        return metric
 
     def _of_mean(self, value: Any, count: Any) -> None:
         Metric.__init__(self, value, count)

@@ -53,6 +53,8 @@ def tasks(
         task = Task(trained, dict(TRIAL_TASK), SiteData(data, 0), {}, None)
         yield task
         print("fedactors: one task without a federation:", task._end()[0])
+        if test is not None or evaluate is not None:
+            print("fedactors: evaluation:", evaluator.describe(of_site(test, 0)))
         return
     sees = isinstance(trained, TorchModel) and trained.sees()
     ready = {

@@ -19,13 +19,7 @@ if HAS_TORCH:
 
 
 def values(answer):
-    kinds = {kind.kind: kind for kind in (fedactors.Mean, fedactors.Perplexity, fedactors.RootMean, fedactors.Sum)}
-    found = {}
-    for each in answer["metrics"]:
-        metric = object.__new__(kinds[each["kind"]])
-        Metric.__init__(metric, each["total"], each["count"])
-        found[each["name"]] = metric.value
-    return found
+    return {each["name"]: Metric.of(each).value for each in answer["metrics"]}
 
 
 def answer_of(model, data, evaluate=None, outputs=None):
@@ -55,6 +49,9 @@ class OwnEvaluationTests(unittest.TestCase):
     def test_a_plain_perplexity_or_rmse_is_not_averaged(self):
         answer = answer_of(None, None, lambda: {"val/ppl": math.e, "rmse": 3, "num_examples": 10})
         self.assertEqual([(each["kind"], each["total"]) for each in answer["metrics"]], [("perplexity", 10), ("root-mean", 90)])
+
+    def test_a_function_may_take_the_model_first(self):
+        self.assertEqual(measured({"w": 3}, self.DATA, evaluate=lambda model, batches: {"w": model["w"]}), {"w": 3})
 
     def test_a_plain_number_without_any_count_is_asked_about(self):
         self.assertIn("has no count", answer_of(None, None, lambda: {"score": 0.5})["problem"])

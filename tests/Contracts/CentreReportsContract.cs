@@ -26,6 +26,14 @@ public abstract class CentreReportsContract
     }
 
     [Fact]
+    public void Named_metrics_are_kept_with_their_counts()
+    {
+        NamedMetric[] metrics = [new("größe; \"mm\"", MetricKind.Perplexity, 0.1, 7)];
+        Reports.Keep(Records.Run, new ClientId(1), new CentreReport(2) { Metrics = metrics });
+        Assert.Equal(metrics, Assert.Single(Reports.Of(Records.Run)).Report.Metrics);
+    }
+
+    [Fact]
     public void A_report_of_the_best_round_replaces_a_later_one_and_a_slow_later_one_does_not_replace_it()
     {
         var site = new ClientId(2);

@@ -17,6 +17,9 @@ internal static class RegionOptions
         TargetAccuracy = null,
         TargetLoss = null,
         BestBy = null,
+        BestMetric = null,
+        BestDirection = null,
+        Target = null,
         Patience = 0,
     };
 

@@ -7,7 +7,7 @@ internal static class EvaluationRun
     [
         "training", "strategy", "compression", "selection", "aggregation.rule", "run.mode", "run.fedbuff", "run.fedasync",
         "run.cohort", "run.over-selection", "run.task-sizing", "run.late", "run.staleness-max", "run.best-by", "run.patience",
-        "run.target-accuracy", "run.target-loss",
+        "run.target-accuracy", "run.target-loss", "run.target", "run.best-direction",
     ];
 
     private static readonly string[] StillUsed = ["training.batch-size", "training.clip-norm", "training.device", "training.parameters"];
@@ -55,6 +55,9 @@ internal static class EvaluationRun
                 Rule = null,
                 Download = UpdateCompression.None,
                 BestBy = null,
+                BestMetric = null,
+                BestDirection = null,
+                Target = null,
                 Patience = 0,
                 TargetAccuracy = null,
                 TargetLoss = null,

@@ -30,11 +30,13 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly Func<Task>? _judged;
     private volatile bool _isOver;
     private readonly TaskCompletionSource _runEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource? _scoresWanted;
 
     private NodeHost(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
     {
         (NodeOptions options, SiteKit kit, HostLog log, _stop, _exit) = node;
         (_options, _log, _run, _judged) = (options, log, run.Name, run.Judged);
+        _scoresWanted = run.EndsForScores ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
         DataSetRules rules = options.Rules;
         foreach (string line in task.DataLines)
         {
@@ -117,7 +119,7 @@ internal sealed class NodeHost : IAsyncDisposable
         }
 
         host._link.Start(host._client);
-        Task ended = run.Name is null ? gate.Closed : host._runEnded.Task;
+        Task ended = run.Name is null ? host._scoresWanted?.Task ?? gate.Closed : host._runEnded.Task;
         if (Task.WaitAny(stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended) == 0)
         {
             (string reason, HostExit exit) = stop.Wait();
@@ -202,10 +204,10 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             _ = EndRunAsync(ended.Detail, _options.ExitWhenRunEnds, _judged);
         }
-        else if (_run is not null && happened is LinkEvent.Refused { Refusal: { Reason: Reasons.ScoresFirst } scores })
+        else if ((_run is not null || _scoresWanted is not null) && happened is LinkEvent.Refused { Refusal: { Reason: Reasons.ScoresFirst } scores })
         {
             // What this site found is asked for next.
-            _ = EndRunAsync(scores.Detail, exits: false, judged: null);
+            _ = EndRunAsync(scores.Detail, exits: false, judged: null).ContinueWith(_ => _scoresWanted?.TrySetResult(), TaskScheduler.Default);
         }
         else if (_run is not null && happened is LinkEvent.Refused { Refusal.Reason: Reasons.ColumnsFirst })
         {

@@ -6,7 +6,8 @@ namespace FedActors.Node.Hosting;
 /// A node with tables or pictures of its own, from run to run: it decides on the run, describes its data, takes part in adding up columns, and trains
 /// on rows that are read as the run's schema says. Seeds of the first release know none of this: there it trains on its columns by position.
 /// </summary>
-internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITrainer? trainer, bool hasServed = false)
+internal sealed class RunFollower(
+    NodeContext node, RunAdmission admission, ITrainer? trainer, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) judged = default)
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10), MisfitPatience = TimeSpan.FromSeconds(3);
 
@@ -20,7 +21,7 @@ internal sealed class RunFollower(NodeContext node, RunAdmission admission, ITra
     private Rehearsal? _rehearsal;
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
     private (SiteRun Part, string Flaw, long At)? _misfit;
-    private (SiteRun? Part, SiteScores? Scores) _judged;
+    private (SiteRun? Part, SiteScores? Scores) _judged = judged;
     private int _judgedIn;
     private HostExit? _end;
 

@@ -12,17 +12,19 @@ internal static class SessionFollower
         bool rereads = trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
         for (NodeTask task = first; ; task = NodeTask.Create(node.Options, node.Kit.Identity.Client!.Value))
         {
-            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first) };
+            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = trainer is null && own.Model.IsOfScript };
             var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, trainer is null && own.Model.IsOfScript ? own.Model : null);
-            if (NodeHost.RunOnce(node, task, gate, run).Exit is { } exit)
+            (HostExit? end, SiteScores? scores) = NodeHost.RunOnce(node, task, gate, run);
+            if (end is { } exit)
             {
                 return exit;
             }
 
-            if (gate.NeedsOtherScript)
+            // An open gate means that the seeds want the masked sum of test scores.
+            if (gate.NeedsOtherScript || (run.EndsForScores && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.
-                return new RunFollower(node, admission, trainer, hasServed: run.HasServed || gate.Part is not null).Run();
+                return new RunFollower(node, admission, trainer, hasServed: run.HasServed || gate.Part is not null, (gate.Part, scores)).Run();
             }
         }
     }

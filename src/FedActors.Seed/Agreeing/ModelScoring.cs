@@ -60,7 +60,8 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         desk.Judge(new RunBrief(run.Name, RunStage.Judge));
         long began = time.GetTimestamp();
         bool hasQuorum = false;
-        TimeSpan left = sites.Count == 0 ? ReturnMax : JudgeMax;
+        TimeSpan left = sites.Count == 0 ? ReturnMax
+            : run.Run.Local.WantsMetrics && run.Run.Deadline > JudgeMax ? run.Run.Deadline : JudgeMax;
         while (true)
         {
             IReadOnlyDictionary<ClientId, JudgedModel> judged = desk.Judged;

@@ -499,7 +499,11 @@ internal sealed class RunSequence
             return;
         }
 
-        ClientId[] here = [.. _network.Sessions.Sessions.Select(session => session.Client)], sites = [.. here.Where(_network.Tables.IsAsking)];
+        ClientId[] here = [.. _network.Sessions.Sessions.Select(session => session.Client)];
+
+        // A node whose script has its own data asks for no briefs, but one that has masked metrics knows this round.
+        bool haveScripts = _aggregators.Store.LastEntry(_run.Name)?.Open(_aggregators.Store.Name).Metrics.TestedSites is not null;
+        ClientId[] sites = [.. here.Where(site => haveScripts || _network.Tables.IsAsking(site))];
         if (here.Length == 0 || sites.Length > 0)
         {
             _network.Sessions.StepDown(TableRegistry.ScoresFirst);

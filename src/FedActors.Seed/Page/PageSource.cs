@@ -197,7 +197,7 @@ internal sealed class PageSource(SeedView view, SiteHistory sites, SiteKit kit, 
             string[] found =
             [
                 .. _rounds.Measures(run, reader is null).Concat(sites.Measures(run, reader)).Concat(summed)
-                    .Distinct().OrderBy(Rank).ThenBy(ModelMeasures.Parse).ThenBy(name => name, StringComparer.Ordinal),
+                    .Distinct().OrderBy(Rank).ThenBy(ModelMeasures.Parse),
             ];
             return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure == wanted, found[0]));
         }

@@ -1,3 +1,6 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
 namespace FedActors.Storage.Sql;
 
 /// <summary>What sites say of models. The disk is not waited for: a site that is not heard says it again with a later model.</summary>
@@ -44,10 +47,11 @@ internal static class ScoresEntry
 
     public static string KeyOf(string runId, ClientId client) => string.Create(CultureInfo.InvariantCulture, $"{KeyOf(runId)}{client.Value}");
 
-    /// <summary>Classes, outputs and sums, then the detail and the rows. Earlier releases read an entry of more than three words as no scores.</summary>
-    public static string Write(CentreReport report) => report.Scores is { } scores
+    /// <summary>Classes, outputs and sums, then the detail, the rows and the named metrics. Earlier releases read an entry of more than three words as no scores.</summary>
+    public static string Write(CentreReport report) => (report.Scores is { } scores
         ? string.Create(CultureInfo.InvariantCulture, $"{scores.Classes} {scores.Outputs} {scores.Sums} ;{scores.Detail};{report.Rows}")
-        : string.Create(CultureInfo.InvariantCulture, $";;{report.Rows}");
+        : string.Create(CultureInfo.InvariantCulture, $";;{report.Rows}"))
+        + (report.Metrics is { } metrics ? $";{Convert.ToBase64String(JsonSerializer.SerializeToUtf8Bytes(metrics, EntryJson.Default.IReadOnlyListNamedMetric))}" : "");
 
     public static CentreReport Read(string value, CentreReport report)
     {
@@ -60,6 +64,10 @@ internal static class ScoresEntry
                     Detail = parts is [_, var detail, ..] ? Enum.Parse<ScoreDetail>(detail) : ScoreDetail.Exact,
                 },
             Rows = parts is [_, _, { Length: > 0 } rows, ..] ? long.Parse(rows, CultureInfo.InvariantCulture) : null,
+            Metrics = parts is [_, _, _, var metrics, ..] ? JsonSerializer.Deserialize(Convert.FromBase64String(metrics), EntryJson.Default.IReadOnlyListNamedMetric) : null,
         };
     }
 }
+
+[JsonSerializable(typeof(IReadOnlyList<NamedMetric>))]
+internal sealed partial class EntryJson : JsonSerializerContext;

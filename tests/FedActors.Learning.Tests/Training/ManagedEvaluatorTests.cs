@@ -27,6 +27,17 @@ public sealed class ManagedEvaluatorTests
     [Theory]
     [InlineData(Loss.CrossEntropy, 4)]
     [InlineData(Loss.BinaryCrossEntropy, 1)]
+    public void A_model_with_equal_outputs_has_no_right_answer(Loss loss, int outputs)
+    {
+        ModelSpec spec = ModelSpec.Mlp([9, 12, outputs], Activation.Tanh, loss);
+        var evaluator = new ManagedEvaluator(spec, TrainingFixtures.ExamplesFor(spec, 300));
+        var dead = new float[spec.Shape.Dimension];
+        Assert.Equal((0.0, 0.0), (evaluator.Evaluate(dead).Accuracy, FedActors.Core.Metrics.ModelMetrics.Of(evaluator.Score(dead)!).Accuracy));
+    }
+
+    [Theory]
+    [InlineData(Loss.CrossEntropy, 4)]
+    [InlineData(Loss.BinaryCrossEntropy, 1)]
     [InlineData(Loss.MeanSquaredError, 3)]
     public void Loss_and_accuracy_equal_plain_loops(Loss loss, int outputs)
     {
