@@ -97,7 +97,7 @@ def tasks(
                 if text.get("site"):
                     session.enter({**text, "centre": centre})
                 if text["set"] and test is not None:
-                    warn_once("test= is not used, because data.source supplies the examples. Remove it, or set data.source = none")
+                    warn_once("test= is not used, as data.source supplies the examples. Remove it, or set data.source = none")
                 wanted = sets[text["set"]] if text["set"] else of_site(data if text["is_training"] else test, centre)
                 pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:

@@ -160,7 +160,19 @@ class BuiltInEvaluationTests(unittest.TestCase):
 
     def test_a_batch_without_a_clear_label_is_asked_about(self):
         self.assert_asks("keys a, b.*evaluate=", self.linear, [{"a": self.x, "b": self.y}])
-        self.assert_asks("3 parts", self.linear, [(self.x, self.y, self.y)])
+        self.assert_asks("length is 3", self.linear, [(self.x, self.y, self.y)])
+
+    def test_labels_and_outputs_with_two_common_meanings_are_asked_about(self):
+        x = torch.randn(8, 1, 3, 3)
+        self.assert_asks("255", nn.Conv2d(1, 2, 1), (x, (x[:, 0] > 0).long() * 255))
+        self.assert_asks("or are -1", self.linear, (self.x, torch.randint(-1, 2, (40, 3)).float()))
+        self.assert_asks("from a sigmoid", nn.Sequential(self.linear, nn.Sigmoid()), (self.x, self.y))
+
+    def test_a_squeezed_last_batch_of_one_counts(self):
+        model = nn.Sequential(self.linear)
+        model.register_forward_hook(lambda module, inputs, made: made.squeeze())
+        found = measured(model, [(self.x[:39], self.y[:39]), (self.x[39:], self.y[39:].tolist())])
+        self.assert_close(found, loss=functional.cross_entropy(self.linear(self.x), self.y))
 
     def test_a_diverged_model_gives_a_reason(self):
         self.assert_asks("not a finite number", self.linear, (self.x * math.nan, self.y))

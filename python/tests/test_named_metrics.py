@@ -52,7 +52,8 @@ class NamedMetricsTests(InFolder):
             rows = list(csv.DictReader(file))
         for number, row in enumerate(rows, 1):
             self.assertAlmostEqual(float(row["perplexity"]), perplexity(number))
-            self.assertEqual([float(row[name]) for name in ("größe, [mm]", "train_tokens", "train_round")], [-number, 400, number])
+            found = [float(row[name]) for name in ("größe, [mm]", "train_tokens", "train_round")]
+            self.assertEqual(found, [-number, 400, number])
 
     def test_an_own_name_needs_a_direction_and_can_have_a_target(self):
         by = ("simulate", "run.conf", "--set", 'run.best-by="größe, [mm]"')

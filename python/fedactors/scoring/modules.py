@@ -24,6 +24,8 @@ def score_module(module: Any, batches: Iterable[Any], outputs: str | None, wants
     inputs: Any = None
     for batch in batches:
         inputs, labels = _split(module, batch)
+        if isinstance(labels, (list, tuple)) and all(isinstance(label, (int, float)) for label in labels):
+            labels = sys.modules["torch"].tensor(labels)
         made = _call(module, inputs)
         loss = made.get("loss") if isinstance(made, Mapping) else getattr(made, "loss", None)
         logits = _logits(made)
@@ -48,14 +50,16 @@ def _split(module: Any, batch: Any) -> tuple[Any, Any]:
     """The module's input, as a dict if it is passed by name, and the labels."""
     if isinstance(batch, (tuple, list)):
         if len(batch) != 2:
-            raise unclear(f"a test batch has {len(batch)} parts, not an input and a label")
+            raise unclear(f"a test batch is not a pair of input and label: its length is {len(batch)}")
         x, y = batch
         return dict(x) if isinstance(x, Mapping) and _taken(module, x) else (x,), y
     if not isinstance(batch, Mapping):
         raise unclear(f"a test batch is a {type(batch).__name__}, not a pair (x, y) or a dict")
-    keys = [key for key in LABEL_KEYS if key in batch]
+    taken = _taken(module, batch)
+    # A mask that the module takes is an input.
+    keys = [key for key in LABEL_KEYS if key in batch and (key != "mask" or key not in taken)]
     if keys and ("labels" in keys or len(keys) == 1):
-        labels, taken = batch[keys[0]], _taken(module, batch)
+        labels = batch[keys[0]]
         others = [key for key, part in batch.items() if key != keys[0] and hasattr(part, "dim")]
         if set(taken) - {keys[0]}:
             inputs = {key: batch[key] for key in taken if key != keys[0] or key == "labels"}

@@ -26,17 +26,22 @@ class Readings:
         self._open: dict[str, Scores] = {}
         self.has_batches = False
         # What all batches have in common.
-        self._labels_are_shares = self._labels_are_one_hot = self._are_logits = True
-        self._are_tokens = self._has_ignored = self._has_float_labels = False
+        self._labels_are_shares = self._labels_are_one_hot = self._are_logits = self._outputs_are_shares = True
+        self._are_tokens = self._has_ignored = self._has_float_labels = self._has_255 = self._has_foreground = False
         self._shapes = ""
 
     def add(self, made: Any, labels: Any, is_logits: bool) -> None:
         self._shapes = f"outputs {list(made.shape[1:])} and {_kind(labels)} labels {list(labels.shape[1:])} for an example"
         tolerance = max(1e-4, 2 * self._torch.finfo(made.dtype).eps) if made.is_floating_point() else 1e-4
+        if labels.shape[:1] == (1,) and made.shape[:1] != (1,):
+            made = made.unsqueeze(0)  # The model has squeezed a batch of one.
         if made.dim() == 0 or labels.dim() == 0 or len(made) != len(labels):
             raise unclear("outputs and labels do not have one row for each example")
         made, labels = made.detach().float().cpu(), labels.cpu()
         self._are_logits &= is_logits
+        self._outputs_are_shares &= not bool(((made < 0) | (made > 1)).any())
+        self._has_255 |= bool((labels == 255).any())
+        self._has_foreground |= bool(((labels > 0) & (labels != 255)).any())
         self._has_float_labels |= labels.is_floating_point()
         if _squeezed(made) == _squeezed(labels):
             found = self._element_wise(made, labels.reshape(made.shape), tolerance)
@@ -44,7 +49,8 @@ class Readings:
             found = {}
         else:
             found = self._class_wise(made, labels.long(), tolerance)
-            if labels.is_floating_point() and self._stated is None:
+            # Masks of class numbers often come as floats.
+            if labels.is_floating_point() and self._stated is None and made.dim() < 4:
                 found = {}
         if self._stated is not None:
             found = {name: score for name, score in found.items() if name in (self._stated, f"binary-{self._stated}")}
@@ -60,6 +66,8 @@ class Readings:
     def choose(self, last_operation: Callable[[], str]) -> Scores:
         """The only reading that fits, or an error that says how to state one."""
         found = self._open
+        if self._has_255 and not self._has_foreground and set(found) != {"values"}:
+            raise unclear("the only label above 0 is 255, which may mean foreground or ignored")
         if self._stated is not None:
             return found.get(self._stated) or next(iter(found.values()))
         if self._are_tokens and not self._has_ignored:
@@ -67,13 +75,15 @@ class Readings:
         if "probabilities" in found:
             return found["probabilities"]
         if "values" not in found:
+            if self._outputs_are_shares and not self._are_logits and last_operation().startswith("Sigmoid"):
+                raise unclear("the outputs come from a sigmoid, and do not add up to 1 over the classes", "logits")
             return found["logits"]
         if not self._labels_are_shares:
             return found["values"]
         if "logits" in found:
             raise unclear("each row of labels adds up to 1", "logits", "binary-logits", "values")
         if "binary-logits" not in found:
-            raise unclear("all labels lie in 0 to 1", "values", "binary-logits", "binary-probabilities")
+            raise unclear("all labels lie in 0 to 1, or are -1", "values", "binary-logits", "binary-probabilities")
         name = "binary-logits"
         if "binary-probabilities" in found and not self._are_logits:
             operation = last_operation()
@@ -93,13 +103,14 @@ class Readings:
             kept &= labels != 255
         is_binary = bool(((labels == 0) | (labels == 1) | ~kept).all())
         are_shares = bool((((labels >= 0) & (labels <= 1)) | ~kept).all())
-        self._labels_are_shares &= are_shares
+        # -1 often stands for the negative class, or for a missing label.
+        self._labels_are_shares &= are_shares or bool(((labels == 0) | (labels.abs() == 1) | ~kept).all())
         if is_whole and not is_binary and self._stated is None:
             raise unclear(f"there are {self._shapes}, with other labels than 0 and 1", "values")
         found: dict[str, Callable[[Scores], None]] = {"values": lambda scores: self._values(scores, made, labels)}
         if is_binary or (are_shares and self._stated is not None):
             found["binary-logits"] = lambda scores: self._binary(scores, made, labels, kept, is_logits=True)
-            if not bool(((made < 0) | (made > 1)).any()):
+            if self._outputs_are_shares:
                 found["binary-probabilities"] = lambda scores: self._binary(scores, made, labels, kept, is_logits=False)
         self._labels_are_one_hot &= made.dim() > 1 and made.shape[1] > 1 and _adds_up(labels, 1, 1e-4)
         if self._labels_are_one_hot:

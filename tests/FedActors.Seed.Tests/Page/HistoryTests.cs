@@ -69,7 +69,7 @@ public sealed class HistoryTests
             history.Hear("trial", new Instant((round * 10_000_000) + 2_500_000), new RunEvent.SlotEnded(key, client, round == 50 ? SlotOutcome.Straggler : SlotOutcome.Counted, null));
         }
 
-        IReadOnlyList<SiteTask> tasks = history.Of("trial", client, default, after: 0, history.Heard).Tasks;
+        IReadOnlyList<SiteTask> tasks = history.Of("trial", client, "loss", after: 0, history.Heard).Tasks;
         Assert.Equal((40, 11, 2.5), (tasks.Count, tasks[0].Round, tasks[0].Seconds));
         Assert.Equal(new SiteTask(50, 2.5, SlotOutcome.Straggler, history.Heard), tasks[^1]);
     }
