@@ -145,6 +145,10 @@ internal static class WireSamples
         {
             Metrics = [new NamedMetric("größe/mm", MetricKind.RootMean, 12.5, 50) { IsOfTraining = true }], HasMetricProblem = true,
         })),
+        ["welcome.roles"] = new WireMessage.Welcome(((WireMessage.Welcome)All["welcome"]).Terms with
+        {
+            Kept = Model, Tensors = [new WireTensor("norm.running_var", [8]) { IsBuffer = true }],
+        }),
     };
 
     /// <summary>JSON as the protocol writes it.</summary>
