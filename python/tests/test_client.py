@@ -71,6 +71,24 @@ class LocalRunTests(InFolder):
         self.assertEqual(weights(model), weights(scored.out / "model.safetensors"))
         self.assertEqual([1, 1, 1], [site["counted"] for site in records(scored.sites())])
 
+    def test_a_script_is_evaluated_without_entering_its_loop_and_a_failed_evaluation_fails_the_run(self) -> None:
+        Path("train.py").write_text(
+            "import array, fedactors\n"
+            "model = {'w': array.array('f', [fedactors.settings['w']])}\n"
+            "evaluate = lambda batches: {'dice': fedactors.Mean(model['w'][0] / fedactors.settings['by'] + batches.centre, 10)}\n"
+            "for task in fedactors.tasks(model, evaluate=evaluate):\n"
+            "    raise SystemExit('trained')\n"
+        )
+        Path("run.conf").write_text(
+            "data { source = none, centres = 2 }, model { kind = python, script = train.py, settings.w = 3 }"
+        )
+        command("model", "first", "run.conf", "--to", "old.safetensors")
+        settings = {"run.rounds": 0, "model.from": "old.safetensors", "model.settings.w": 0}
+        run = fedactors.run("run.conf", {**settings, "model.settings.by": 4}, progress=False)
+        self.assertEqual((1.25, [0.75, 1.75]), (run.metrics()["dice"], [site["dice"] for site in records(run.sites())]))
+        with self.assertRaisesRegex(fedactors.FedActorsError, "could not be evaluated.*ZeroDivisionError"):
+            fedactors.run("run.conf", {**settings, "model.settings.by": 0}, progress=False)
+
     @needs("safetensors", "numpy")
     def test_weights_are_those_that_safetensors_reads(self) -> None:
         from safetensors.numpy import load_file

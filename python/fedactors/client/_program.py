@@ -69,7 +69,7 @@ def failure(output: str, exit_code: int) -> FedActorsError:
 def warn_of(output: str) -> None:
     for line in output.splitlines():
         if line.startswith(WARNING):
-            warnings.warn(line[len(WARNING) :], stacklevel=2)
+            warnings.warn_explicit(line[len(WARNING) :], UserWarning, "fedactors", 0)
 
 
 def set_options(settings: Mapping[str, Any] | None) -> list[str]:

@@ -85,6 +85,13 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
             return ExitCode.Failed;
         }
 
+        if (job.Options.Run.IsEvaluation && summary is { Loss: null, NamedMetrics: null, Centres.Loss: null })
+        {
+            ErrorLine.Print($"{job.Name}: the model could not be evaluated. " + (summary.EvaluationProblem
+                ?? "There are no test examples: set data.test-share, or pass test= or evaluate= to fedactors.tasks."));
+            return ExitCode.Failed;
+        }
+
         return ExitCode.Done;
     }
 

@@ -26,7 +26,8 @@ internal sealed class PlainDisplay
 
     public TResult Show<TResult>(Func<TResult> work)
     {
-        Write($"{_job.Name}: {_job.Rounds} rounds{(_job.CommittedBefore > 0 ? $", {_job.CommittedBefore} of them done before" : "")}. {_job.Description}");
+        string plan = _job.Options.Run.IsEvaluation ? "evaluation only" : $"{_job.Rounds} rounds";
+        Write($"{_job.Name}: {plan}{(_job.CommittedBefore > 0 ? $", {_job.CommittedBefore} of them done before" : "")}. {_job.Description}");
         return work();
     }
 
@@ -63,7 +64,7 @@ internal sealed class PlainDisplay
         }
     }
 
-    private bool IsShown(int round) => round == 1 || round == _job.Rounds || round % _stride == 0;
+    private bool IsShown(int round) => !_job.Options.Run.IsEvaluation && (round == 1 || round == _job.Rounds || round % _stride == 0);
 
     private void WriteRow(ReportedRound row)
     {

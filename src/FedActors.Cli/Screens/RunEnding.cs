@@ -10,7 +10,7 @@ internal static class RunEnding
     public static void Print(IAnsiConsole console, TrainingJob job, RunLog log, RunSummary summary, string? page)
     {
         console.WriteLine();
-        if (log.Rows.Count > 0)
+        if (log.Rows.Count > 0 && !job.Options.Run.IsEvaluation)
         {
             RoundsTable(job.IsVirtualTime, log.Rows).Write(console);
         }

@@ -35,6 +35,12 @@ internal static class LocalRound
         }
 
         var trained = (TrainingOutcome.Trained)outcome;
+        if (strategy is EvaluationOnly && trained.Examples == UpdateNote.ExamplesOpen)
+        {
+            // The script counts its examples only while it trains.
+            trained = trained with { Examples = Math.Clamp(tested?.Examples ?? 1, 1, trained.Examples) };
+        }
+
         if (centre.ClipNorm is { } own)
         {
             NormClip.Clip(update, own);

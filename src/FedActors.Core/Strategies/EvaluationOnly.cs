@@ -13,8 +13,7 @@ internal sealed class EvaluationOnly : Strategy
 
     public static bool IsAskedBy(LocalTraining local) => local.Strategy?.Name == Terms.Name;
 
-    // A script that counts its examples while it trains has no count here, and no weight is needed.
-    public override TrainingOutcome Train(CentreWork work) => (TrainingOutcome.Trained)work.Take(null) with { Examples = 1 };
+    public override TrainingOutcome Train(CentreWork work) => work.Take(null);
 
     public override void Step(in ServerSlice slice) => slice.Current.CopyTo(slice.Next);
 }

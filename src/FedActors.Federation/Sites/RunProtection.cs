@@ -53,7 +53,8 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
 
         try
         {
-            int cohort = run.Versions?.BufferSize ?? run.CohortSize;
+            // An evaluation asks however many sites are there, so it promises only what its smallest round keeps.
+            int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? run.CohortSize;
             return MaskPlan.Of((encryption with { Dimension = 1 }).TaskFor(
                 run.RunId, new RoundNumber(1), 1, default, cohort, Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);
         }

@@ -61,12 +61,12 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         long began = time.GetTimestamp();
         bool hasQuorum = false;
         TimeSpan left = sites.Count == 0 ? ReturnMax
-            : run.Run.Local.WantsMetrics && run.Run.Deadline > JudgeMax ? run.Run.Deadline : JudgeMax;
+            : (run.Run.Local.WantsMetrics || run.Run.IsEvaluation) && run.Run.Deadline > JudgeMax ? run.Run.Deadline : JudgeMax;
         while (true)
         {
             IReadOnlyDictionary<ClientId, JudgedModel> judged = desk.Judged;
             TimeSpan passed = time.GetElapsedTime(began);
-            if (judged.Count >= run.Run.UploadsMin && !hasQuorum)
+            if (judged.Count >= run.Run.UploadsMin && !hasQuorum && !run.Run.IsEvaluation)
             {
                 (hasQuorum, left) = (true, passed + (passed > OthersMin ? passed : OthersMin));
             }
