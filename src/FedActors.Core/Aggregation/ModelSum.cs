@@ -17,6 +17,7 @@ internal sealed class ModelSum : IClosedSum
     private const int VectorBytes = 64, HashChunk = 1 << 16;
 
     private readonly Memory<long> _ring;
+    private readonly LargeBuffers _large = new();
     private FoldPass _pass;
     private float[] _numbers;
 
@@ -37,6 +38,9 @@ internal sealed class ModelSum : IClosedSum
 
     /// <summary>How values become integers, and what is admitted.</summary>
     public FixedPointScale Scale { get; private set; }
+
+    /// <summary>Tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. <see cref="Ring"/> then lacks the excess.</summary>
+    public IReadOnlyList<TensorShape> Buffers { get; init; } = [];
 
     public int Dimension => _ring.Length;
 
@@ -67,7 +71,24 @@ internal sealed class ModelSum : IClosedSum
         update is UpdateVector held ? Fold(held.Values, weight, runner)
         : (Check(update.Length, weight, weight) ?? CheckNumbers(update)) is { } refusal
             ? refusal
-            : Account(_pass.Run(update, Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), 1, weight);
+            : FoldInParts(Account(_pass.Run(update, Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), 1, weight), update, weight, 1, runner);
+
+    /// <summary>Tries a refused update again with its large buffer values split.</summary>
+    private FoldOutcome FoldInParts(FoldOutcome outcome, IUpdateSource update, long weight, int sign, IRangeRunner? runner)
+    {
+        if (outcome.Verdict != FoldResult.ValueOutOfRange || !IsIntact || LargeBuffers.Of(update, Buffers, Scale.ValueMax) is not { } split)
+        {
+            return outcome;
+        }
+
+        outcome = Account(_pass.Run(split, sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), sign, sign * weight);
+        if (outcome.IsFolded)
+        {
+            _large.Add(split, sign * weight);
+        }
+
+        return outcome;
+    }
 
     /// <summary>Adds the sum of a region, which has been made in the same scale, or refuses it and leaves every bit as it was.</summary>
     /// <param name="body">As <see cref="RegionBody.Write"/> has made it.</param>
@@ -112,7 +133,9 @@ internal sealed class ModelSum : IClosedSum
     private FoldOutcome Change(ReadOnlySpan<float> update, long weight, int sign, IRangeRunner? runner) =>
         (Check(update.Length, weight, sign * weight) ?? CheckNumbers(update[^_numbers.Length..])) is { } refusal
             ? refusal
-            : Account(_pass.Run(update[..^_numbers.Length], sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), sign, sign * weight);
+            : Account(_pass.Run(update[..^_numbers.Length], sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), sign, sign * weight)
+                is var outcome && outcome.Verdict == FoldResult.ValueOutOfRange && Buffers.Count > 0
+                ? FoldInParts(outcome, new UpdateVector(update.ToArray()), weight, sign, runner) : outcome;
 
     /// <summary>
     /// Writes a stretch of the sum divided by a given number, for example the fixed denominator of private averaging.
@@ -127,6 +150,7 @@ internal sealed class ModelSum : IClosedSum
         // The scaling by 2^s is exact, so that the mean of equal updates is that update.
         int values = Math.Clamp(Dimension - Scale.Numbers - offset, 0, destination.Length);
         FixedPointRing.Divide(Ring.Slice(offset, values), Math.ScaleB(divisor, Scale.Exponent), destination[..values]);
+        _large.AddMeanTo(destination, offset, divisor);
         if (values < destination.Length)
         {
             FixedPointRing.Divide(Ring.Slice(offset, destination.Length)[values..], Math.ScaleB(divisor, Scale.OfNumbers().Exponent), destination[values..]);
@@ -166,6 +190,7 @@ internal sealed class ModelSum : IClosedSum
     {
         _ring.Span.Clear();
         _pass.Forget();
+        _large.Clear();
         (Count, TotalWeight) = (0, 0);
     }
 

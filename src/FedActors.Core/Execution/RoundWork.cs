@@ -21,6 +21,7 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
     // The attempt, and what its updates go into: one of these, or the updates of a rule.
     private RoundEffect.OpenSum? _attempt;
     private bool _isOpen;
+    private IReadOnlyList<TensorShape> _buffers = [];
     private ModelSum? _sum;
     private MaskedSum? _masked;
 
@@ -51,7 +52,7 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
 #if FEDACTORS_PLANTED_BUG
         _model = PlantedBugs.Selected == PlantedBug.ResumeForgetsModel ? ports.InitialModel() : _model;
 #endif
-        Dimension = _model.Dimension;
+        (Dimension, _buffers) = (_model.Dimension, _model.Shape.Buffers);
         if (!options.IsRegion)
         {
             _memory.Open(Dimension, last);
@@ -94,7 +95,8 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         }
         else if (_sum is null)
         {
-            _sum = new ModelSum(Dimension, attempt.Scale);
+            // A region sends its ring, which must hold the whole sum.
+            _sum = new ModelSum(Dimension, attempt.Scale) { Buffers = options.IsRegion ? [] : _buffers };
         }
         else
         {

@@ -89,7 +89,7 @@ internal sealed class ContributionMeter(
             return whole;
         }
 
-        var sum = new ModelSum(_updates[0].Values.Length, plan.Scale);
+        var sum = new ModelSum(_updates[0].Values.Length, plan.Scale) { Buffers = current.Shape.Buffers };
         foreach ((FoldOrder order, float[] values) in _updates)
         {
             Invariant.Require(sum.Fold(values, order.Weight, ranges).IsFolded);

@@ -35,6 +35,23 @@ public sealed class ModelSumTests
     }
 
     [Fact]
+    public void A_buffer_may_change_by_more_than_a_parameter()
+    {
+        ModelShape shape = ModelShape.Of([("a", [1]), ("variance", [2]), ("z", [1])]).WithBuffers(name => name == "variance");
+        var sum = new ModelSum(4, Scale) { Buffers = shape.Buffers };
+        var mean = new double[3];
+
+        Assert.True(sum.Fold([1f, 39_137.25f, -3e9f, 0.5f], 3).IsFolded);
+        Assert.True(sum.Fold([1f, 0.25f, 5f, 0.5f], 1).IsFolded);
+        Assert.True(sum.Fold([1f, 777f, 5f, 0.5f], 9).IsFolded && sum.Subtract([1f, 777f, 5f, 0.5f], 9).IsFolded);
+        Assert.Equal(FoldResult.ValueOutOfRange, sum.Fold([1f, 1e6f, 0f, 3f], 1).Verdict);
+        Assert.False(sum.Fold([1f, 1e6f, float.PositiveInfinity, 0f], 1).IsFolded);
+        sum.MeanInto(mean, 1, sum.TotalWeight);
+
+        Assert.Equal([((3 * 39_137.25) + 0.25) / 4, (-9e9 + 5) / 4, 0.5], mean);
+    }
+
+    [Fact]
     public void Sum_is_exactly_that_of_the_rounded_terms()
     {
         (float[] Values, long Weight)[] updates = Updates(10);

@@ -1,0 +1,79 @@
+namespace FedActors.Core.Aggregation;
+
+/// <summary>
+/// The part of a sum that its ring has no room for. A running variance of unscaled inputs changes by far more than any parameter may.
+/// Such a value is split exactly into whole units, which are added up here, and a rest that the ring takes.
+/// </summary>
+internal sealed class LargeBuffers
+{
+    /// <summary>Units of one value. Their sum over all weights then fits into 128 bits.</summary>
+    private const double UnitsMax = 1L << 40;
+
+    private readonly Dictionary<int, Int128> _units = [];
+    private double _unit;
+
+    /// <summary>The update with only the rests of its large buffer values; null if it has none.</summary>
+    public static Split? Of(IUpdateSource update, IReadOnlyList<TensorShape> buffers, float valueMax)
+    {
+        var split = new Split(update, Math.ScaleB(1, Math.ILogB(valueMax)));
+        foreach (TensorShape buffer in buffers)
+        {
+            var values = new float[buffer.Length];
+            update.Read(buffer.Offset, values);
+            for (int i = 0; i < values.Length; i++)
+            {
+                if (Math.Abs(values[i]) > valueMax && Math.Truncate(values[i] / split.Unit) is > -UnitsMax and < UnitsMax and var units)
+                {
+                    split.Parts.Add((buffer.Offset + i, (long)units, (float)(values[i] - (units * split.Unit))));
+                }
+            }
+        }
+
+        return split.Parts.Count > 0 ? split : null;
+    }
+
+    /// <param name="weight">Negative to take an update out again.</param>
+    public void Add(Split split, long weight)
+    {
+        _unit = split.Unit;
+        foreach ((int index, long units, _) in split.Parts)
+        {
+            _units[index] = _units.GetValueOrDefault(index) + ((Int128)units * weight);
+        }
+    }
+
+    /// <summary>Completes a stretch of the ring's mean.</summary>
+    public void AddMeanTo(Span<double> mean, int offset, double divisor)
+    {
+        foreach ((int index, Int128 units) in _units)
+        {
+            if (index >= offset && index - offset < mean.Length)
+            {
+                mean[index - offset] += (double)units * _unit / divisor;
+            }
+        }
+    }
+
+    public void Clear() => _units.Clear();
+
+    public sealed class Split(IUpdateSource update, double unit) : IUpdateSource
+    {
+        public double Unit => unit;
+
+        public List<(int Index, long Units, float Remainder)> Parts { get; } = [];
+
+        public int Length => update.Length;
+
+        public void Read(int offset, Span<float> destination)
+        {
+            update.Read(offset, destination);
+            foreach ((int index, _, float rest) in Parts)
+            {
+                if (index >= offset && index - offset < destination.Length)
+                {
+                    destination[index - offset] = rest;
+                }
+            }
+        }
+    }
+}
