@@ -46,6 +46,11 @@ class SiteData:
         except TypeError:
             raise TypeError("task.batches() has no length, because the data given to fedactors.tasks have none") from None
 
+    def repeats_first_batch(self) -> bool:
+        """Whether there are several batches in a fixed order."""
+        is_fixed = isinstance(self.data, list) or _is_torch(getattr(self.data, "sampler", None), "SequentialSampler")
+        return is_fixed and (_length(self.data) or 0) > 1
+
     def one_pass(self, model: Any, batch_size: int, seed: int) -> Iterator[Any]:
         if self.data is None:
             raise ValueError("task.batches() needs data: pass them to fedactors.tasks(model, data=...), or set data.source")

@@ -20,6 +20,11 @@ def check_settings(
             where = "fedactors.settings" if name == "settings" else "sys.argv"
             warn_once(f"model.{name} has no effect: the script does not read {where}")
     if options["gradient_only"]:
+        if options["steps_max"] == 1 and passes and data.repeats_first_batch():
+            raise ShareableError(
+                "the run's strategy draws one batch for each step, and these data always begin with the same one. "
+                "Give the data loader shuffle=True"
+            )
         return
 
     def is_ignored(name: str) -> bool:

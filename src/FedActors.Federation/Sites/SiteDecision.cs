@@ -11,6 +11,9 @@ internal sealed record SiteDecision
 
     /// <summary>Why, as a clause about the site, without anything of its rows; null in a message of another kind.</summary>
     public string? Flaw { get; init; }
+
+    /// <summary>Sent alone, instead of a table's description, by a site whose script has its own data.</summary>
+    public bool? HasOwnData { get; init; }
 }
 
 /// <summary>Where a site stands on a run.</summary>

@@ -31,6 +31,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
         },
     };
 
+    /// <summary>Whether a script trains on data that the node does not describe.</summary>
+    public bool HasOwnData => options.Federation.Model.IsOfScript && Data is { Rows: null, Pictures: null };
+
     public DataSetRules Rules => options.Rules;
 
     /// <summary>What was read for the run; null if it was refused before.</summary>

@@ -42,6 +42,11 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     /// <param name="withSums">False if the site has declined to add up columns for this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
     {
+        if (part is { IsAccepted: true, Description: not null, HasOwnData: true })
+        {
+            return SendAsync(new SiteDecision { HasOwnData = true }, AgreementJson.Default.SiteDecision, cancellation);
+        }
+
         SiteTable? table = DescriptionOf(part, withSums);
         bool mayLeave = part.IsAccepted && (table is null || Record(Release(part, "columns", "names and types of columns, categories and classes") with
         {

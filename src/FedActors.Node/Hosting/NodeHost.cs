@@ -151,7 +151,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private void SayStart(NodeTask task, SiteKit kit)
     {
         _log.Say(LogLevel.Info, "started",
-            $"node {kit.Identity.Name} ({kit.Identity.Client}) of '{kit.Identity.Federation}': {task.Trainer.Examples} examples, {task.Shape.Dimension} parameters; seeds {string.Join(", ", _options.Seeds)}",
+            $"node {kit.Identity.Name} ({kit.Identity.Client}) of '{kit.Identity.Federation}': {(task.Processes?.ExamplesMax is null ? "" : "at most ")}{task.Trainer.Examples} examples, {task.Shape.Dimension} parameters; seeds {string.Join(", ", _options.Seeds)}",
             ("node", kit.Identity.Name), ("client", kit.Identity.Client?.Value), ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
     }
 

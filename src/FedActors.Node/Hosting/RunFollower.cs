@@ -158,7 +158,7 @@ internal sealed class RunFollower(
             SchemaFit.RequireClasses(table.Profile, SchemaFit.Require(table.Profile, said.Label!), said);
         }
 
-        if (!part.Rules.Metrics.Allows(SiteMetrics.Columns))
+        if (!part.HasOwnData && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
             _log.Say(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads its table by what the other sites agree on. Add columns, and column-sums for its part in means and deviations.");
         }
@@ -242,7 +242,7 @@ internal sealed class RunFollower(
     {
         FederationOptions own = node.Options.Federation;
         bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
-        bool isOfScript = own.Model.IsOfScript && (part.Data is { Rows: null, Pictures: null } || error.Data.Contains(typeof(TrainerProcesses)));
+        bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
         string flaw = isOfScript ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
             : LocalSchema.WhyMisfit(brief.Schema, part, error);
         if (!_hasServed && !hasInputs && !(isOfScript && own.Data.Source == DataSource.None) && node.Options.DataSets.Count == 0 && part.Description?.Data.IsEmpty != false && part.Approval is null)

@@ -56,14 +56,14 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     {
         ports.Gather();
         (IReadOnlyList<ReportedTable> sites, SchemaDraft? draft) = await GatherAsync();
-        if (draft is null ? !sites.Any(site => site.ReadsSchema) : draft.Schema.Picture is not null)
+        if (draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null)
         {
             run = TableTraining.WithoutTables(run);
         }
 
         if (draft is null)
         {
-            string[] silent = [.. sites.Where(site => site.ReadsSchema).Select(site => site.Site)];
+            string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
             log.Say(silent.Length > 0 ? LogLevel.Warning : LogLevel.Info, "columns", silent.Length > 0
                 ? $"{string.Join(", ", silent)}: the policy lets out no names of columns, so that tables are taken by position as data.declared describes them, each scaled by its own rows. A wrong order is not noticed. "
                     + "Add columns and column-sums to node.policy.metrics, or write data.schema into the run's file"
@@ -230,7 +230,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
             log.Say(LogLevel.Warning, "columns", note);
         }
 
-        string[] others = [.. sites.Where(site => !site.ReadsSchema).Select(site => site.Site)];
+        string[] others = [.. sites.Where(site => !site.HasTable).Select(site => site.Site)];
         if (others.Length > 0)
         {
             log.Say(LogLevel.Warning, "columns",

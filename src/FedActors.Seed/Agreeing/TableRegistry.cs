@@ -178,10 +178,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         {
             SiteTable? table;
             string? flaw;
+            bool hasOwnData;
             try
             {
-                flaw = JsonSerializer.Deserialize(said, AgreementJson.Default.SiteDecision)?.Flaw;
-                table = flaw is null ? JsonSerializer.Deserialize(said, AgreementJson.Default.SiteTable) : null;
+                SiteDecision? instead = JsonSerializer.Deserialize(said, AgreementJson.Default.SiteDecision);
+                (flaw, hasOwnData) = (instead?.Flaw, instead?.HasOwnData == true);
+                table = flaw is null && !hasOwnData ? JsonSerializer.Deserialize(said, AgreementJson.Default.SiteTable) : null;
             }
             catch (JsonException error)
             {
@@ -191,7 +193,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             lock (_gate)
             {
                 // What a run has begun with stands.
-                _told[client] = flaw is not null && !IsOpen && _told.TryGetValue(client, out ReportedTable? known) ? known : new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Flaw = flaw };
+                _told[client] = flaw is not null && !IsOpen && _told.TryGetValue(client, out ReportedTable? known) ? known : new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Flaw = flaw, HasOwnData = hasOwnData };
             }
 
             if (flaw is not null)
@@ -288,6 +290,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt, bool ReadsSchema)
 {
     public long SinceAt { get; init; }
+
+    /// <summary>Whether it asks for briefs although it has no table, as a script with its own data does.</summary>
+    public bool HasOwnData { get; init; }
+
+    public bool HasTable => ReadsSchema && !HasOwnData;
 
     /// <summary>Why its file does not fit, as it said before it ended; null where it takes part.</summary>
     public string? Flaw { get; init; }

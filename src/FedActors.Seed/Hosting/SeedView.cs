@@ -463,7 +463,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         Participation part = _participation.Of(client.Value);
         string state = session is null ? isUp ? "connected" : "away" : standing.StateOf(client, session.Incarnation);
         return new MemberRow(
-            client.Value, site.Site.Name, site.Incarnation.Value, state, session?.Examples ?? (isTold && part.Examples > 0 ? part.Examples : null), standing.TaskOf(client)?.ToString(), session?.Software, site.FirstSeen,
+            client.Value, site.Site.Name, site.Incarnation.Value, state, session?.Examples is { } examples and not UpdateNote.ExamplesOpen ? examples : (isTold && part.Examples > 0 ? part.Examples : null), standing.TaskOf(client)?.ToString(), session?.Software, site.FirstSeen,
             session?.ConnectedAt ?? Sessions?.LeftAt(client),
             isTold ? part.Asked : null, isTold ? part.Counted : null, Centres: session?.Centres ?? Sessions?.CentresOf(client)) { SilentSince = state == "suspected" ? session?.HeardAt : null };
     }
