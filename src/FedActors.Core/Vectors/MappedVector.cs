@@ -46,7 +46,7 @@ internal sealed unsafe partial class MappedVector : MemoryManager<float>
             Directory.CreateDirectory(directory);
 
             // Blocks are reserved now, because a write to a mapping cannot report a full disk.
-            using var file = new FileStream(Path.Combine(directory, $"{Guid.NewGuid():n}.mapped"), new FileStreamOptions
+            using var file = new FileStream(Path.Combine(directory, $"{Path.GetRandomFileName()}.mapped"), new FileStreamOptions
             {
                 Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Options = FileOptions.DeleteOnClose, PreallocationSize = bytes,
             });
