@@ -2,9 +2,8 @@
 
 import json
 
-import torch
-
 import fedactors
+import torch
 
 with open("model.json") as file:
     sizes = json.load(file)
