@@ -39,7 +39,8 @@ def load(model: Any, path: Any) -> Any:
         names = ", ".join(sorted(places)[:12]) + (f" and {len(places) - 12} more" if len(places) > 12 else "")
         raise ValueError(f"the model has {lacking[0].name}{lacking[0].shape}; {path} has no such tensor, but {names}")
     elif missing and not is_adapter and not roles.get("omits_base"):
-        warnings.warn(f"{path} has no {', '.join(entry.name for entry in missing[:5])}: the model keeps its own values", stacklevel=2)
+        names = ", ".join(entry.name for entry in missing[:5])
+        warnings.warn(f"{path} has no {names}: the model keeps its own values", stacklevel=2)
     for entry, name in found.items():
         places[name].fill(name, entry.value)
     return model

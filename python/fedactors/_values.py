@@ -31,7 +31,7 @@ TYPES = {
     "C64": "complex64",
 }
 _NAMES = {name: code for code, name in TYPES.items()}
-_TYPECODES = {"F32": "f", "F64": "d", "U8": "B", "I8": "b", "I16": "h", "U16": "H", "I32": "i", "U32": "I", "I64": "q", "U64": "Q"}
+_TYPECODES = dict(zip(["F32", "F64", "U8", "I8", "I16", "U16", "I32", "U32", "I64", "U64"], "fdBbhHiIqQ"))
 _EXACT_MAX = 1 << 24
 
 

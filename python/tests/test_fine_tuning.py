@@ -61,7 +61,8 @@ for task in fedactors.tasks(model, data=(x, y), test=(x, y)):
 
 def configure(settings: str) -> None:
     script = f"model {{ kind = python, script = train.py }}, trainer.python = {json.dumps(sys.executable)}"
-    Path("run.conf").write_text(f"{script}\ndata {{ source = none, centres = 2 }}, run {{ rounds = 2, deadline = 10 min }}\n{settings}")
+    run = "data { source = none, centres = 2 }, run { rounds = 2, deadline = 10 min }"
+    Path("run.conf").write_text(f"{script}\n{run}\n{settings}")
 
 
 @needs_program

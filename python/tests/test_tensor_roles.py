@@ -63,7 +63,8 @@ class TensorRolesTests(InFolder):
         self.assertEqual(travelling, {**parameters, "norm.running_mean": "buffer", "norm.running_var": "buffer"})
         self.assertEqual(described["parameters"][1]["aliases"], ["z.weight"])
         staying = {tensor["name"]: tensor["role"] for tensor in described["others"]}
-        self.assertEqual(staying, {"base.bias": "frozen", "base.weight": "frozen", "large": "kept", "mask": "kept", "order": "kept"})
+        kept = dict.fromkeys(["large", "mask", "order"], "kept")
+        self.assertEqual(staying, {"base.bias": "frozen", "base.weight": "frozen", **kept})
 
     def test_the_digest_of_a_base_is_that_of_its_float32_file_in_any_type_and_layout(self):
         model = network().bfloat16()

@@ -49,6 +49,7 @@ class ArrayModel(TensorSet):
     def answers(self, x: Any, y: Any) -> tuple[list[Any], list[Any]]:
         if self.predict is None:
             raise ValueError(
-                "nobody says how this model answers: give fedactors.tasks a function predict(x) that returns a row of probabilities, or of values, for each example"
+                "nobody says how this model answers: give fedactors.tasks a function predict(x) that "
+                "returns a row of probabilities, or of values, for each example"
             )
         return [_row(row) for row in self.predict(x)], [int(true) if isinstance(true, Integral) else _row(true) for true in y]

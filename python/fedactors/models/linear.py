@@ -21,7 +21,8 @@ class LinearModel:
         if hasattr(model, "predict_proba") or hasattr(model, "decision_function"):
             if not labels:
                 raise ValueError(
-                    "scikit-learn has no weights before it has seen every class: name those of all centres, fedactors.tasks(..., labels=[0, 1])"
+                    "scikit-learn has no weights before it has seen every class: "
+                    "name those of all centres, fedactors.tasks(..., labels=[0, 1])"
                 )
             model.classes_ = self.numpy.array(labels)
         self.labels = labels if hasattr(model, "classes_") else None
@@ -58,7 +59,8 @@ class LinearModel:
             found = self.numpy.shape(getattr(self.model, name))
             if math.prod(found) != math.prod(shape):
                 raise ShareableError(
-                    f"{name} has the shape {list(found)} after training, and had {shape}: fit forgets the classes that this centre lacks. Use a model with partial_fit"
+                    f"{name} has the shape {list(found)} after training, and had {shape}: "
+                    "fit forgets the classes that this centre lacks. Use a model with partial_fit"
                 )
         return (
             self.numpy.concatenate([self.numpy.reshape(getattr(self.model, name), -1) for name, _ in self._shapes])
