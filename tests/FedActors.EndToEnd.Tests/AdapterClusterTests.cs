@@ -1,9 +1,9 @@
 using Contracts.Postgres;
 using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
-using FedActors.Storage.Audit;
 using FedActors.Federation.Tests.Tasks;
 using FedActors.Storage;
+using FedActors.Storage.Audit;
 using Shared;
 
 namespace FedActors.EndToEnd.Tests;
@@ -28,7 +28,8 @@ public sealed class AdapterClusterTests
             """);
         File.WriteAllText(Path.Combine(directory, "hold"), "");
         HostProcess[] seeds = [cluster.SeedOf(1), cluster.SeedOf(2)];
-        own = [.. own, "trainer.examples-max=10", "node.policy.runs=[adapted]", "node.policy.encryption-required=true"];
+        const string Policy = "runs = [adapted], encryption-required = true, settings = [step.scale], arguments = [\"--scale\"]";
+        own = [.. own, "node.log.level=debug", $"node.policy={{ {Policy} }}"];
         Site strict = cluster.Node(Sites, [.. own, "node.policy.cohort-min=4"]);
         Assert.Contains("rule cohort-min", strict.Await("decision").Sentence, StringComparison.Ordinal);
         Site[] nodes = [.. Enumerable.Range(0, Sites).Select(site => cluster.Node(site, [.. own, "node.policy.metrics=[examples]"]))];
@@ -45,7 +46,7 @@ public sealed class AdapterClusterTests
         Assert.Equal((true, Rounds, Rounds * Sites), (report.IsSound, report.Rounds, report.Receipts));
         Assert.All(store.ReadEntries("adapted").Select(entry => entry.Open(store.Name)), record => Assert.Null(record.Metrics.Named));
         string file = Path.Combine(directory, "last.safetensors");
-        OperatorCommand.Run("model", "export", "--store", shape.Store, "--run", "adapted", "--to", file);
+        OperatorCommand.Run("model", "export", "--run", "adapted", "--to", file, "--kit", cluster.Operator());
         ModelVector model = SafetensorsReader.ReadModel(File.ReadAllBytes(file), file);
         Assert.All(model.Shape.Tensors, tensor => Assert.Equal(AdaptedApps.Expected(tensor.Name, Sites, Rounds), model[tensor][0], 1e-3));
     }
