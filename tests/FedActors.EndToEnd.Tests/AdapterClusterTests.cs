@@ -28,7 +28,7 @@ public sealed class AdapterClusterTests
             """);
         File.WriteAllText(Path.Combine(directory, "hold"), "");
         HostProcess[] seeds = [cluster.SeedOf(1), cluster.SeedOf(2)];
-        const string Policy = "runs = [adapted], encryption-required = true, settings = [step.scale], arguments = [\"--scale\"]";
+        const string Policy = """runs = [adapted], cell-min = 1, encryption-required = true, settings = ["*"], arguments = ["--scale"]""";
         own = [.. own, "node.log.level=debug", $"node.policy={{ {Policy} }}"];
         Site strict = cluster.Node(Sites, [.. own, "node.policy.cohort-min=4"]);
         Assert.Contains("rule cohort-min", strict.Await("decision").Sentence, StringComparison.Ordinal);
