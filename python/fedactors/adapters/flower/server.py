@@ -144,9 +144,9 @@ def tell_differences(plan: Plan) -> None:
             not_carried_over(f"the server's clipping and noise of {name}", "No noise is added unless privacy.mechanism is set")
         elif owner.__name__ != "FedAvg" or not owner.__module__.startswith("flwr."):
             nearest = f"; the nearest is {_INSTEAD[owner.__name__]}" if owner.__name__ in _INSTEAD else ""
-            not_carried_over(f"the aggregation of the server strategy {name}", f"The run's strategy aggregates{nearest}")
-    if any(fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit")):
-        not_carried_over("the strategy's sampling of clients", "run.cohort sets how many sites train in a round")
+            not_carried_over(f"the aggregation of the server strategy {name}", f"strategy.name decides instead{nearest}")
+    if any(0 < fraction < 1 for fraction in plan.values("fraction_train", "fraction_fit", "fraction_evaluate")):
+        not_carried_over("the strategy's sampling of clients", "run.cohort sets how many sites take part in a round")
     if plan.arguments.get("evaluate_fn") or plan.values("evaluate_fn"):
         not_carried_over("the server's evaluate_fn", "Models are evaluated at the sites, by the client's evaluate function")
     functions = plan.values(

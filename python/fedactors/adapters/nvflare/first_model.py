@@ -79,6 +79,9 @@ def _read(path: str) -> Any:
 
 def _params(model: Any, setting: str) -> dict[str, Any]:
     if hasattr(model, "layers") and hasattr(model, "get_weights"):
+        # NVFlare builds a Keras model from this attribute.
+        if not model.built and hasattr(model, "_input_shape"):
+            model.build(model._input_shape)
         params = {layer.name: layer.get_weights() for layer in model.layers}
         # Keras numbers layers through the whole process; the script's model must get the same names.
         importlib.import_module("keras").backend.clear_session()

@@ -51,7 +51,7 @@ class Script:
             exec(compile(ast.Module(imports, []), path, "exec"), {"__name__": "__main__"})
         except ImportError as error:
             if (error.name or "").startswith("nvflare") and sys.modules["nvflare"].__spec__.origin is None:  # type: ignore[union-attr]
-                error.name = f"nvflare for {error.name}"
+                error.name = f"nvflare, for {error.name}"
                 raise AdapterError(missing_module(error)) from None
             raise
         with watching_state_dicts() as layouts:
