@@ -168,5 +168,8 @@ def _length(batches: TestBatches) -> int:
 def _place(error: Exception) -> str:
     """The last line of the script's own code that an exception has passed."""
     frames = traceback.extract_tb(error.__traceback__)[1:]
+    if frames and frames[0].filename.startswith(os.path.dirname(__file__)):
+        # An adapter has called the client, whose files are in the working directory.
+        frames = [frame for frame in frames if frame.filename.startswith(os.getcwd() + os.sep)]
     own = [frame for frame in frames if frame.filename == frames[0].filename]
     return f" in {os.path.basename(own[-1].filename)}, line {own[-1].lineno}" if own else ""
