@@ -18,7 +18,8 @@ public sealed class TensorRoleClusterTests
         import array, fedactors
         class Model(dict):
             buffers = {"mean"}
-        model = Model(base=array.array("f", [5]), mean=array.array("f", [0]), order=array.array("q", [3]), w=array.array("f", [0]))
+        model = Model(
+            base=array.array("f", [5]), mean=array.array("f", [0]), order=array.array("q", [3]), w=array.array("f", [0]))
         for task in fedactors.tasks(model, data=([[0.0]], [0])):
             model["mean"][0] += 1
             model["w"][0] += model["order"][0]
@@ -31,14 +32,17 @@ public sealed class TensorRoleClusterTests
         ScriptClusterTests.RequirePython();
         using var cluster = new Cluster($"{Run}\n{Trained}");
         string directory = Path.GetDirectoryName(cluster.RunFile)!, configuration = Path.Combine(directory, "first.conf");
-        File.WriteAllText(configuration, $"{Trained}, model.kind = python, {string.Join(", ", Settings(directory, "same", Script))}");
+        File.WriteAllText(
+            configuration, $"{Trained}, model.kind = python, {string.Join(", ", Settings(directory, "same", Script))}");
         OperatorCommand.Run("model", "first", configuration, "--to", Path.Combine(directory, "first.safetensors"));
         Site seed = cluster.Seed();
 
         Site otherBase = cluster.Node(0, Settings(directory, "base", Script.Replace("[5]", "[6]", StringComparison.Ordinal)));
         Site otherOrder = cluster.Node(1, Settings(directory, "order", Script.Replace("[3]", "[4]", StringComparison.Ordinal)));
-        otherBase.Await("not-connected", line => $"{line}".Contains("the tensors of the frozen base (base) differ", StringComparison.Ordinal));
-        otherOrder.Await("not-connected", line => $"{line}".Contains("constant buffers (order) differ", StringComparison.Ordinal));
+        otherBase.Await("not-connected", line =>
+            $"{line}".Contains("the tensors of the frozen base (base) differ", StringComparison.Ordinal));
+        otherOrder.Await("not-connected", line =>
+            $"{line}".Contains("constant buffers (order) differ", StringComparison.Ordinal));
         cluster.Node(2, Settings(directory, "same", Script));
         seed.Until("run-ended");
 

@@ -5,25 +5,28 @@ internal static class PeftExport
 {
     /// <param name="source">Where the model is from, for messages.</param>
     /// <returns>The file with the adapter's tensors.</returns>
-    /// <exception cref="MalformedInputException">The model has no adapter, or the adapter alone is not what was trained.</exception>
+    /// <exception cref="MalformedInputException">There is no adapter, or the run trained more than it.</exception>
     public static string Write(WeightsFile model, string directory, string source)
     {
         if (model.Roles is not { Adapter: { } adapter } roles)
         {
-            throw new MalformedInputException(source, "it records no peft adapter. Give fedactors.tasks a peft model with one active "
-                + "adapter, and write a cluster's first model by \"fedactors model first\". For a model that is trained already, or "
-                + "for prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
+            throw new MalformedInputException(
+                source, "it records no peft adapter. Give fedactors.tasks a peft model with one active "
+                + "adapter, and write a cluster's first model by \"fedactors model first\". For a model that is trained "
+                + "already, or for prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
         }
 
         if (adapter.Lacks.Except(roles.Buffers).ToArray() is [_, ..] trained)
         {
-            throw new MalformedInputException(source, $"the run also trained {TensorPatterns.Some(trained, 3)}, which the adapter does not "
-                + "hold. Name their modules in the adapter's modules_to_save, or export the whole model with --format safetensors.");
+            throw new MalformedInputException(source, $"the run also trained {TensorPatterns.Some(trained, 3)}, which the "
+                + "adapter does not hold. Name their modules in the adapter's modules_to_save, "
+                + "or export the whole model with --format safetensors.");
         }
 
         if (adapter.Lacks is [_, ..] buffers)
         {
-            Console.Error.WriteLine(Screen.Printable($"fedactors: the adapter does not hold the buffers {TensorPatterns.Some(buffers, 3)}. "
+            Console.Error.WriteLine(
+                Screen.Printable($"fedactors: the adapter does not hold the buffers {TensorPatterns.Some(buffers, 3)}. "
                 + "If training changes them, name their modules in the adapter's modules_to_save."));
         }
 
@@ -32,7 +35,8 @@ internal static class PeftExport
             ?? throw new MalformedInputException(source, $"it lacks the adapter's tensor {pair.Key}. Export the model again."))];
         string file = Path.Combine(Directory.CreateDirectory(directory).FullName, "adapter_model.safetensors");
         new TensorFile(tensors, new Dictionary<string, string> { ["format"] = "pt" }).Save(file);
-        DurableFile.Replace(Path.Combine(directory, "adapter_config.json"), stream => stream.Write(Encoding.UTF8.GetBytes(adapter.Config)), isDurable: false);
+        DurableFile.Replace(Path.Combine(directory, "adapter_config.json"), stream =>
+            stream.Write(Encoding.UTF8.GetBytes(adapter.Config)), isDurable: false);
         return file;
     }
 }

@@ -3,7 +3,9 @@ namespace FedActors.Core.Aggregation;
 /// <summary>The server's step for buffers: the mean of the sites' values, whatever the strategy does with parameters.</summary>
 internal static class BufferStep
 {
-    /// <summary>Writes the next values of the buffers within a stretch of the model, over those that the strategy wrote.</summary>
+    /// <summary>
+    /// Writes the next values of the buffers within a stretch of the model, over those that the strategy wrote.
+    /// </summary>
     /// <param name="offset">Where the stretch begins in the model.</param>
     /// <param name="scale">What makes a mean of <paramref name="aggregate"/>.</param>
     public static void Apply(
@@ -24,7 +26,9 @@ internal static class BufferStep
         }
     }
 
-    /// <summary>Noise, rounding or stale updates can make a variance negative, and every answer NaN. It then keeps its value.</summary>
+    /// <summary>
+    /// Noise, rounding or stale updates can make a variance negative, and every answer NaN. It then keeps its value.
+    /// </summary>
     public static void KeepValid(TensorShape buffer, ReadOnlySpan<float> current, Span<float> next)
     {
         if (buffer.Name.EndsWith(ModelShape.RunningVariance, StringComparison.Ordinal))

@@ -20,7 +20,9 @@ internal sealed record StoredTensor(SafetensorsTensor Form, Action<LargeVectors.
     });
 }
 
-/// <summary>A safetensors file put together from tensors of vectors and of other files, none of which is copied in memory.</summary>
+/// <summary>
+/// A safetensors file put together from tensors of vectors and of other files, none of which is copied in memory.
+/// </summary>
 internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnlyDictionary<string, string>? Notes = null)
 {
     public long Length => SafetensorsWriter.Head([.. Tensors.Select(tensor => tensor.Form)], Notes).Length
@@ -61,7 +63,9 @@ internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnly
     /// <summary>Writes the file completely or not at all.</summary>
     public void Save(string path) => DurableFile.Replace(path, stream => Write(stream.Write), isDurable: false);
 
-    /// <summary>SHA-256 of the file. Without notes it is the <see cref="ModelFile.Digest"/> of a model with these tensors.</summary>
+    /// <summary>
+    /// SHA-256 of the file. Without notes it is the <see cref="ModelFile.Digest"/> of a model with these tensors.
+    /// </summary>
     public Sha256Digest Digest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -25,27 +25,32 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
                 processes.Arrange(part.Shape, new Part([.. part.Shape.Tensors.Select(tensor => tensor.Name)]), whole);
             }
 
-            return new ProcessModel(part?.First() ?? whole, part, part?.Rest(roles) ?? (roles.IsPlain ? null : new ModelRest(() => [], roles)));
+            return new ProcessModel(part?.First() ?? whole, part, part?.Rest(roles)
+                ?? (roles.IsPlain ? null : new ModelRest(() => [], roles)));
         }
 
         ModelShape shape = VectorOf(tensors, model.Trained);
-        shape = model.Layout is { } layout && CanFollow(tensors, layout, model.Trained) ? ShapeOf(tensors, layout.Tensors.Select(tensor => tensor.Name)) : shape;
+        shape = model.Layout is { } layout && CanFollow(tensors, layout, model.Trained)
+            ? ShapeOf(tensors, layout.Tensors.Select(tensor => tensor.Name)) : shape;
         Tensor[] rest = [.. tensors.All.Except(shape.Tensors.Select(tensor => tensors.Find(tensor.Name)!))];
 
         // A node does not identify the file, and needs it only for the tensors that do not travel.
         bool isStart = model.From?.Digest is not null;
-        WeightsFile? file = model.From is { } from && (isStart || model.Trained.Count > 0 || (rest.Length > 0 && File.Exists(from.Path)))
+        WeightsFile? file = model.From is { } from
+            && (isStart || model.Trained.Count > 0 || (rest.Length > 0 && File.Exists(from.Path)))
             ? from.OpenUnchanged() : null;
         Dictionary<Tensor, StoredTensor> given = file is null ? [] : Given(file, rest);
         if (rest.Length > 0 || !shape.Equals(tensors.Shape) || model.Trained.Count > 0)
         {
-            var part = new Part([.. shape.Tensors.Select(tensor => tensor.Name)]) { File = file?.Path, Unfreezes = model.Trained.Count > 0 };
+            var part = new Part(
+                [.. shape.Tensors.Select(tensor => tensor.Name)]) { File = file?.Path, Unfreezes = model.Trained.Count > 0 };
             drawn = processes.Arrange(shape, part);
         }
 
         if (isStart && file!.Roles is { OmitsBase: true, FrozenDigest: var wanted } && wanted != tensors.Arranged?.FrozenDigest)
         {
-            throw new MalformedInputException(file.Path, $"it was trained on another frozen base: {tensors.Describe(isFrozen: true)} "
+            throw new MalformedInputException(
+                file.Path, $"it was trained on another frozen base: {tensors.Describe(isFrozen: true)} "
                 + "differ in this script. Load the same base weights in the same type, and train the same tensors.");
         }
 
@@ -54,12 +59,13 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     }
 
     /// <summary>
-    /// Whether a trainer can serve a run whose vector is not its own. A seed whose first model has no roles sends frozen tensors too,
-    /// and may know a tensor by another of its names.
+    /// Whether a trainer can serve a run whose vector is not its own. A seed whose first model has no roles sends frozen
+    /// tensors too, and may know a tensor by another of its names.
     /// </summary>
     public static bool CanFollow(TrainerTensors tensors, ModelShape run, IReadOnlyList<string> patterns)
     {
-        HashSet<Tensor?> sent = [.. run.Tensors.Select(tensor => tensors.Find(tensor.Name) is { } found && found.Shape.SequenceEqual(tensor.Dimensions) ? found : null)];
+        HashSet<Tensor?> sent = [.. run.Tensors.Select(tensor =>
+            tensors.Find(tensor.Name) is { } found && found.Shape.SequenceEqual(tensor.Dimensions) ? found : null)];
         IEnumerable<Tensor?> trained = VectorOf(tensors, patterns).Tensors.Select(tensor => tensors.Find(tensor.Name));
         return !sent.Contains(null) && (patterns.Count > 0 ? sent.SetEquals(trained) : sent.IsSupersetOf(trained));
     }
@@ -67,27 +73,36 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
     /// <summary>The vector that the site's own settings choose.</summary>
     private static ModelShape VectorOf(TrainerTensors tensors, IReadOnlyList<string> patterns)
     {
-        Tensor[] floats = [.. tensors.All.Where(tensor => tensor.Role != Tensor.Kept).OrderBy(tensor => tensor.Name, StringComparer.Ordinal)];
-        Tensor[] chosen = [.. floats.Where(tensor => patterns.Count == 0 ? tensor.Role != Tensor.Frozen : TensorPatterns.FitAny(patterns, tensor.Names))];
+        Tensor[] floats =
+            [.. tensors.All.Where(tensor => tensor.Role != Tensor.Kept).OrderBy(tensor => tensor.Name, StringComparer.Ordinal)];
+        Tensor[] chosen = [.. floats.Where(tensor => patterns.Count == 0
+            ? tensor.Role != Tensor.Frozen : TensorPatterns.FitAny(patterns, tensor.Names))];
         string? flaw = TensorPatterns.FlawOf(patterns, [.. floats.SelectMany(tensor => tensor.Names)])
             ?? (chosen.Any(tensor => tensor.Role != Tensor.Buffer) ? null
                 : patterns.Count == 0 ? "the model has no parameters to train. Set requires_grad for some, or name them here"
-                : $"training.parameters names nothing that can be trained: {string.Join(", ", chosen.Select(tensor => tensor.Name))}");
-        return flaw is null ? ShapeOf(tensors, chosen.Select(tensor => tensor.Name)) : throw new MalformedInputException("training.parameters", $"{flaw}.");
+                : "training.parameters names nothing that can be trained: "
+                    + string.Join(", ", chosen.Select(tensor => tensor.Name)));
+        return flaw is null ? ShapeOf(tensors, chosen.Select(tensor => tensor.Name))
+            : throw new MalformedInputException("training.parameters", $"{flaw}.");
     }
 
     private static ModelShape ShapeOf(TrainerTensors tensors, IEnumerable<string> names) =>
-        ModelShape.Of([.. names.Select(name => (name, tensors.Find(name)!.Shape.ToArray()))]).WithBuffers(name => tensors.Find(name)!.Role == Tensor.Buffer);
+        ModelShape.Of([.. names.Select(name => (name, tensors.Find(name)!.Shape.ToArray()))]).WithBuffers(name =>
+            tensors.Find(name)!.Role == Tensor.Buffer);
 
-    /// <summary>The frozen tensors that a file gives. It has all of them, or it is an adapter and the script loads the base.</summary>
+    /// <summary>
+    /// The frozen tensors that a file gives. It has all of them, or it is an adapter and the script loads the base.
+    /// </summary>
     private static Dictionary<Tensor, StoredTensor> Given(WeightsFile file, Tensor[] rest)
     {
-        (Tensor Own, StoredTensor? There)[] frozen = [.. rest.Select(tensor => (Own: tensor, There: file.Find(tensor.Names, tensor.Shape)))
+        (Tensor Own, StoredTensor? There)[] frozen =
+            [.. rest.Select(tensor => (Own: tensor, There: file.Find(tensor.Names, tensor.Shape)))
             .Where(pair => pair.Own.Role != Tensor.Kept)];
         return file.Roles is not { OmitsBase: true } && frozen.Any(pair => pair is { There: not null, Own.AdapterName: null })
             && frozen.FirstOrDefault(pair => pair.There is null).Own is { } missing
             ? throw file.Lacks(missing.Name, missing.Shape)
-            : frozen.Where(pair => pair.There is { IsFloat: true }).ToDictionary(pair => pair.Own, pair => pair.There!.Named(pair.Own.Name));
+            : frozen.Where(pair => pair.There is { IsFloat: true }).ToDictionary(pair => pair.Own, pair =>
+                pair.There!.Named(pair.Own.Name));
     }
 
     private static ModelRest? RestOf(TrainerProcesses processes, WeightsFile? file, Dictionary<Tensor, StoredTensor> given)
@@ -96,25 +111,31 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         Tensor[] rest = [.. tensors.Rest], held = [.. rest.Except(given.Keys)];
         bool omitsBase = held.Sum(tensor => tensor.Values) > FiledValuesMax;
         bool omitsKept = held.Where(tensor => tensor.Role == Tensor.Kept).Sum(tensor => tensor.Values) > FiledValuesMax;
-        string[] saved = [.. held.Where(tensor => tensor.Role == Tensor.Kept ? !omitsKept : !omitsBase || tensor.AdapterName is not null).Select(tensor => tensor.Name)];
+        string[] saved = [.. held.Where(tensor => tensor.Role == Tensor.Kept
+            ? !omitsKept : !omitsBase || tensor.AdapterName is not null).Select(tensor => tensor.Name)];
         string[] Named(string role) => [.. tensors.All.Where(tensor => tensor.Role == role).Select(tensor => tensor.Name)];
         var roles = new TensorRoles
         {
             Buffers = Named(Tensor.Buffer),
-            Frozen = omitsBase ? [.. saved.Except(Named(Tensor.Kept)), .. given.Keys.Select(tensor => tensor.Name)] : Named(Tensor.Frozen),
+            Frozen = omitsBase
+                ? [.. saved.Except(Named(Tensor.Kept)), .. given.Keys.Select(tensor => tensor.Name)] : Named(Tensor.Frozen),
             Kept = Named(Tensor.Kept),
-            Tied = [.. tensors.All.Where(tensor => tensor.Aliases is [_, ..]).Select(tensor => (string[])[tensor.Name, .. tensor.Aliases!])],
+            Tied = [.. tensors.All.Where(tensor => tensor.Aliases is [_, ..]).Select(tensor =>
+                (string[])[tensor.Name, .. tensor.Aliases!])],
             OmitsBase = omitsBase,
             FrozenDigest = omitsBase ? tensors.Arranged!.FrozenDigest : null,
             KeptDigest = tensors.Arranged?.KeptDigest,
             Adapter = processes.Ready.Adapter is not { } config ? null : new PeftAdapter(
                 config,
-                tensors.All.Where(tensor => tensor.AdapterName is not null).ToDictionary(tensor => tensor.Name, tensor => tensor.AdapterName!),
+                tensors.All.Where(tensor => tensor.AdapterName is not null).ToDictionary(tensor => tensor.Name, tensor =>
+                    tensor.AdapterName!),
                 [.. tensors.All.Except(rest).Where(tensor => tensor.AdapterName is null).Select(tensor => tensor.Name)]),
         };
         bool isGiven = given.Count > 0 && held.All(tensor => tensor.Role == Tensor.Kept);
-        Lazy<Sha256Digest?> filed = new(() => isGiven ? file!.FrozenDigest(tensors.Shape.Tensors.SelectMany(tensor => tensors.Find(tensor.Name)!.Names)) : null);
-        return rest.Length == 0 && roles.IsPlain ? null : new ModelRest(() => [.. given.Values, .. Saved(processes, saved)], roles)
+        Lazy<Sha256Digest?> filed = new(() => isGiven
+            ? file!.FrozenDigest(tensors.Shape.Tensors.SelectMany(tensor => tensors.Find(tensor.Name)!.Names)) : null);
+        return rest.Length == 0 && roles.IsPlain
+            ? null : new ModelRest(() => [.. given.Values, .. Saved(processes, saved)], roles)
         {
             FrozenDigests = Digests(),
         };
@@ -129,7 +150,9 @@ internal sealed record ProcessModel(ModelVector First, ModelPart? Part, ModelRes
         }
     }
 
-    /// <summary>Has the trainer write tensors to a temporary file, which has no name afterwards and ends with its last reader.</summary>
+    /// <summary>
+    /// Has the trainer write tensors to a temporary file, which has no name afterwards and ends with its last reader.
+    /// </summary>
     private static IReadOnlyList<StoredTensor> Saved(TrainerProcesses processes, string[] names)
     {
         if (names.Length == 0)

@@ -1,12 +1,16 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>What a model has beside the tensors that travel. Files hold both, so that they give the model that was measured.</summary>
+/// <summary>
+/// What a model has beside the tensors that travel. Files hold both, so that they give the model that was measured.
+/// </summary>
 /// <param name="tensors">The tensors that do not travel; asked for once, when they are first needed.</param>
 internal sealed class ModelRest(Func<IReadOnlyList<StoredTensor>> tensors, TensorRoles? roles = null)
 {
     private readonly Lazy<IReadOnlyList<StoredTensor>> _tensors = new(tensors, LazyThreadSafetyMode.PublicationOnly);
 
-    /// <summary>The digests by which the floating-point tensors may be known: a file may name them otherwise than a trainer.</summary>
+    /// <summary>
+    /// The digests by which the floating-point tensors may be known: a file may name them otherwise than a trainer.
+    /// </summary>
     public IEnumerable<Sha256Digest> FrozenDigests { get; init; } = [];
 
     /// <summary>Null if all floating-point tensors travel.</summary>

@@ -1,6 +1,8 @@
 namespace FedActors.Learning.Models;
 
-/// <summary>The note of a model file that says which tensors are not plain parameters. Seeds know a site's model only from it.</summary>
+/// <summary>
+/// The note of a model file that says which tensors are not plain parameters. Seeds know a site's model only from it.
+/// </summary>
 internal sealed record TensorRoles
 {
     private const string Note = "fedactors.tensors";
@@ -17,7 +19,9 @@ internal sealed record TensorRoles
     /// <summary>The names of each tensor that has several.</summary>
     public IReadOnlyList<IReadOnlyList<string>> Tied { get; set; } = [];
 
-    /// <summary>Whether the frozen base is too large to be in the file, so that only <see cref="FrozenDigest"/> stands for it.</summary>
+    /// <summary>
+    /// Whether the frozen base is too large to be in the file, so that only <see cref="FrozenDigest"/> stands for it.
+    /// </summary>
     public bool OmitsBase { get; set; }
 
     public string? FrozenDigest { get; set; }
@@ -27,7 +31,9 @@ internal sealed record TensorRoles
     /// <summary>Null unless the model has a peft adapter.</summary>
     public PeftAdapter? Adapter { get; set; }
 
-    /// <summary>Whether the names say it all, so that the file needs no note and earlier releases give it the same digest.</summary>
+    /// <summary>
+    /// Whether the names say it all, so that the file needs no note and earlier releases give it the same digest.
+    /// </summary>
     [JsonIgnore]
     public bool IsPlain => this is { Frozen: [], Kept: [], Tied: [], OmitsBase: false, KeptDigest: null, Adapter: null }
         && Buffers.All(ModelShape.IsRunningStatistic);
@@ -38,8 +44,10 @@ internal sealed record TensorRoles
     {
         try
         {
-            TensorRoles? roles = notes?.GetValueOrDefault(Note) is { } json ? JsonSerializer.Deserialize(json, RolesJson.Default.TensorRoles) : null;
-            return roles is null || (new[] { roles.FrozenDigest, roles.KeptDigest }.All(IsDigest) && roles.Tied.All(names => names is [_, ..]))
+            TensorRoles? roles = notes?.GetValueOrDefault(Note) is { } json
+                ? JsonSerializer.Deserialize(json, RolesJson.Default.TensorRoles) : null;
+            return roles is null
+                || (new[] { roles.FrozenDigest, roles.KeptDigest }.All(IsDigest) && roles.Tied.All(names => names is [_, ..]))
                 ? roles : throw new JsonException("a digest or a list of names is malformed.");
         }
         catch (JsonException error)
@@ -57,7 +65,8 @@ internal sealed record TensorRoles
     public static bool IsNote(string name) => name == Note;
 
     public IReadOnlyDictionary<string, string> AddTo(IReadOnlyDictionary<string, string> notes) =>
-        IsPlain ? notes : new Dictionary<string, string>(notes) { [Note] = JsonSerializer.Serialize(this, RolesJson.Default.TensorRoles) };
+        IsPlain ? notes
+            : new Dictionary<string, string>(notes) { [Note] = JsonSerializer.Serialize(this, RolesJson.Default.TensorRoles) };
 
     public IReadOnlyList<string> NamesOf(string name) => Tied.FirstOrDefault(names => names.Contains(name)) ?? [name];
 }

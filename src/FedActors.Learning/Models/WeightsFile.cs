@@ -2,7 +2,9 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Learning.Models;
 
-/// <summary>A file that a run starts from: one of this release, of an earlier one, or of Hugging Face. It is never held in memory.</summary>
+/// <summary>
+/// A file that a run starts from: one of this release, of an earlier one, or of Hugging Face. It is never held in memory.
+/// </summary>
 internal sealed class WeightsFile
 {
     private readonly Dictionary<string, StoredTensor> _named;
@@ -34,7 +36,8 @@ internal sealed class WeightsFile
     /// <summary>The tensor that has one of these names; null if there is none.</summary>
     /// <exception cref="MalformedInputException">It has other dimensions.</exception>
     public StoredTensor? Find(IEnumerable<string> names, IReadOnlyList<int> dimensions) =>
-        names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null) is not { } found ? null
+        names.SelectMany(NamesOf).Select(_named.GetValueOrDefault).FirstOrDefault(tensor => tensor is not null) is not { } found
+            ? null
         : found.Dimensions.SequenceEqual(dimensions) ? found
         : throw Misfit(names.First(), dimensions, $"{found.Name}[{string.Join(", ", found.Form.Shape)}]");
 
@@ -46,7 +49,8 @@ internal sealed class WeightsFile
         var model = new ModelVector(shape, LargeVectors.AllocateUninitialized(shape.Dimension));
         foreach (TensorShape wanted in shape.Tensors)
         {
-            StoredTensor found = Find(namesOf?.Invoke(wanted.Name) ?? [wanted.Name], wanted.Dimensions) ?? throw Lacks(wanted.Name, wanted.Dimensions);
+            StoredTensor found = Find(namesOf?.Invoke(wanted.Name) ?? [wanted.Name], wanted.Dimensions)
+                ?? throw Lacks(wanted.Name, wanted.Dimensions);
             (found.IsFloat ? found : throw Misfit(wanted.Name, wanted.Dimensions, $"it as {found.Form.Dtype.Text()}"))
                 .CopyTo(model.Memory.Slice(wanted.Offset, wanted.Length));
         }
@@ -65,10 +69,12 @@ internal sealed class WeightsFile
         }
 
         StoredTensor[] usual = [.. Floats.Where(tensor => Roles?.Frozen.Contains(tensor.Name) != true)];
-        StoredTensor[] chosen = patterns.Count == 0 ? usual : [.. Floats.Where(tensor => TensorPatterns.FitAny(patterns, NamesOf(tensor.Name)))];
+        StoredTensor[] chosen = patterns.Count == 0
+            ? usual : [.. Floats.Where(tensor => TensorPatterns.FitAny(patterns, NamesOf(tensor.Name)))];
         if (chosen.Length == 0 || (Roles is { OmitsBase: true } && !chosen.SequenceEqual(usual)))
         {
-            throw new MalformedInputException(Path, $"{(chosen.Length == 0 ? "it has no tensor to train" : "it was written for other trained tensors")}. "
+            throw new MalformedInputException(
+                Path, $"{(chosen.Length == 0 ? "it has no tensor to train" : "it was written for other trained tensors")}. "
                 + "Write it by \"fedactors model first\" with the run's training.parameters.");
         }
 

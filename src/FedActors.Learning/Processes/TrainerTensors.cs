@@ -12,7 +12,8 @@ internal sealed class TrainerTensors
     /// <exception cref="TrainerException">There is no such model.</exception>
     public TrainerTensors(Ready ready)
     {
-        (All, Shape, HoldsRest) = ([.. ready.Parameters, .. ready.Others ?? []], ModelDescription.ShapeOf(ready), ready.Others is not null);
+        (All, Shape, HoldsRest) =
+            ([.. ready.Parameters, .. ready.Others ?? []], ModelDescription.ShapeOf(ready), ready.Others is not null);
         foreach (Tensor tensor in All)
         {
             foreach (string name in tensor.Names)
@@ -27,10 +28,14 @@ internal sealed class TrainerTensors
     /// <summary>The run's vector.</summary>
     public ModelShape Shape { get; private set; }
 
-    /// <summary>Whether the trainer itself holds the tensors that do not travel, and can put any of its tensors in the vector.</summary>
+    /// <summary>
+    /// Whether the trainer itself holds the tensors that do not travel, and can put any of its tensors in the vector.
+    /// </summary>
     public bool HoldsRest { get; }
 
-    /// <summary>What the first process answered when the vector was chosen; null if it is the one that the trainer proposed.</summary>
+    /// <summary>
+    /// What the first process answered when the vector was chosen; null if it is the one that the trainer proposed.
+    /// </summary>
     public Taken? Arranged { get; private set; }
 
     /// <summary>The tensors that do not travel.</summary>
@@ -53,20 +58,28 @@ internal sealed class TrainerTensors
     /// <exception cref="TrainerException">It has another base.</exception>
     public void Prepare(TrainerProcess process)
     {
-        if (_arrange?.Invoke(process).Text is { } taken && (taken.FrozenDigest, taken.KeptDigest) != (Arranged!.FrozenDigest, Arranged.KeptDigest))
+        if (_arrange?.Invoke(process).Text is { } taken
+            && (taken.FrozenDigest, taken.KeptDigest) != (Arranged!.FrozenDigest, Arranged.KeptDigest))
         {
             bool isFrozen = taken.FrozenDigest != Arranged.FrozenDigest;
-            string flaw = $"{Describe(isFrozen)} differ between two starts of the script, so the sites would train different models. "
+            string flaw =
+                $"{Describe(isFrozen)} differ between two starts of the script, so the sites would train different models. "
                 + "Load them from one file, or draw them with a fixed random seed";
             throw new TrainerException(flaw, isOver: true, told: flaw);
         }
     }
 
     /// <summary>Names the frozen or the kept tensors for a message.</summary>
-    public string Describe(bool isFrozen) => (isFrozen ? "the tensors of the frozen base" : "the integer or constant buffers")
-        + $" ({TensorPatterns.Some([.. Rest.Where(tensor => tensor.Role == Tensor.Kept != isFrozen).Select(tensor => tensor.Name)], 3)})";
+    public string Describe(bool isFrozen)
+    {
+        string[] names = [.. Rest.Where(tensor => (tensor.Role != Tensor.Kept) == isFrozen).Select(tensor => tensor.Name)];
+        string what = isFrozen ? "the tensors of the frozen base" : "the integer or constant buffers";
+        return $"{what} ({TensorPatterns.Some(names, 3)})";
+    }
 
-    /// <summary>Turns a trainer's answer into an update: the change of each tensor, or the gradient with its weight decay.</summary>
+    /// <summary>
+    /// Turns a trainer's answer into an update: the change of each tensor, or the gradient with its weight decay.
+    /// </summary>
     /// <param name="answer">The trained model. For a gradient, the gradients of parameters and the values of buffers.</param>
     /// <returns>The first tensor whose update is not finite; null if all are.</returns>
     public string? MakeUpdate(TrainingTask task, Trained trained, ReadOnlySpan<float> model, Span<float> answer)
@@ -100,7 +113,9 @@ internal sealed class TrainerTensors
         return null;
     }
 
-    /// <summary>A trainer that holds a tensor in 16 bits began at the rounded model. The rounding is no part of its update.</summary>
+    /// <summary>
+    /// A trainer that holds a tensor in 16 bits began at the rounded model. The rounding is no part of its update.
+    /// </summary>
     private static void Subtract(Span<float> values, ReadOnlySpan<float> model, string? type)
     {
         if (SafetensorsDtypes.Find(type ?? "") is not ({ } dtype and (SafetensorsDtype.F16 or SafetensorsDtype.BF16)))
@@ -112,7 +127,8 @@ internal sealed class TrainerTensors
         var buffer = new float[Math.Min(values.Length, 1 << 14)];
         for (int at = 0; at < values.Length; at += buffer.Length)
         {
-            Span<float> start = buffer.AsSpan(0, Math.Min(buffer.Length, values.Length - at)), piece = values.Slice(at, start.Length);
+            Span<float> start = buffer.AsSpan(0, Math.Min(buffer.Length, values.Length - at)),
+                piece = values.Slice(at, start.Length);
             model.Slice(at, start.Length).CopyTo(start);
             SafetensorsFloats.Round(start, dtype);
             TensorPrimitives.Subtract(piece, start, piece);

@@ -1,6 +1,8 @@
 namespace FedActors.Network.Client;
 
-/// <summary>Compares a run's model with one whose trainer knows more than its vector: roles, other names, a frozen base.</summary>
+/// <summary>
+/// Compares a run's model with one whose trainer knows more than its vector: roles, other names, a frozen base.
+/// </summary>
 internal interface IModelFit
 {
     /// <summary>Called if the run's vector is not the node's. True if the node now prepares again, for that vector.</summary>

@@ -25,7 +25,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly ModelReview _review;
     private readonly ActorInbox<ClientInput> _client;
     private readonly ManualResetEventSlim _hasLeft = new();
-    private readonly ModelFit? _fit;
+    private readonly ScriptFit? _fit;
     private readonly string? _run;
     private readonly Func<Task>? _judged;
     private volatile bool _isOver;
@@ -77,7 +77,7 @@ internal sealed class NodeHost : IAsyncDisposable
             Strategies = options.Federation.Strategy.Catalogue,
         };
         _ground = new TrainingPool(_ => centre, threads: 2, waitingMax: 4);
-        _fit = _processes is { Tensors.HoldsRest: true } ? new ModelFit(_processes.Tensors, task.Rest, options.Federation.Model, log) : null;
+        _fit = _processes is { Tensors.HoldsRest: true } ? new ScriptFit(_processes.Tensors, task.Rest, options.Federation.Model, log) : null;
         var link = new NodeLinkOptions
         {
             Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Rest?.FrozenDigest, Fit = _fit, Design = task.Design, RunId = run.Name,

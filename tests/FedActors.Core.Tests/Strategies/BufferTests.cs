@@ -43,7 +43,8 @@ public sealed class BufferTests
     [Fact]
     public void A_buffer_that_a_strategy_keeps_at_the_site_does_not_leave()
     {
-        var settings = new TermsSettings(new StrategyTerms("fedbn", [new StrategySetting("parameters", 0) { Patterns = "b.*" }]), null);
+        var settings =
+            new TermsSettings(new StrategyTerms("fedbn", [new StrategySetting("parameters", 0) { Patterns = "b.*" }]), null);
         StrategyCatalogue.BuiltIn.Create("fedbn", settings, out StrategyTerms terms);
 
         float[] update = UpdateOf(new LocalCentre(new Site(10, 0.1f)), new LocalTraining { Strategy = terms }, Ones(), 1).Values;
@@ -68,7 +69,8 @@ public sealed class BufferTests
     {
         for (ulong seed = 0; seed < 8; seed++)
         {
-            ModelVector before = Ones(), next = new(Shape, [.. Enumerable.Range(0, Shape.Dimension).Select(i => i is 4095 or 4096 ? 0f : i % 50)]);
+            ModelVector before = Ones(),
+                next = new(Shape, [.. Enumerable.Range(0, Shape.Dimension).Select(i => i is 4095 or 4096 ? 0f : i % 50)]);
 
             CodedUpdate step = ModelStep.Round(ModelStep.Int4, before, next, seed, new RoundNumber(1), out _)!;
 
@@ -82,7 +84,8 @@ public sealed class BufferTests
     private static ModelVector Ones() => new(Shape, [.. Enumerable.Repeat(1f, Shape.Dimension)]);
 
     private static LocalUpdate.Ready UpdateOf(LocalCentre site, LocalTraining local, ModelVector model, int round) =>
-        Assert.IsType<LocalUpdate.Ready>(LocalRound.Run(site, new TrainingTask(1, new RoundNumber(round), default, local), model, default));
+        Assert.IsType<LocalUpdate.Ready>(
+            LocalRound.Run(site, new TrainingTask(1, new RoundNumber(round), default, local), model, default));
 
     private static ModelVector Rounds(string name, float first, float second)
     {
@@ -96,13 +99,15 @@ public sealed class BufferTests
         ModelVector? own = SharedLayout.InitialServer(Shape.Dimension, strategy);
         for (int round = 1; round <= 3; round++)
         {
-            var sum = new ModelSum(model.Dimension, FixedPointScale.For(1024, 1000, 10_000).WithNumbers(strategy.SharedNumbers.Count, strategy.SharedNumberMax));
+            var sum = new ModelSum(model.Dimension,
+                FixedPointScale.For(1024, 1000, 10_000).WithNumbers(strategy.SharedNumbers.Count, strategy.SharedNumberMax));
             foreach (LocalUpdate.Ready update in sites.Select(site => UpdateOf(site, local, model, round)))
             {
                 Assert.True(sum.Fold(update.Values, strategy.WeightOf(update.Note.Examples)).IsFolded);
             }
 
-            RoundClose.Run(strategy, sum, model.Values, model.Values, null, new ServerRound(2, 2, 0.5), own is null ? default : own.Values, shape: model.Shape);
+            RoundClose.Run(strategy, sum, model.Values, model.Values, null, new ServerRound(2, 2, 0.5), own is null
+                ? default : own.Values, shape: model.Shape);
         }
 
         return model;
@@ -113,7 +118,8 @@ public sealed class BufferTests
     {
         public long Examples => examples;
 
-        public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+        public TrainingOutcome Train(
+            TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
         {
             update.Fill(examples / 1000f);
             (update[4095], update[4096]) = (statistic - model[4095], statistic - model[4096]);

@@ -50,6 +50,32 @@ public sealed class FineTuningTests : IDisposable
         Assert.All(first.Values.ToArray().Zip(second.Values.ToArray()), pair => Assert.Equal(pair.First, pair.Second, tolerance: 1e-4));
     }
 
+    [Fact]
+    public void The_statistics_of_a_saved_network_are_averaged_under_momentum_and_follow_a_gradient_pass()
+    {
+        float[] averaged = Variances("strategy.name = fedavg");
+
+        Assert.All(averaged.Zip(Variances("strategy { name = fedavgm, server-learning-rate = 3 }")), AreClose);
+        Assert.All(averaged.Zip(Variances("strategy.name = fedsgd")), AreClose);
+
+        static void AreClose((float First, float Second) pair) => Assert.Equal(pair.First, pair.Second, tolerance: 1e-5);
+
+        float[] Variances(string strategy)
+        {
+            FederationOptions options = Texts.Options(
+                $"{Rows}, run.rounds = 1, training.epochs = 1, {strategy}, model {{ kind = torchscript, script = \"{File("net.pt")}\" }}");
+            FederatedTask task = TorchTaskTests.TaskOf(options);
+            using (task.Processes)
+            {
+                Outcome outcome = Outcome.Of(options, task: task);
+                TensorShape variances = task.Shape.Find("1.running_var")!;
+                float[] found = outcome.Models.Find(outcome.End.Model)![variances].ToArray();
+                Assert.NotEqual(task.InitialModel[variances].ToArray(), found);
+                return found;
+            }
+        }
+    }
+
     [Theory]
     [InlineData("head.*", "\"head.*\" fits no tensor of the model, which has 0.bias, 0.weight, 1.bias, 1.running_mean, 1.running_var, 1.weight, 3.bias, 3.weight")]
     [InlineData("*.running_mean", "training.parameters names nothing that can be trained: 1.running_mean")]

@@ -12,7 +12,8 @@ public sealed class WeightsFileTests : IDisposable
         ModelShape.Of(("base", [2]), ("embed", [1]), ("head", [1]), ("mask", [2]), ("mean", [1]), ("norm.running_var", [1])),
         [1, 2, 3, 3, 0, float.NegativeInfinity, 4, 5]);
 
-    private static readonly TensorRoles Roles = new() { Buffers = ["mean"], Frozen = ["base"], Kept = ["mask"], Tied = [["embed", "head"]] };
+    private static readonly TensorRoles Roles =
+        new() { Buffers = ["mean"], Frozen = ["base"], Kept = ["mask"], Tied = [["embed", "head"]] };
 
     private readonly string _path = Path.GetTempFileName();
 
@@ -38,7 +39,8 @@ public sealed class WeightsFileTests : IDisposable
 
         Assert.Equal([3, 4, 5], file.Read(shape).Values.ToArray());
         Assert.Equal(["mean"], shape.Buffers.Select(buffer => buffer.Name));
-        Assert.Equal(ModelFile.Digest(new ModelVector(ModelShape.Flat(2, "base"), [1, 2])), file.FrozenDigest(shape.Tensors.Select(tensor => tensor.Name)));
+        Assert.Equal(ModelFile.Digest(new ModelVector(ModelShape.Flat(2, "base"), [1, 2])),
+            file.FrozenDigest(shape.Tensors.Select(tensor => tensor.Name)));
         Assert.Equal("base[2], embed[1]", $"{file.Travelling(["head", "ba*"])}");
         Assert.NotEqual(ModelFile.Digest(Model), file.Stored.Digest());
     }
@@ -62,7 +64,8 @@ public sealed class WeightsFileTests : IDisposable
     {
         (TensorFile.Of(Model) with { Notes = new Dictionary<string, string> { ["fedactors.tensors"] = note } }).Save(_path);
 
-        Assert.Contains("fedactors.tensors is damaged", Assert.Throws<MalformedInputException>(() => new WeightsFile(_path)).Message);
+        Assert.Contains(
+            "fedactors.tensors is damaged", Assert.Throws<MalformedInputException>(() => new WeightsFile(_path)).Message);
     }
 
     private WeightsFile Write(TensorRoles? roles, params StoredTensor[] more)

@@ -4,7 +4,7 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Hosting;
 
 /// <summary>Holds the model of a site's script against the one that a seed knows from its first model file.</summary>
-internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, HostLog log) : IModelFit
+internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, HostLog log) : IModelFit
 {
     private const string WriteFirst = "write the seeds' model.from by \"fedactors model first\" with this script";
 
@@ -18,7 +18,8 @@ internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOpt
 
     public string? Advice(ModelShape run) =>
         run.Tensors.All(tensor => tensors.Find(tensor.Name)?.Shape.SequenceEqual(tensor.Dimensions) == true)
-            ? $"The run trains other tensors of the same model. Set the same training.parameters here and at the seeds, or {WriteFirst}."
+            ? $"The run trains other tensors of the same model. Set the same training.parameters here and at the seeds, "
+                + $"or {WriteFirst}."
             : null;
 
     public string? Validate(WelcomeTerms terms, ModelShape run)
@@ -26,10 +27,12 @@ internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOpt
         bool isFrozen = terms.Rest is { } digest && rest?.FrozenDigests.Contains(digest) != true;
         if (isFrozen || (terms.Kept is { } kept && rest?.KeptDigest is { } own && own != kept))
         {
-            (Sha256Digest? here, Sha256Digest? there) = isFrozen ? (rest?.FrozenDigest, terms.Rest) : (rest!.KeptDigest, terms.Kept);
-            return $"{tensors.Describe(isFrozen)} differ from those of run '{terms.RunId}': their digest is {here?.Short ?? "none"} here "
-                + $"and {there?.Short} at the seeds. Let the script load the same weights in the same type as the one that wrote the "
-                + "seeds' first model, or name a copy of that file in this node's model.from. Then restart the node.";
+            (Sha256Digest? here, Sha256Digest? there) = isFrozen
+                ? (rest?.FrozenDigest, terms.Rest) : (rest!.KeptDigest, terms.Kept);
+            return $"{tensors.Describe(isFrozen)} differ from those of run '{terms.RunId}': their digest is "
+                + $"{here?.Short ?? "none"} here and {there?.Short} at the seeds. Let the script load the same weights in the "
+                + "same type as the one that wrote the seeds' first model, "
+                + "or name a copy of that file in this node's model.from. Then restart the node.";
         }
 
         if (_warnedFor != terms.RunId)
@@ -44,7 +47,8 @@ internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOpt
     private void WarnOfMissingRoles(WelcomeTerms terms, ModelShape run)
     {
         string[] Sent(string role) =>
-            [.. run.Tensors.Where(tensor => !tensor.IsBuffer && tensors.Find(tensor.Name)?.Role == role).Select(tensor => tensor.Name)];
+            [.. run.Tensors.Where(tensor => !tensor.IsBuffer && tensors.Find(tensor.Name)?.Role == role).Select(tensor =>
+                tensor.Name)];
         if (options.Trained.Count == 0 && Sent(TrainerMessage.Tensor.Frozen) is [_, ..] frozen)
         {
             Warn($"which tensors are frozen ({TensorPatterns.Some(frozen, 3)}), so these travel and get any noise of the run");
@@ -52,7 +56,7 @@ internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOpt
 
         if (Sent(TrainerMessage.Tensor.Buffer) is [_, ..] buffers)
         {
-            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so any momentum or adaptive step applies to these");
+            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so these take the strategy's step");
         }
 
         if (terms.Rest is null && tensors.Arranged?.FrozenDigest is not null)
@@ -61,6 +65,7 @@ internal sealed class ModelFit(TrainerTensors tensors, ModelRest? rest, ModelOpt
         }
 
         void Warn(string found) => log.Say(
-            LogLevel.Warning, "tensor-roles", $"the seeds of run {terms.RunId} do not know {found}. Use seeds of this release, and {WriteFirst}");
+            LogLevel.Warning, "tensor-roles",
+                $"the seeds of run {terms.RunId} do not know {found}. Use seeds of this release, and {WriteFirst}");
     }
 }
