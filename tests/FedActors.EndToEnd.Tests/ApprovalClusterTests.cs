@@ -155,6 +155,26 @@ public sealed class ApprovalClusterTests
         Assert.Equal(decisions, seed.Said("decision").Length);
     }
 
+    [Fact]
+    public void A_site_whose_file_cannot_be_trained_on_sends_no_sums_and_has_no_part_in_the_scales()
+    {
+        using var cluster = new Cluster(PatientTables.Run("none", sites: 3));
+        string files = Tables(cluster, 3), kit = cluster.Operator();
+        File.AppendAllLines(string.Format(CultureInfo.InvariantCulture, files, 2), ["50,icu,91 %,yes"]);
+        Site seed = cluster.Seed();
+        for (int site = 0; site < 3; site++)
+        {
+            cluster.Node(site, Data(files, site));
+        }
+
+        AwaitDetail(kit, "node-2: its file does not fit the run");
+        OperatorCommand.Run("resume", "--members-min", "2", "--kit", kit);
+        seed.Until("run-ended");
+
+        Assert.Equal(2 * PatientTables.Rows, OperatorCommand.Ask("data", "statistics", "--kit", kit).GetProperty("rows").GetInt32());
+        Assert.DoesNotContain(Released(cluster.KitOf("node-2")), entry => entry.Kind == "column-sums");
+    }
+
     private static string Tables(Cluster cluster, int sites) => PatientTables.Write(cluster, sites, (_, patient) => patient.Line(Header, ',', "yes", "no", "surgery"));
 
     private static string[] Data(string files, int site) => PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site));

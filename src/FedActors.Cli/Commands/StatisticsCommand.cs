@@ -54,7 +54,7 @@ internal static class StatisticsCommand
         if (found.CellMin > 1)
         {
             Console.Out.WriteLine($"Nothing rests on fewer than {found.CellMin} rows (node.policy.cell-min): withheld rows count as missing, sparse tails are moved inwards, "
-                + "and a site whose column differs from one value in fewer rows reports that value.");
+                + "each site leaves out extreme values that would dominate a deviation, and counts that differ by fewer rows from an earlier run's are withheld.");
         }
     }
 

@@ -71,7 +71,7 @@ internal static class DecisionCommands
             }
 
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);
-            RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(reason), DateTimeOffset.UtcNow);
+            RequestStatus decided = site.Decide(chosen, verdict, person, parsed.GetValue(reason));
             JsonAnswer.Print(parsed, () => RequestText.Json(decided, site), RequestText.Lines(decided));
             ErrorLine.Warn(site.NoEffect(decided.Request.DataSet) is { } noEffect ? [noEffect] : []);
         });

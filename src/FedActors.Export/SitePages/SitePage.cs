@@ -134,7 +134,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
             return $"the request is {request.State}, so there is no approval to withdraw.";
         }
 
-        site.Decide(request, verdict, by, form["reason"], DateTimeOffset.UtcNow);
+        site.Decide(request, verdict, by, form["reason"]);
         return null;
     }
 

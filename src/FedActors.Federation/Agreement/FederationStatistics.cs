@@ -25,6 +25,35 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
         return new FederationStatistics(rows, columns) { CellMin = cellMin };
     }
 
+    /// <summary>
+    /// The statistics without the counts that differ by a few rows from those published before. A site that joins, another filter or
+    /// masks would otherwise reveal a small cell by subtraction.
+    /// </summary>
+    public FederationStatistics Beside(IReadOnlyList<FederationStatistics> published)
+    {
+        ILookup<string, (long Rows, IReadOnlyList<CategoryCount> Counts)> before = published
+            .SelectMany(run => run.Columns.Where(column => column.Categories is not null).Select(column => (run.Rows, Column: column)))
+            .ToLookup(each => Wording.Key(each.Column.Name), each => (each.Rows, each.Column.Categories!));
+        ColumnStatistics Limit(ColumnStatistics column)
+        {
+            List<CategoryCount> shown = [.. column.Categories ?? []], withheld = [];
+            while (before[Wording.Key(column.Name)].Select(run => Revealing(shown, run.Rows, run.Counts)).FirstOrDefault(cell => cell is not null) is { } cell)
+            {
+                shown.Remove(cell);
+                withheld.Add(cell);
+            }
+
+            return withheld.Count == 0 ? column : column with
+            {
+                Missing = column.Missing + withheld.Sum(cell => cell.Count),
+                Categories = shown,
+                Suppressed = [.. (column.Suppressed ?? []).Concat(withheld.Select(cell => cell.Value)).Order(StringComparer.Ordinal)],
+            };
+        }
+
+        return this with { Columns = [.. Columns.Select(Limit)] };
+    }
+
     /// <summary>The draft with the federation's scales and with what stands for missing values.</summary>
     public Schema Complete(Schema draft)
     {
@@ -37,6 +66,16 @@ internal sealed record FederationStatistics(long Rows, IReadOnlyList<ColumnStati
             Columns = columns,
             Label = draft.Label.IsClass ? draft.Label : draft.Label with { Mean = label.Mean ?? 0, Deviation = ScaleOf(label) },
         };
+    }
+
+    /// <summary>A count whose difference from an earlier run's is small, or the least count if the difference of the remainders is.</summary>
+    private CategoryCount? Revealing(List<CategoryCount> shown, long rowsBefore, IReadOnlyList<CategoryCount> before)
+    {
+        (CategoryCount Cell, long Difference)[] both = [.. shown.Join(
+            before, cell => CategoryKey.Of(cell.Value), cell => CategoryKey.Of(cell.Value), (cell, earlier) => (cell, cell.Count - earlier.Count))];
+        bool IsSmall(long difference) => SmallCells.IsSmall(Math.Abs(difference), CellMin ?? 1);
+        return both.FirstOrDefault(each => IsSmall(each.Difference)).Cell
+            ?? (both.Length > 0 && IsSmall(Rows - rowsBefore - both.Sum(each => each.Difference)) ? both.MinBy(each => each.Cell.Count).Cell : null);
     }
 
     /// <summary>A column that never changes says nothing: it becomes 0 and is not blown up.</summary>

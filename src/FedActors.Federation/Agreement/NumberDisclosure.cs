@@ -12,6 +12,7 @@ internal static class NumberDisclosure
             return column with { Present = 0, Mean = 0, Squares = 0, Quantiles = [] };
         }
 
+        column = Dominance.Remove(column, cellMin);
         if (!(isMasked && IsBinary(column)) && DominantValue(column, cellMin) is { } value)
         {
             column = column with { Mean = value, Squares = 0, Quantiles = [value] };

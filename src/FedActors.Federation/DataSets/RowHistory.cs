@@ -50,21 +50,24 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     /// <summary>
     /// The profile whose figures may leave for these rows; it is noted durably. Rows that differ a lot can still differ in only a few values of a
-    /// sparse column. Such a column gets the figures that left before, so that the difference is zero.
+    /// sparse column, and so can the same rows if a run calls some values missing. Such a column gets the figures that left before,
+    /// so that the difference is zero.
     /// </summary>
     public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
     {
         ulong[] rows = [.. fingerprints.Order()];
         string digest = DigestOf(rows);
-        ColumnProfile[] columns = [.. profile.Columns];
-        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => answer.Rows != digest && File.Exists(FiguresPath(answer.Rows))))
+        ColumnProfile[] columns = [.. profile.Columns.Select(column => Dominance.Remove(column, cellMin))];
+        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => File.Exists(FiguresPath(answer.Rows))))
         {
-            Dictionary<string, ColumnFigures> before = ReadFigures(answer.Rows);
+            ILookup<string, ColumnFigures> before = ReadFigures(answer.Rows)
+                .ToLookup(each => each.Key.LastIndexOf('\n') is >= 0 and var end ? each.Key[..end] : each.Key, each => each.Value);
             var isNested = new Lazy<bool>(() => answer.Count > rows.Length ? CountMissing(rows, answer.Read()) == 0 : CountMissing(answer.Read(), rows) == 0);
             for (int i = 0; i < columns.Length; i++)
             {
-                if (columns[i].Quantiles.Count > 0 && before.GetValueOrDefault(columns[i].Name) is { } left && left.Present >= cellMin
-                    && SmallCells.IsSmall(Math.Abs(left.Present - columns[i].Present), cellMin) && isNested.Value)
+                long present = columns[i].Present;
+                bool IsNear(ColumnFigures left) => left.Present >= cellMin && SmallCells.IsSmall(Math.Abs(left.Present - present), cellMin);
+                if (columns[i].Quantiles.Count > 0 && before[columns[i].Name].FirstOrDefault(IsNear) is { } left && isNested.Value)
                 {
                     columns[i] = columns[i] with { Present = left.Present, Mean = left.Mean, Squares = left.Squares, Quantiles = left.Quantiles };
                 }
@@ -74,7 +77,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         Dictionary<string, ColumnFigures> figures = ReadFigures(digest);
         foreach (ColumnProfile column in columns.Where(column => column.Quantiles.Count > 0))
         {
-            figures[column.Name] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
+            // Runs may find different numbers of values in the same rows.
+            figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
         }
 
         Directory.CreateDirectory(directory);

@@ -62,13 +62,19 @@ internal sealed class Approvals(string state)
     /// <summary>Records a decision durably. It replaces earlier decisions on the same request, which stay in the file.</summary>
     /// <param name="by">Who decides.</param>
     /// <param name="reason">Why; it stays at the site.</param>
-    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset now)
+    /// <param name="at">Null for the moment at which it is written, from which on the node obeys it.</param>
+    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
     {
-        var decision = new Approval(now, request.Digest().ToString(), request.Description.Run, verdict, by) { Reason = reason };
+        static byte[] LineOf(Approval decision) => [.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n'];
+        var decision = new Approval(default, request.Digest().ToString(), request.Description.Run, verdict, by) { Reason = reason };
         Directory.CreateDirectory(_directory);
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
-        file.Write([.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n']);
+
+        // The first serialisation takes long enough for a node to answer several rounds, so it comes before the time is read.
+        LineOf(decision);
+        decision = decision with { Time = at ?? DateTimeOffset.UtcNow };
+        file.Write(LineOf(decision));
         file.Flush(flushToDisk: true);
         return decision;
     }

@@ -41,7 +41,8 @@ internal static class RequestSummary
 
     private static string Columns(SiteRequest request) => request.Columns is not { } columns ? "the data are not a table"
         : $"predicts {request.Label}{(request.Description.Data.Regression == true ? ", as a number," : "")} "
-            + $"from {string.Join(", ", columns)}";
+            + $"from {string.Join(", ", columns)}"
+            + (request.Description.Schema?.MissingWords is [_, ..] words ? $"; treats as missing: {string.Join(", ", words)}" : "");
 
     private static string Method(RunMethod method)
     {
@@ -68,7 +69,7 @@ internal static class RequestSummary
         yield return protection.IsMasked
             ? $"updates are masked, so the seed sees only sums over {sitesMin} or more sites"
             : "updates are not masked, so the seed sees this site's own update";
-        yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {protection.UploadsMin}";
+        yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {sitesMin}";
         if (protection.ClipNorm is { } bound)
         {
             yield return $"updates are clipped to a norm of {bound}";

@@ -95,10 +95,10 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     }
 
     /// <summary>Records a person's decision, unless <see cref="RequestStatus.Allows"/> forbids it.</summary>
-    public RequestStatus Decide(RequestStatus status, Verdict verdict, string by, string? reason, DateTimeOffset now)
+    public RequestStatus Decide(RequestStatus status, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
     {
         Invariant.Require(status.Allows(verdict), "only an approval can be withdrawn");
         reason = string.IsNullOrWhiteSpace(reason) ? null : reason.Trim();
-        return status with { Decision = _approvals.Decide(status.Request, verdict, by.Trim(), reason, now) };
+        return status with { Decision = _approvals.Decide(status.Request, verdict, by.Trim(), reason, at) };
     }
 }

@@ -77,6 +77,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
             Mean = mean,
             Squares = squares,
             Quantiles = QuantilesOf(sample, spread),
+            Sample = sample,
             PassedOver = IsWanted(kind) ? null : kind == ColumnKind.Number ? WhyNoMeasurement(sample, spread) : null,
             Doubt = doubt,
             RepeatsPersons = kind == ColumnKind.Number && spread.Greatest <= ExactMax && Identifiers.NamesWhose(column.Name) && Repeat(sample.Distinct().Count(), sample.Length),

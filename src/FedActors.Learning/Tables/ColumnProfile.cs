@@ -24,6 +24,9 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     /// <summary>The values that split its numbers into equally large parts, from the least to the greatest; 101 of them, or fewer where there are fewer values.</summary>
     public IReadOnlyList<double> Quantiles { get; init; } = [];
 
+    /// <summary>Its numbers in ascending order: all of them, or of a long column an even sample.</summary>
+    internal IReadOnlyList<float> Sample { get; init; } = [];
+
     /// <summary>The words of a category with how often each stands there, in ordinal order; the spelling is the most frequent one.</summary>
     public IReadOnlyList<CategoryCount> Categories { get; init; } = [];
 
@@ -46,7 +49,11 @@ internal sealed record ColumnProfile(string Name, ColumnKind Kind)
     public string? Doubt { get; init; }
 
     /// <summary>The same column where a run counts 12 % as 12, because other sites leave the sign out.</summary>
-    internal ColumnProfile WithoutPercent() => this with { IsPercent = false, Mean = 100 * Mean, Squares = 10_000 * Squares, Quantiles = [.. Quantiles.Select(value => 100 * value)] };
+    internal ColumnProfile WithoutPercent() => this with
+    {
+        IsPercent = false, Mean = 100 * Mean, Squares = 10_000 * Squares,
+        Quantiles = [.. Quantiles.Select(value => 100 * value)], Sample = [.. Sample.Select(value => 100 * value)],
+    };
 
     /// <summary>What leaves two readings of its numbers, whatever else it holds; null for nothing.</summary>
     internal string? NumberDoubt { get; init; }

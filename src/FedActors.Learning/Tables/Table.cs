@@ -107,6 +107,10 @@ internal sealed class Table
     /// <summary>The same with numbers as written and NaN for missing ones, for <see cref="TableScale"/>.</summary>
     public TableRows ReadRaw(Schema schema) => new TableReader(this, schema, needsLabel: true, isRaw: true).Run();
 
+    /// <summary>Checks what can be known without reading the rows: that the schema's columns are there, and free of doubt.</summary>
+    /// <exception cref="MalformedInputException">They are not.</exception>
+    public void RequireFits(Schema schema) => _ = new TableReader(this, schema, needsLabel: true, isRaw: true);
+
     /// <summary>The position of a column in the file, by its name in any spelling; null if there is none.</summary>
     internal int? PlaceOf(string name)
     {

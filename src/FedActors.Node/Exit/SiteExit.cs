@@ -83,7 +83,11 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
         bool isMasked = part.Description?.Protection.IsMasked == true;
         var layout = new ColumnLayout(draft);
         (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.CellMin);
-        TableProfile profile = rows.Table.ProfileBy(draft.Schema);
+        Table table = rows.Table.By(draft.Schema, isReadNext: false);
+
+        // A site that could not train afterwards must have no part in the others' scales.
+        table.RequireFits(draft.Schema);
+        TableProfile profile = table.ProfileBy(draft.Schema);
         var sums = new ColumnSums(layout, cellMin == 1 ? profile : RowHistory.In(part.Options.State, cellMin).Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
         return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values }, ModelShape.Flat(layout.Length)), release);

@@ -114,7 +114,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     /// <summary>Waits for the sites, and until what they have goes together.</summary>
     private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync()
     {
-        desk.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Run.Encryption is not null });
+        desk.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Run.Encryption is not null }, isAgain: _restarts > 0);
         string? said = null;
         int count = 0;
         long changed = time.GetTimestamp();
@@ -194,7 +194,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         // Nodes of earlier releases say that they refuse a run only when they are given a task.
         if (ending is not { IsCompletedSuccessfully: true, Result.Reason: RunEndReason.RoundsDone } && (byPolicy is not null || !desk.AllGiveSums(giving)))
         {
-            throw new SiteDeclinedException(byPolicy ?? "a site has withdrawn while they were added up");
+            throw new SiteDeclinedException(byPolicy ?? "a site has pulled out while they were added up");
         }
 
         RunEnd end = await ending.WaitAsync(TimeSpan.Zero, time, _stopping.Token);

@@ -6,8 +6,22 @@ internal static class StoredColumns
     public static RunColumns SchemaOf(RegisteredRun run) =>
         OptionsOf(run) is { } options ? new RunColumns(options.Data.SchemaInForce, ModelTerms.Of(options.Model) with { Loss = FederatedTaskFactory.CardOf(options).Architecture?.Loss }) : new RunColumns(null, null);
 
-    /// <summary>What the sites' rows are like, read from the rounds that added them up; null where there were none.</summary>
+    /// <summary>What may be published of the sites' rows beside the statistics of earlier runs; null if they were not added up.</summary>
     public static FederationStatistics? StatisticsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
+    {
+        List<FederationStatistics> published = [];
+        foreach (string earlier in known.Select(each => SumsRun.RunOf(each.RunId)).OfType<string>().Distinct().TakeWhile(name => name != run))
+        {
+            if (TotalsOf(earlier, known, store) is { } totals)
+            {
+                published.Add(totals.Beside(published));
+            }
+        }
+
+        return TotalsOf(run, known, store)?.Beside(published);
+    }
+
+    private static FederationStatistics? TotalsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
     {
         foreach (RegisteredRun sums in known.Where(each => SumsRun.RunOf(each.RunId) == run).Reverse())
         {

@@ -58,11 +58,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     }
 
     /// <summary>A run begins, for which every node has to say anew what its table is like.</summary>
-    public void Gather(RunBrief brief)
+    /// <param name="isAgain">Whether the same run begins again, so that files which did not fit still do not.</param>
+    public void Gather(RunBrief brief, bool isAgain = false)
     {
         lock (_gate)
         {
-            foreach (ClientId client in _told.Where(told => told.Value.ReadsSchema).Select(told => told.Key).ToArray())
+            foreach (ClientId client in _told.Where(told => told.Value.ReadsSchema && !(isAgain && told.Value.Flaw is not null)).Select(told => told.Key).ToArray())
             {
                 _told.Remove(client);
             }
@@ -192,8 +193,11 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
             lock (_gate)
             {
-                // What a run has begun with stands.
-                _told[client] = flaw is not null && !IsOpen && _told.TryGetValue(client, out ReportedTable? known) ? known : new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Flaw = flaw, HasOwnData = hasOwnData };
+                // What training has begun with stands.
+                if (flaw is null || IsOpen || _brief!.Stage == RunStage.Sum || !_told.ContainsKey(client))
+                {
+                    _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Flaw = flaw, HasOwnData = hasOwnData };
+                }
             }
 
             if (flaw is not null)

@@ -91,6 +91,61 @@ public sealed class DisclosureTests : IDisposable
         Assert.Equal((0, 0, 0), (agreed["dose"].Mean, agreed["dose"].Deviation, agreed.Tables[0].Columns[0].Magnitude));
     }
 
+    [Theory]
+    [InlineData(40, false, 987.6)]
+    [InlineData(300, true, 987.6)]
+    [InlineData(300, false, -1e9, 987.6, 500.0)]
+    [InlineData(30_000, false, 98765.4, 98765.4)]
+    public void A_few_extreme_values_do_not_follow_from_mean_and_deviation(int rows, bool isMasked, params double[] extremes)
+    {
+        static double Usual(int row) => 1 + (row * 7 % 11 / 5.0);
+        Table table = Write("lactate,y", rows, i => FormattableString.Invariant($"{(i < extremes.Length ? extremes[i] : Usual(i))},{YesNo(i % 2 == 0)}"));
+        ColumnStatistics lactate = new AgreedColumns([table.Profile], CellMin, isMasked)["lactate"];
+
+        double[] others = [.. Enumerable.Range(0, rows).Skip(extremes.Length).Select(Usual)];
+        double mean = others.Average(), tolerance = rows > 10_000 ? 0.03 : 1e-4;
+        Assert.Equal(mean, lactate.Mean!.Value, tolerance);
+        Assert.Equal(Math.Sqrt(others.Average(value => Math.Pow(value - mean, 2))), lactate.Deviation!.Value, tolerance);
+        Assert.InRange(lactate.Quantiles![2], 1.7, 2.3);
+    }
+
+    [Theory]
+    [InlineData(8, 500)]
+    [InlineData(1, 12)]
+    public void Enough_extreme_values_or_a_mild_one_stay_in_the_mean(int count, double extreme)
+    {
+        double[] values = [.. Enumerable.Range(0, 300).Select(i => i < count ? extreme : 1 + (i % 3))];
+        Table table = Write("days,y", values.Length, i => $"{values[i]},{YesNo(i % 2 == 0)}");
+        Assert.Equal(values.Average(), new AgreedColumns([table.Profile], CellMin, false)["days"].Mean!.Value, 1e-4);
+    }
+
+    [Fact]
+    public void The_counts_of_two_runs_do_not_differ_by_a_small_cell_whichever_sites_and_masks_they_have()
+    {
+        int shown = 0;
+        for (int seed = 0; seed < 60; seed++)
+        {
+            var random = new Random(seed);
+            TableProfile Site(int rows) =>
+                Write("ward,y", rows, i => $"ward {(char)('a' + (int)(4 * Math.Pow(random.NextDouble(), 2)))},{YesNo(i % 2 == 0)}").Profile;
+            TableProfile[] sites = [Site(200), Site(150), Site(random.Next(10, 60))];
+            List<FederationStatistics> published = [];
+            for (int run = 0; run < 3; run++)
+            {
+                published.Add(new AgreedColumns(sites[..random.Next(2, 4)], CellMin, random.Next(2) == 0).Statistics.Beside(published));
+                foreach (FederationStatistics earlier in published[..^1])
+                {
+                    long[] differences = [.. published[^1].Columns[0].Categories!.Join(
+                        earlier.Columns[0].Categories!, cell => cell.Value, cell => cell.Value, (cell, before) => cell.Count - before.Count)];
+                    RequireNoSmall(seed, [.. differences.Append(published[^1].Rows - earlier.Rows - differences.Sum()).Select(Math.Abs)]);
+                    shown += differences.Length;
+                }
+            }
+        }
+
+        Assert.True(shown > 400, $"only {shown} of 720 counts are shown");
+    }
+
     [Fact]
     public void Small_cells_of_several_sites_add_up_exactly_under_masks()
     {

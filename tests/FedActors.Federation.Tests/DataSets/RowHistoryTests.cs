@@ -87,6 +87,8 @@ public sealed class RowHistoryTests : IDisposable
         History.Add(Rows(0, 100), null);
         Assert.Equal((41, 39.3), History.Steady(Rows(30, 100), Profile(70, 40, 38.7)).Columns.Select(column => (column.Present, column.Mean)).Single());
         Assert.Equal(35.1, History.Steady(Rows(50, 100), Profile(50, 30, 35.1)).Columns.Single().Mean);
+        Assert.Equal(12.5, History.Steady(Rows(0, 100), Profile(100, 20, 12.5)).Columns.Single().Mean);
+        Assert.Equal(39.3, History.Steady(Rows(0, 100), Profile(100, 40, 38.2)).Columns.Single().Mean);
         Assert.Equal(20.5, History.Steady(Rows(200, 300), Profile(100, 40, 20.5)).Columns.Single().Mean);
     }
 
