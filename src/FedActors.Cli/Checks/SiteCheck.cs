@@ -91,8 +91,10 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     {
         if (_tests is null)
         {
-            Note(isProblem: _run.IsEvaluation, "the site has no test examples, so it cannot evaluate models. Set data.test-share, "
-                + "or pass test= or evaluate= to fedactors.tasks.");
+            Note(isProblem: _run.IsEvaluation, site.Options.Model.IsAdapted
+                ? "the client has no evaluation apart from its training, so the final model is not evaluated at this site."
+                : "the site has no test examples, so it cannot evaluate models. Set data.test-share, "
+                    + "or pass test= or evaluate= to fedactors.tasks.");
             return null;
         }
 
