@@ -1,6 +1,7 @@
 """Starts a training script. FedActors runs this file by its path, with the script as the first argument."""
 
 import os
+import re
 import runpy
 import sys
 import traceback
@@ -11,6 +12,10 @@ def main() -> None:
     # The package's parent comes before the script's folder, so that an older copy beside the script is not imported.
     here = os.path.dirname(os.path.abspath(__file__))
     sys.path[:] = [os.path.dirname(here), os.path.dirname(os.path.abspath(script)), *(p for p in sys.path if p != here)]
+    if "FEDACTORS_ADAPTER" not in os.environ and speaks_protocol(script):
+        sys.argv = sys.argv[1:]
+        runpy.run_path(script, run_name="__main__")
+        return
     # This import takes over standard output, before the script can print anything.
     from fedactors import _session as session
 
@@ -36,6 +41,14 @@ def main() -> None:
         # Exit handlers would delete temporary files that the other sites' processes still use.
         os._exit(code)
     sys.exit(code)
+
+
+def speaks_protocol(script: str) -> bool:
+    """Whether a script reads the frames from standard input itself. If it imports fedactors after all, that takes over then."""
+    with open(script, "rb") as file:
+        source = file.read()
+    reads_input = re.search(rb"\bstdin\b|\b(read|open|fdopen)\(0\b", source)
+    return bool(reads_input) and not re.search(rb"\b(import|from)\b.*\bfedactors\b", source)
 
 
 def explain(error: BaseException) -> None:

@@ -7,6 +7,7 @@ import os
 import struct
 import subprocess
 import sys
+import tempfile
 import unittest
 from unittest import mock
 
@@ -43,6 +44,18 @@ class PipeTests(unittest.TestCase):
             kind, length, answered = struct.unpack("<IIQ", self.process.stdout.read(16))
             self.assertEqual((_pipe.TRAINED, b"{}"), (kind, self.process.stdout.read(length)))
             self.assertEqual(numbers[:take] * 3, self.process.stdout.read(answered))
+
+
+class OwnProtocolTests(unittest.TestCase):
+    def test_a_script_that_reads_the_frames_itself_keeps_standard_input_and_output(self):
+        frame = struct.pack("<IIQ", _pipe.START, 2, 0) + b"{}"
+        with tempfile.TemporaryDirectory() as folder:
+            script = os.path.join(folder, "train.py")
+            with open(script, "w") as file:
+                file.write("import sys\nsys.stdout.buffer.write(sys.stdin.buffer.read())\n")
+            command = [sys.executable, os.path.join(os.path.dirname(_pipe.__file__), "__main__.py"), script]
+            echoed = subprocess.run(command, input=frame, stdout=subprocess.PIPE, env={**os.environ, "FEDACTORS_TRAINER": "1"})
+        self.assertEqual(frame, echoed.stdout)
 
 
 @unittest.skipUnless(importlib.util.find_spec("torch"), "PyTorch is not installed")
