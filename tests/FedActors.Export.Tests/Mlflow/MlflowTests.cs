@@ -59,6 +59,27 @@ public sealed class MlflowTests
     }
 
     [Fact]
+    public void A_scripts_metrics_get_names_that_the_server_takes_and_the_round_of_their_model()
+    {
+        using var server = new MlflowMock();
+        var run = new ToldRun();
+        string[] names = ["val/dice", "seconds", "精度", "損失"];
+        var metrics = new Core.Rounds.RoundMetrics { Named = [.. names.Select(name => new NamedMetric(name, MetricKind.Mean, 1, 2))], TestedSites = 2 };
+        using (RunExports exports = RunExports.Of(new ExportOptions(), name => name == "MLFLOW_TRACKING_URI" ? server.Address : null, _ => { }))
+        {
+            exports.Begin(run.Exported());
+            run.Tell(exports, 1);
+            exports.Observe(default, new Core.Rounds.RunEvent.RoundCommitted(run.Commit() with { Metrics = metrics }));
+            exports.JudgeNamed(2, metrics.Named.ByLabel());
+        }
+
+        MlflowRun kept = server.Runs.Single();
+        Assert.All(["val.dice", "metric_seconds"], key => Assert.Equal([1, 2], kept.StepsOf(key)));
+        Assert.Equal(names.Length, kept.Metrics.Count(metric => metric.Key.StartsWith("exported_", StringComparison.Ordinal)));
+        Assert.All(kept.Metrics, metric => Assert.Matches("^[-A-Za-z0-9_./]+$", metric.Key));
+    }
+
+    [Fact]
     public void Another_seed_goes_on_with_the_same_run()
     {
         using var server = new MlflowMock();

@@ -54,8 +54,8 @@ public sealed class CentreSurveyTests
 
         Assert.Equal("train", summary.MeasuredOn);
 
-        // A model of zeros takes every example for class 0: right for centres that have nothing else, wrong for all others.
-        Assert.Equal((0.0, 1.0), (summary.Accuracy!.Worst, summary.Accuracy.Best));
+        // A model of zeros ties all classes, so it is right at no centre, also not at those that have only class 0.
+        Assert.Equal((0.0, 0.0), (summary.Accuracy!.Worst, summary.Accuracy.Best));
     }
 
     [Fact]
