@@ -79,19 +79,19 @@ class NamedMetricsTests(InFolder):
             "run { rounds = 3, cohort = 5, members-min = 5, uploads-min = 3 }\n"
         )
         nodes = {f"site{number}": f"{self.shared}trainer.settings.site = {number}" for number in range(4)}
-        nodes["site3"] += '\nnode.policy { runs = ["*"], settings = ["*"], metrics = [examples, test-loss] }'
-        nodes["broken"] = f"{self.shared}trainer.settings.fails = true"
+        policy = 'node.policy { runs = ["*"], metrics = [examples, test-loss] }'
+        nodes["broken"] = f"{self.shared}trainer.settings.fails = true\n{policy}"
         self.start_cluster("seed.conf", nodes)
         self.wait_for("seed.log", "added up under masks")
 
         rounds = json.loads(command("rounds", "--kit", "olga", "--json"))["rounds"]
         for number, row in enumerate(rounds, 1):
-            self.assertAlmostEqual(row["namedMetrics"]["perplexity"], perplexity(number, sites=(1, 2, 3)))
+            self.assertAlmostEqual(row["namedMetrics"]["perplexity"], perplexity(number))
             self.assertEqual((row["accepted"], row["namedMetrics"]["train_tokens"]), (5, 400))
         self.assertEqual(len(rounds), 3)
-        self.assertIn("on the test data of 3 sites, the model of round 3", command("status", "--kit", "olga"))
+        self.assertIn("on the test data of 4 sites, the model of round 3", command("status", "--kit", "olga"))
         self.assertNotIn("perplexity", json.dumps(json.loads(command("centres", "--kit", "olga", "--json"))["rows"]))
         self.assertEqual(Path("broken.log").read_text().count("a secret row"), 1)
         self.assertNotIn("a secret row", Path("seed.log").read_text())
         self.assertIn("perplexity", command("site", "log", "--kit", "site0"))
-        self.assertNotIn("perplexity", command("site", "log", "--kit", "site3"))
+        self.assertNotIn("tokens", command("site", "log", "--kit", "broken"))
