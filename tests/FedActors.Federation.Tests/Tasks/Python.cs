@@ -17,7 +17,9 @@ internal static class Python
     public static string With(string module)
     {
         string? found = Found.GetOrAdd(module, name => new Lazy<string?>(() => Commands.FirstOrDefault(command => Imports(command, name)))).Value;
-        Assert.SkipWhen(found is null, $"No Python here can import {module}; ./fedactors test installs it if micromamba is on the PATH.");
+        string fix = module == "flwr" ? "install it, and name that Python in FEDACTORS_PYTHON"
+            : "./fedactors test installs it if micromamba is on the PATH";
+        Assert.SkipWhen(found is null, $"No Python here can import {module}; {fix}.");
         return found!;
     }
 
