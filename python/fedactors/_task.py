@@ -173,6 +173,7 @@ class Task:
 
     def _begin(self, numbers: Incoming) -> None:
         self._training.begin(numbers, self)
+        self._read.clear()
         if isinstance(self._model, TorchModel):
             self._start = checksums(tensor for _, tensor in self._model.tensors)
 

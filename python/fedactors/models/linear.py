@@ -73,7 +73,8 @@ class LinearModel:
         return made.astype("i8") if is_class else made.reshape(-1, width)
 
     def take(self, rows: Any, chosen: list[int]) -> Any:
-        return rows[chosen]
+        # Recent versions train in the type of the features, which must be that of the weights.
+        return rows[chosen].astype("f8") if getattr(rows, "dtype", None) == "f4" else rows[chosen]
 
     def answers(self, x: Any, y: Any) -> tuple[list[Any], list[Any]]:
         if self.labels is None:

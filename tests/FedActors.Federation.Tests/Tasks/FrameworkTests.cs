@@ -83,7 +83,7 @@ public sealed class FrameworkTests : IDisposable
             sizes = fedactors.features, fedactors.classes
             for model in Silent(*sizes), nn.Linear(*sizes).double(), nn.Linear(sizes[0], 2), nn.Linear(7, 3), nn.Sequential(nn.Linear(*sizes), nn.Softmax(1)), nn.Linear(*sizes):
                 print(type(model).__name__, file=__import__("sys").stderr)
-                fedactors._Torch(model).sees()
+                fedactors.models.TorchModel(model).sees()
             for task in fedactors.tasks(model):
                 for x, y in task.batches():
                     pass
