@@ -94,7 +94,8 @@ class Evaluator:
         examples = _stated(stated[0]) if stated else batches.examples or _length(batches)
         found = MetricSet("evaluate")
         for name, value in values.items():
-            if examples or stated or isinstance(value, (Metric, tuple)):
+            # What is no number is rejected as that, with a count or without.
+            if examples or stated or isinstance(value, (Metric, tuple)) or not hasattr(value, "__float__"):
                 found.add(name, value, examples)
             else:
                 found.reject(name, 'has no count. Return fedactors.Mean(value, count), or add "num_examples" to the result')

@@ -71,6 +71,13 @@ class NamedMetricsTests(InFolder):
         self.assertEqual(bad.count('"bad" of evaluate is not a finite number'), 1)
         self.assertNotIn("NaN", bad)
 
+    def test_one_problem_hides_no_other_and_a_metric_of_some_sites_says_so(self):
+        odd = '[{"dice": 0.5, "auc": "high"}, {"dice": float("nan")}, {"dice": 0.5, "iou": 0.1}, {"dice": 0.5}][number - 1]'
+        Path("train.py").write_text(SCRIPT.replace('"bad": BAD}', f'"num_examples": 9, **{odd}}}'), "utf-8")
+        said = command("run", "run.conf", "--out", "odd", "--set", "run.best-by=nope", "--set", "run.best-direction=max")
+        for cause in ('"auc" of evaluate is a str', '"dice" of evaluate is not a finite', '"iou" is from 1 of 4', "nope has"):
+            self.assertIn(cause, said)
+
     def test_a_seed_sees_the_totals_of_masked_sites_round_by_round(self):
         Path("first.conf").write_text(self.shared)
         command("model", "first", "first.conf", "--to", "first.safetensors")

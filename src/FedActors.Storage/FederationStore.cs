@@ -130,6 +130,9 @@ internal abstract class FederationStore : IDisposable
     {
         IReadOnlyList<RegisteredRun> runs = Runs.All();
         HashSet<Sha256Digest> others = [.. runs.Where(run => run.RunId != runId).Select(run => run.InitialModel)], vectors = [];
+
+        // A started run has its weights only here, from when it is queued, and reads them again whenever a seed takes it up.
+        others.UnionWith(runs.Select(run => run.StartingWeights).OfType<Sha256Digest>());
         List<Sha256Digest> own = [.. runs.Where(run => run.RunId == runId).Select(run => run.InitialModel)];
         BestModel? best = null;
         foreach (string run in JournalRuns())

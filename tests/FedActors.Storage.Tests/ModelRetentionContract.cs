@@ -49,6 +49,18 @@ public abstract class ModelRetentionContract
     }
 
     [Fact]
+    public void The_weights_of_a_queued_run_stay_while_other_runs_are_led()
+    {
+        TrainedRun first = new TrainedRun(StoreOfA, SomeSeeds.A).Commit(1);
+        string settings = $$$"""{"model":{"from":"sha256:{{{first.Models.Put(TrainedRun.ModelOf(77))}}}"}}""";
+        StoreOfA.Runs.Open(new Core.Rounds.RegisteredRun("queued", default, settings, default, Core.Rounds.RunWish.Run, default));
+
+        _ = new TrainedRun(StoreOfB, SomeSeeds.B);
+
+        Assert.Equal([0, 1, 77], Stored());
+    }
+
+    [Fact]
     public void Leader_that_leads_no_more_deletes_nothing()
     {
         TrainedRun stale = new TrainedRun(StoreOfA, SomeSeeds.A).Commit(1);

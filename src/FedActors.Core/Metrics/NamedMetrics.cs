@@ -43,6 +43,24 @@ internal static class NamedMetrics
         return pooled.Take(2 * CountMax).OrNull();
     }
 
+    /// <summary>Names the metrics of evaluation that only some of the evaluating sites give; null if there are none.</summary>
+    public static string? Partial(IEnumerable<IEnumerable<NamedMetric>?> sites)
+    {
+        NamedMetric[][] tested = [.. sites.Select(site => site.Tested().ToArray()).Where(site => site.Length > 0)];
+        string[] partial = [.. tested.SelectMany(site => site).CountBy(metric => metric.Name).Where(name => name.Value < tested.Length)
+            .Take(3).Select(name => $"\"{name.Key}\" is from {name.Value} of {tested.Length} sites")];
+        return partial.Length == 0 ? null
+            : $"The metric {string.Join(", ", partial)}. Return it from every site's evaluate, and allow it in node.policy.";
+    }
+
+    /// <summary>The first few distinct problems as one text; null if there are none.</summary>
+    public static string? Join(params IEnumerable<string?> problems) => problems.OfType<string>().Distinct().Take(4).ToArray() switch
+    {
+        [] => null,
+        [var one] => one,
+        var some => string.Join(" ", some.Select(problem => $"{problem.TrimEnd('.')}.")),
+    };
+
     public static IReadOnlyList<NamedMetric>? OrNull(this IEnumerable<NamedMetric>? metrics) =>
         metrics?.ToArray() is { Length: > 0 } some ? some : null;
 

@@ -12,21 +12,24 @@ public sealed record RegisteredRun(
     public bool HasBegun => InitialModel != default;
 
     /// <summary>The first model with all its tensors, where the run trains only some; null where it trains all.</summary>
-    public Sha256Digest? WholeModel
-    {
-        get
-        {
-            if (!Settings.Contains("\"whole\":\"", StringComparison.Ordinal))
-            {
-                return null;
-            }
+    public Sha256Digest? WholeModel => ModelIn("whole", "");
 
-            using JsonDocument settings = JsonDocument.Parse(Settings);
-            return settings.RootElement.TryGetProperty("model", out JsonElement model) && model.TryGetProperty("whole", out JsonElement whole) && whole.GetString() is { } digest
-                ? Sha256Digest.Parse(digest) : null;
-        }
-    }
+    /// <summary>The weights that <c>model.from</c> names; null if the run draws its first model.</summary>
+    internal Sha256Digest? StartingWeights => ModelIn("from", "sha256:");
 
     /// <summary>Whether both begin with the same settings and the same model.</summary>
     public bool IsSetLike(RegisteredRun other) => (Configuration, Settings, InitialModel) == (other.Configuration, other.Settings, other.InitialModel);
+
+    private Sha256Digest? ModelIn(string setting, string mark)
+    {
+        if (!Settings.Contains($"\"{setting}\":\"{mark}", StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        using JsonDocument settings = JsonDocument.Parse(Settings);
+        return settings.RootElement.TryGetProperty("model", out JsonElement model) && model.TryGetProperty(setting, out JsonElement value)
+            && value.GetString() is { } text && text.StartsWith(mark, StringComparison.Ordinal)
+            ? Sha256Digest.ReadName(text[mark.Length..]) : null;
+    }
 }

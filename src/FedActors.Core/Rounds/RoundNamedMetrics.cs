@@ -24,6 +24,7 @@ internal static class RoundNamedMetrics
             problem = "A site could not compute all of its metrics; that node's own log says why.";
         }
 
+        problem = NamedMetrics.Join(problem, NamedMetrics.Partial(notes.Select(note => note.Metrics)));
         if (result.Evaluation is { } evaluation)
         {
             named = evaluation.FurtherMetrics.Concat(named.Trained()).OrNull();

@@ -51,7 +51,7 @@ internal static class RoundRecordFactory
             Sized = [.. plan.Slots.Index().Where(slot => slot.Item.Local is not null).Select(slot => new SizedSlot(
                 slot.Index, slot.Item.Local!.StepsMax, slot.Item.Local.BatchSize == plan.Local.BatchSize ? null : slot.Item.Local.BatchSize))],
             Privacy = privacy,
-            Metrics = metrics with { Problem = metrics.Problem ?? RoundNamedMetrics.MissingGoal(setting.Options.Goal, plan, metrics, result) },
+            Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, RoundNamedMetrics.MissingGoal(setting.Options.Goal, plan, metrics, result)) },
             Best = BestModel.After(setting.Best, setting.Options.Goal, found),
             Previous = setting.Previous,
         };

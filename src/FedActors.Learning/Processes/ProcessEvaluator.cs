@@ -73,7 +73,8 @@ internal sealed class ProcessEvaluator(TrainerProcesses processes, int centre, E
         double? accuracy = metrics.ValueOf("accuracy") is >= 0 and <= 1 and var share ? share : null;
         return (new Evaluation(Math.Max(1, rows), metrics.ValueOf("loss") ?? double.NaN, accuracy)
         {
-            Metrics = metrics, Problem = sites.Select(site => site.Problem).FirstOrDefault(each => each is not null) ?? problem,
+            Metrics = metrics,
+            Problem = NamedMetrics.Join([.. sites.Select(site => site.Problem), problem, NamedMetrics.Partial(sites.Select(site => site.Metrics))]),
         }, isCounted ? sum : null);
     }
 

@@ -7,7 +7,8 @@ namespace FedActors.Node.Hosting;
 internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider time, bool isOfColumns)
 {
     private readonly LinkWords _words = new(time);
-    private bool _isEvaluation;
+    private bool _isEvaluation, _hasSaidCap;
+    private long? _weightMax;
 
     /// <summary>The link has news; called from one thread at a time.</summary>
     public void Say(LinkEvent happened)
@@ -23,7 +24,9 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
     {
         switch (effect)
         {
-            case ClientEffect.Train train: _isEvaluation = EvaluationOnly.IsAskedBy(train.Task.Local); break;
+            case ClientEffect.Train train:
+                (_isEvaluation, _weightMax) = (EvaluationOnly.IsAskedBy(train.Task.Local), train.Asked?.Masked?.Setting.Encoding.WeightMax);
+                break;
             case ClientEffect.TaskEnded ended: SayTask(ended); break;
             case ClientEffect.Report report: log.Say(LogLevel.Warning, "trouble", report.Message); break;
         }
@@ -45,6 +48,15 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
             null => ended.Detail,
             _ => $"not counted: {ended.Detail}",
         };
+
+        // A bound of 1 means that all sites weigh alike by design, as under differential privacy.
+        if (!_hasSaidCap && _weightMax > 1 && trainer.Last?.Examples > _weightMax)
+        {
+            _hasSaidCap = true;
+            log.Say(LogLevel.Warning, "trouble", $"under masks this site's {trainer.Last.Examples} examples weigh as {_weightMax}. "
+                + "To weigh it by its size, raise aggregation.weight-max in the run's file");
+        }
+
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;
         log.Say(isTrouble ? LogLevel.Warning : LogLevel.Info, "task", $"round {round}: {figures}; {outcome}",
             ("round", round), ("attempt", ended.Key.Attempt), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail),
