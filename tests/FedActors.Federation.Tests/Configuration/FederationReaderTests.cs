@@ -19,7 +19,7 @@ public sealed class FederationReaderTests
         { "runs { }", "run.conf:1:1: runs:", ["did you mean 'run'?", "allowed in the top level:"] },
         { "training.adam.beta3 = 1", "run.conf:1:1: training.adam.beta3:", ["beta1"] },
         { "seed = -1", "run.conf:1:8: seed:", ["found -1", "at least 0"] },
-        { "run.rounds = many", "run.conf:1:14: run.rounds:", ["the text \"many\"", "a whole number of at least 1"] },
+        { "run.rounds = many", "run.conf:1:14: run.rounds:", ["the text \"many\"", "a whole number of at least 0"] },
         { "run.rounds = 2.5", "run.conf:1:14: run.rounds:", ["found 2.5"] },
         { "run {\n  deadline = 5 parsecs\n}", "run.conf:2:14: run.deadline:", ["a duration with a unit"] },
         { "run.deadline = 0s", "run.conf:1:16: run.deadline:", ["from 1 ms to 30 d"] },
