@@ -51,7 +51,7 @@ public sealed class RegionClusterTests
         int without = seed.UntilRound(seed.LastRound() + 2).GetProperty("round").GetInt32();
         Site again = north.Seed();
         again.UntilRound(without + 1);
-        seed.UntilRound(again.LastRound());
+        seed.Until("round", line => line.GetProperty("round").GetInt32() > without && line.GetProperty("counted").GetInt32() == 3);
 
         RoundRecord[] records = Records(top);
         Assert.Equal(2, records[without - 1].Accepted.Count);

@@ -61,7 +61,7 @@ public sealed class ScriptSettingsClusterTests
                     __import__("time").sleep(0.05)
             """);
         Site seed = cluster.Seed(), node = cluster.Node(0, own);
-        seed.UntilRound(2);
+        node.Until("task", line => line.GetProperty("round").GetInt32() == 2);
         node.Terminate();
         node.End();
 

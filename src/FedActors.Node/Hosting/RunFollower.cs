@@ -43,6 +43,11 @@ internal sealed class RunFollower(
             _log.Say(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
             return SessionFollower.Run(node, admission, trainer, TaskOf(node.Options));
         }
+        finally
+        {
+            // In a program that starts the node again, a late dial would supersede the new session.
+            _rehearsal?.End();
+        }
 
         return _end ?? Stopped();
     }
