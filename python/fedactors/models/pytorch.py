@@ -12,9 +12,12 @@ from .._pipe import Incoming
 from .._tensor_stream import checksums, read_into
 from .peft import describe_adapter
 from .roles import BUFFER, FROZEN, KEPT, PARAMETER, Entry, TensorSet, identity
+from .unfreezing import unfreezes_in_loop
 
 # This many values of each frozen tensor are compared after a task; reading a whole base would take too long.
 _SAMPLED_VALUES = 1024
+# A larger base stays in the trainer whatever the loop does.
+_UNFROZEN_VALUES_MAX = 100_000_000
 
 
 class TorchModel(TensorSet):
@@ -25,6 +28,10 @@ class TorchModel(TensorSet):
         for name, tensor in [*model.named_parameters(), *model.named_buffers()]:
             if self.torch.nn.parameter.is_lazy(tensor):
                 raise ValueError(f"{name} belongs to a lazy module and has no shape yet. Call the model once before the loop")
+        frozen = sum(tensor.numel() for tensor in model.parameters() if not tensor.requires_grad)
+        self._unfreezes = 0 < frozen <= _UNFROZEN_VALUES_MAX and unfreezes_in_loop()
+        if self._unfreezes:
+            warn_once("the loop over tasks sets requires_grad, so the parameters that are frozen now travel too")
         super().__init__()
         self.adapter = describe_adapter(model, self.entries)
         self._samples: dict[Entry, Any] = {}
@@ -62,7 +69,7 @@ class TorchModel(TensorSet):
             return PARAMETER
         # Keras holds the statistics of batch normalisation in parameters without gradients.
         if isinstance(value, self.torch.nn.Parameter) and not name.endswith(("moving_mean", "moving_variance")):
-            return FROZEN
+            return PARAMETER if self._unfreezes else FROZEN
         return KEPT if _values.has_infinity(value) else BUFFER
 
     def describe(self) -> dict[str, Any]:
@@ -80,7 +87,7 @@ class TorchModel(TensorSet):
         for entry in weights:
             entry.value.requires_grad_(False)
         for entry in self.vector:
-            if entry.role == FROZEN:
+            if entry.role in (PARAMETER, FROZEN):
                 entry.value.requires_grad_(True)
         # Batch normalisation whose statistics do not travel uses them as they are.
         still = {id(entry.value) for entry in self.rest if entry.role == BUFFER}
