@@ -79,7 +79,8 @@ internal static class SettingType
 
     /// <summary>Whether a section sets the setting of that name to this value. A directory is compared as it is written.</summary>
     public static Func<ConfigSection, bool> Matcher<T>(this SettingType<T> type, string name, T value) =>
-        section => type.Text(type.Read(section, name, value)) == type.Text(value) || (value is string text && section.String(name, "") == text);
+        section => type.Text(type.Read(section, name, value)) == type.Text(value)
+            || (value is string text && section.Json(name) is not ['{', ..] && section.String(name, "") == text);
 
     public static string Kebab<T>(T choice)
         where T : struct, Enum =>

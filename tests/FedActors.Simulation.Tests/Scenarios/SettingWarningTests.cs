@@ -71,6 +71,7 @@ public sealed class SettingWarningTests : IDisposable
     [InlineData("privacy.epsilon = 1", "privacy.epsilon", "only with privacy.mechanism")]
     [InlineData("export.tensorboard = here", "export.tensorboard", "a seed's file")]
     [InlineData("faults.vanish.probability = 0.5", "faults", "fedactors simulate")]
+    [InlineData("model.settings.gamma = 2", "model.settings", "model.kind = python")]
     public void A_started_run_is_warned(string file, string setting, string advice)
     {
         ConfigSection root = Load(file);
