@@ -12,3 +12,4 @@ global using FedActors.Federation.Sites;
 global using FedActors.Federation.Stores;
 global using FedActors.Federation.Sweeps;
 global using FedActors.Federation.Tasks;
+global using Microsoft.Extensions.Logging;

@@ -74,10 +74,10 @@ internal sealed class HostedMember(
     {
         try
         {
-            using var lines = new HostLog((level, happened, text, fields) =>
+            using var lines = new HostLog(entry =>
             {
-                standing.Hear(happened, text, fields);
-                log.Say(level, happened, text, fields);
+                standing.Hear(entry.Name, entry.Text, entry.Fields);
+                log.Write(entry);
             });
             HostExit exit = terms.Run(lines, _stop, actors.Any ? actors : null);
             standing.End(_stop.IsRequested ? _stop.Wait().Reason : "the member has ended");

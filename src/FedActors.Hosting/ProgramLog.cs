@@ -1,11 +1,9 @@
 using FedActors.Federation.Hosts;
 using Microsoft.Extensions.Logging;
-using LogLevel = Microsoft.Extensions.Logging.LogLevel;
-using Level = FedActors.Federation.Configuration.LogLevel;
 
 namespace FedActors.Hosting;
 
-/// <summary>Says a member's lines in the program's log: a category for each matter, the word as the event's name, and the figures as properties.</summary>
+/// <summary>Writes a member's entries to the program's log, each in the category of its subject.</summary>
 internal sealed class ProgramLog(ILoggerFactory logs)
 {
     private readonly ILogger
@@ -15,12 +13,9 @@ internal sealed class ProgramLog(ILoggerFactory logs)
     /// <summary>For what has no category of its own.</summary>
     public ILogger Other { get; } = logs.CreateLogger("FedActors");
 
-    /// <summary>Takes a line; as <see cref="HostLog.Say"/>.</summary>
-    public void Say(Level level, string happened, string text, IReadOnlyList<KeyValuePair<string, object?>> fields) => LogOf(happened).Log(
-        level switch { Level.Error => LogLevel.Error, Level.Warning => LogLevel.Warning, Level.Info => LogLevel.Information, _ => LogLevel.Debug },
-        new EventId(0, happened), fields, null, (_, _) => text);
+    public void Write(LogEntry entry) => LogOf(entry.Name).Event(entry);
 
-    private ILogger LogOf(string happened) => happened switch
+    private ILogger LogOf(string name) => name switch
     {
         "round" or "task" or "training" or "trained" or "trainer" or "trainer-trouble" or "model" or "run-started" or "run-ended" => _training,
         "cluster" => _cluster,

@@ -8,6 +8,7 @@ using FedActors.Federation.Hosts;
 using FedActors.Federation.Sites;
 using FedActors.Network.Wire;
 using FedActors.Node.Exit;
+using Microsoft.Extensions.Logging;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -81,11 +82,11 @@ public sealed partial class ExitTests
     public void A_telemetry_collector_gets_no_line_that_can_quote_data()
     {
         List<string> sent = [];
-        using var log = new HostLog((_, _, _, _) => { });
+        using var log = new HostLog(_ => { });
         using HostLog exported = ExportedLines.Of(log);
-        exported.Copy += (_, _, text, fields) => sent.Add($"{text} {string.Concat(fields)}");
-        log.Say(LogLevel.Warning, "a-new-event", "huntington is unknown", ("reason", "huntington"), ("round", 3));
-        log.Say(LogLevel.Info, "connected", "connected to the seed");
+        exported.Copy += entry => sent.Add($"{entry.Text} {string.Concat(entry.Fields)}");
+        log.Event(LogLevel.Warning, "a-new-event", "huntington is unknown", ("reason", "huntington"), ("round", 3));
+        log.Event(LogLevel.Information, "connected", "connected to the seed");
         Assert.Equal(["a-new-event, round 3; the node's own log has the details [round, 3]", "connected to the seed "], sent);
     }
 
@@ -93,7 +94,7 @@ public sealed partial class ExitTests
     public void Nothing_may_leave_while_the_log_cannot_be_written()
     {
         List<string> said = [];
-        using var log = new HostLog((_, _, text, _) => said.Add(text));
+        using var log = new HostLog(entry => said.Add(entry.Text));
         var record = new SiteLog(new MemoryStream());
         var exit = new SiteExit(null!, ["https://localhost:1"], record, log, TimeProvider.System);
         var entry = new SiteLogEntry(default, SiteLogEvent.Release, "update", "weight 40");

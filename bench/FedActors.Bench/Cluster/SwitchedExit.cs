@@ -23,7 +23,7 @@ internal sealed class SwitchedExit : IClientPort, IInbox<ClientInput>, IDisposab
     {
         (_link, _isOn, _record) = (link, isOn, SiteLog.Open(kit));
         var part = new SiteRun("bench", null, NodeSettings.Defaults) { IsReady = true };
-        var exit = new SiteExit(transport, plan.Seeds, _record, new HostLog((_, _, text, _) => Console.Error.WriteLine(text)), TimeProvider.System);
+        var exit = new SiteExit(transport, plan.Seeds, _record, new HostLog(entry => Console.Error.WriteLine(entry.Text)), TimeProvider.System);
         _exit = new ExitSession(link, new SingleRunGate(part), part.Rules.Metrics.For(LoadPlan.Examples), sum: null, exit, TimeProvider.System);
     }
 

@@ -3,7 +3,7 @@ using System.Diagnostics.Tracing;
 namespace FedActors.Export.OpenTelemetry;
 
 /// <summary>Says once that a collector takes nothing: OpenTelemetry tells that to event listeners alone.</summary>
-internal sealed class CollectorTrouble(HostLog log) : EventListener
+internal sealed class CollectorTrouble(ILogger log) : EventListener
 {
     private int _isSaid;
 
@@ -21,7 +21,7 @@ internal sealed class CollectorTrouble(HostLog log) : EventListener
         {
             // The last part is an exception with all its lines.
             string reason = $"{eventData.Payload?.LastOrDefault()}".Split('\n')[0].Trim();
-            log.Say(LogLevel.Warning, "export-trouble", $"OpenTelemetry's collector does not take what it is sent: {reason}. Nothing waits for it", ("reason", reason));
+            log.Event(LogLevel.Warning, "export-trouble", $"OpenTelemetry's collector does not take what it is sent: {reason}. Nothing waits for it", ("reason", reason));
         }
     }
 }

@@ -1,11 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using OpenTelemetry;
 using OpenTelemetry.Logs;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
-using Level = Microsoft.Extensions.Logging.LogLevel;
 
 namespace FedActors.Export.OpenTelemetry;
 
@@ -19,7 +17,7 @@ internal sealed class OtlpExport : IDisposable
 
     private readonly OpenTelemetrySdk _sdk;
     private readonly HostLog? _log;
-    private readonly LineTaker? _copy;
+    private readonly Action<LogEntry>? _copy;
     private readonly CollectorTrouble? _trouble;
 
     private OtlpExport(Action<ResourceBuilder> process, bool traces, bool metrics, bool logs, HostLog? log)
@@ -29,7 +27,7 @@ internal sealed class OtlpExport : IDisposable
         // Only UseOtlpExporter reads the variables of single signals. It exports all three, so an unwanted signal gets no source.
         _sdk = OpenTelemetrySdk.Create(builder =>
         {
-            builder.Services.AddLogging(logging => logging.SetMinimumLevel(Level.Trace));
+            builder.Services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
             builder.ConfigureResource(process)
                 .WithTracing(tracing => tracing.AddSource(traces ? [Telemetry.Name] : []))
                 .WithMetrics(metering => metering.AddMeter(metrics ? s_meters : []))
@@ -42,7 +40,7 @@ internal sealed class OtlpExport : IDisposable
         }
 
         ILogger lines = _sdk.GetLoggerFactory().CreateLogger(Telemetry.Name);
-        _copy = (level, happened, text, fields) => lines.Log(LevelOf(level), new EventId(0, happened), fields, null, (_, _) => text);
+        _copy = lines.Event;
 
         // A program's own log and the page's news take lines there, too.
         log!.Copy += _copy;
@@ -64,12 +62,4 @@ internal sealed class OtlpExport : IDisposable
         Task.WaitAll([Task.WhenAll(ends).ContinueWith(_ => _sdk.Dispose(), TaskScheduler.Default)], EndMaxMilliseconds);
         _trouble?.Dispose();
     }
-
-    private static Level LevelOf(Federation.Configuration.LogLevel level) => level switch
-    {
-        Federation.Configuration.LogLevel.Error => Level.Error,
-        Federation.Configuration.LogLevel.Warning => Level.Warning,
-        Federation.Configuration.LogLevel.Info => Level.Information,
-        _ => Level.Debug,
-    };
 }

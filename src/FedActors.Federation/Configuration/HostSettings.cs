@@ -50,7 +50,7 @@ internal static class HostSettings
 
     public static SettingSection<LogOptions> Log { get; } = new SettingSection<LogOptions>()
         .Set("format", OneOf<LogFormat>(), o => o.Format, "text, or json with one object a line.")
-        .Set("level", OneOf<LogLevel>(), o => o.Level, "error, warning, info (a line for each round or task, and for whoever comes and goes) or debug.");
+        .Set("level", OneOf<LogVerbosity>(), o => o.Level, "error, warning, info (a line for each round or task, and for whoever comes and goes) or debug.");
 
     /// <summary>Refuses what nobody reads; the sections of a simulated world are passed over, so that one file of a run serves all.</summary>
     public static void RejectUnknown(ConfigSection root)
@@ -94,9 +94,9 @@ internal sealed record LogOptions
 {
     public LogFormat Format { get; init; } = LogFormat.Text;
 
-    public LogLevel Level { get; init; } = LogLevel.Info;
+    public LogVerbosity Level { get; init; } = LogVerbosity.Info;
 }
 
 internal enum LogFormat { Text, Json }
 
-internal enum LogLevel { Error, Warning, Info, Debug }
+internal enum LogVerbosity { Error, Warning, Info, Debug }

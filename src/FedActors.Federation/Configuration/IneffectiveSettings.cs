@@ -73,11 +73,11 @@ internal static class IneffectiveSettings
     }
 
     /// <summary>Says them in the log of a seed or node.</summary>
-    public static void Say(this HostLog log, IEnumerable<IneffectiveSetting> settings)
+    public static void Warn(this ILogger log, IEnumerable<IneffectiveSetting> settings)
     {
         foreach (IneffectiveSetting setting in settings)
         {
-            log.Say(LogLevel.Warning, "setting", $"{setting}", ("setting", setting.Path), ("place", $"{setting.Origin}"));
+            log.Event(LogLevel.Warning, "setting", $"{setting}", ("setting", setting.Path), ("place", $"{setting.Origin}"));
         }
     }
 

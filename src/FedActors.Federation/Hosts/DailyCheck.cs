@@ -9,11 +9,11 @@ internal sealed class DailyCheck : IDisposable
     private static readonly TimeSpan Interval = TimeSpan.FromDays(1);
 
     private readonly Func<DateTimeOffset, IReadOnlyList<string>> _look;
-    private readonly HostLog _log;
+    private readonly ILogger _log;
     private readonly TimeProvider _time;
     private readonly ITimer _timer;
 
-    public DailyCheck(Func<DateTimeOffset, IReadOnlyList<string>> look, HostLog log, TimeProvider time)
+    public DailyCheck(Func<DateTimeOffset, IReadOnlyList<string>> look, ILogger log, TimeProvider time)
     {
         (_look, _log, _time) = (look, log, time);
         Say();
@@ -26,7 +26,7 @@ internal sealed class DailyCheck : IDisposable
     {
         foreach (string warning in _look(_time.GetUtcNow()))
         {
-            _log.Say(LogLevel.Warning, "kit", warning);
+            _log.Event(LogLevel.Warning, "kit", warning);
         }
     }
 
@@ -39,7 +39,7 @@ internal sealed class DailyCheck : IDisposable
         catch (Exception error)
         {
             // A timer's exception would end the process, and the next day's look may succeed.
-            _log.Say(LogLevel.Warning, "kit", $"the kit could not be looked at ({error.GetType().Name}: {error.Message}); tomorrow it is tried again");
+            _log.Event(LogLevel.Warning, "kit", $"the kit could not be looked at ({error.GetType().Name}: {error.Message}); tomorrow it is tried again");
         }
     }
 }

@@ -4,29 +4,27 @@ using System.Threading.Channels;
 
 namespace FedActors.Federation.Hosts;
 
-/// <summary>Takes a line elsewhere, such as to a program's own log: its parts for people, and the same for programs.</summary>
-internal delegate void LineTaker(LogLevel level, string happened, string text, IReadOnlyList<KeyValuePair<string, object?>> fields);
-
 /// <summary>
-/// What a seed or node says while it runs: one line for each thing that happened, for people or as JSON. Lines are written by a thread of
-/// its own, so that a reader that does not read, or a full disk, never holds up an actor; what does not fit is counted and said later.
+/// The <see cref="ILogger"/> of a seed or node process: one line for each entry, as text or JSON. A thread of its own writes the lines, so
+/// that a slow reader or a full disk never blocks an actor. Lines that do not fit into its queue are counted and reported later.
 /// </summary>
-internal sealed class HostLog : IDisposable
+internal sealed class HostLog : ILogger, IDisposable
 {
-    private const int WaitingMax = 4096, TextMax = 2000;
+    private const int WaitingMax = 4096;
 
     // The lines go to files and pipes, not into web pages.
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly TimeSpan FlushMax = TimeSpan.FromSeconds(1);
 
-    private readonly LogOptions _options = new() { Level = LogLevel.Debug };
+    private readonly LogOptions _options = new() { Level = LogVerbosity.Debug };
     private readonly TextWriter _output = TextWriter.Null;
     private readonly TimeProvider _time = TimeProvider.System;
     private readonly Channel<string> _waiting = Channel.CreateBounded<string>(WaitingMax);
     private readonly Thread? _thread;
-    private long _unsaid;
+    private long _lost;
 
-    public HostLog(LineTaker other) => Copy = other;
+    /// <summary>A log that writes no lines, for a program that has its own.</summary>
+    public HostLog(Action<LogEntry> other) => Copy = other;
 
     /// <param name="output">Where to; not disposed.</param>
     /// <param name="time">The clock of the lines.</param>
@@ -37,25 +35,26 @@ internal sealed class HostLog : IDisposable
         _thread.Start();
     }
 
-    public LineTaker? Copy { get; set; }
+    /// <summary>Also receives each entry: a telemetry collector, the live page.</summary>
+    public Action<LogEntry>? Copy { get; set; }
 
-    public bool IsOn(LogLevel level) => level <= _options.Level;
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
 
-    /// <param name="happened">A stable word with hyphens, for programs.</param>
-    /// <param name="text">A sentence or a row of figures, for people.</param>
-    /// <param name="fields">The same in parts, for programs: text, numbers or booleans.</param>
-    public void Say(LogLevel level, string happened, string text, params ReadOnlySpan<(string Name, object? Value)> fields)
+    public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None && VerbosityOf(logLevel) <= _options.Level;
+
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
     {
-        if (!IsOn(level))
+        if (!IsEnabled(logLevel))
         {
             return;
         }
 
-        text = Plain(text);
-        Copy?.Invoke(level, happened, text, [.. fields.ToArray().Select(field => KeyValuePair.Create(field.Name, field.Value))]);
-        if (_thread is not null && !_waiting.Writer.TryWrite(Line(level, happened, text, fields)))
+        LogEntry entry = LogEntry.Of(logLevel, eventId, state, exception, formatter);
+        Copy?.Invoke(entry);
+        if (_thread is not null && !_waiting.Writer.TryWrite(Line(entry)))
         {
-            Interlocked.Increment(ref _unsaid);
+            Interlocked.Increment(ref _lost);
         }
     }
 
@@ -72,9 +71,10 @@ internal sealed class HostLog : IDisposable
         {
             try
             {
-                if (Interlocked.Exchange(ref _unsaid, 0) is > 0 and var unsaid)
+                if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
                 {
-                    _output.WriteLine(Line(LogLevel.Warning, "lines-lost", $"{unsaid} lines were not written: whoever reads them was too slow", ("count", unsaid)));
+                    _output.WriteLine(Line(new LogEntry(
+                        LogLevel.Warning, "lines-lost", $"{lost} lines were not written: whoever reads them was too slow", [new("count", lost)])));
                 }
 
                 _output.WriteLine(line);
@@ -83,20 +83,21 @@ internal sealed class HostLog : IDisposable
             catch (Exception error) when (error is IOException or ObjectDisposedException or UnauthorizedAccessException)
             {
                 // Nobody reads any more. The process has other work than to talk.
-                Interlocked.Increment(ref _unsaid);
+                Interlocked.Increment(ref _lost);
             }
         }
     }
 
-    private string Line(LogLevel level, string happened, string text, params ReadOnlySpan<(string Name, object? Value)> fields)
+    private string Line(LogEntry entry)
     {
+        (LogVerbosity level, string text) = (VerbosityOf(entry.Level), LogEvents.OneLine(entry.Text));
         if (_options.Format == LogFormat.Text)
         {
-            return $"{_time.GetLocalNow():HH:mm:ss} {level switch { LogLevel.Error => "error: ", LogLevel.Warning => "warning: ", _ => "" }}{text}";
+            return $"{_time.GetLocalNow():HH:mm:ss} {level switch { LogVerbosity.Error => "error: ", LogVerbosity.Warning => "warning: ", _ => "" }}{text}";
         }
 
-        var line = new JsonObject { ["time"] = _time.GetUtcNow(), ["level"] = level.ToString().ToLowerInvariant(), ["event"] = happened, ["text"] = text };
-        foreach ((string name, object? value) in fields)
+        var line = new JsonObject { ["time"] = _time.GetUtcNow(), ["level"] = level.ToString().ToLowerInvariant(), ["event"] = entry.Name, ["text"] = text };
+        foreach ((string name, object? value) in entry.Fields)
         {
             line[name] = value switch
             {
@@ -105,13 +106,18 @@ internal sealed class HostLog : IDisposable
                 int number => number,
                 long number => number,
                 double number when double.IsFinite(number) => number,
-                _ => Plain($"{value}"),
+                _ => LogEvents.OneLine($"{value}"),
             };
         }
 
         return line.ToJsonString(Readable);
     }
 
-    /// <summary>One line that cannot steer a terminal: names and reasons come from others.</summary>
-    private static string Plain(string text) => ShownText.OneLine(text, TextMax, ' ');
+    private static LogVerbosity VerbosityOf(LogLevel level) => level switch
+    {
+        >= LogLevel.Error => LogVerbosity.Error,
+        LogLevel.Warning => LogVerbosity.Warning,
+        LogLevel.Information => LogVerbosity.Info,
+        _ => LogVerbosity.Debug,
+    };
 }

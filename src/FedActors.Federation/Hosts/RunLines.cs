@@ -1,7 +1,7 @@
 namespace FedActors.Federation.Hosts;
 
 /// <summary>Says what happens in a run: one line a round, one for whoever comes and goes. Called on the aggregator's turn, one at a time.</summary>
-internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int roundsMax)
+internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int roundsMax)
 {
     // Rounds without training pass by the hundred a second; nobody reads that.
     private static readonly TimeSpan RoundLineEvery = TimeSpan.FromMilliseconds(100);
@@ -27,11 +27,11 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
         {
             case RunEvent.MemberJoined joined:
                 _members = joined.Members;
-                Say(LogLevel.Info, "joined", $"{nameOf(joined.Client)} joined; {Members()}", ("site", nameOf(joined.Client)), ("members", joined.Members));
+                Say(LogLevel.Information, "joined", $"{nameOf(joined.Client)} joined; {Members()}", ("site", nameOf(joined.Client)), ("members", joined.Members));
                 break;
             case RunEvent.MemberLeft left:
                 _members = left.Members;
-                Say(LogLevel.Info, "left", $"{nameOf(left.Client)} is gone: {left.Reason}; {Members()}",
+                Say(LogLevel.Information, "left", $"{nameOf(left.Client)} is gone: {left.Reason}; {Members()}",
                     ("site", nameOf(left.Client)), ("reason", left.Reason), ("members", left.Members));
                 break;
             case RunEvent.MemberDescribed { Flaw: { } flaw } described:
@@ -44,10 +44,10 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
                 Say(LogLevel.Warning, "unfit", $"{nameOf(empty.Client)} is not selected: {reason}", ("site", nameOf(empty.Client)), ("reason", reason));
                 break;
             case RunEvent.WaitingForMembers waiting:
-                Say(LogLevel.Info, "waiting", $"waiting for nodes: {waiting.Members} of {waiting.Needed} can take part", ("members", waiting.Members), ("needed", waiting.Needed));
+                Say(LogLevel.Information, "waiting", $"waiting for nodes: {waiting.Members} of {waiting.Needed} can take part", ("members", waiting.Members), ("needed", waiting.Needed));
                 break;
             case RunEvent.WaitingForAbove { Round: { } up }: Say(LogLevel.Debug, "handed-up", $"round {up}: the sum is with the run above", ("round", up.Value)); break;
-            case RunEvent.WaitingForAbove: Say(LogLevel.Info, "waiting", "the region's nodes are here; waiting for the run above to ask for a round"); break;
+            case RunEvent.WaitingForAbove: Say(LogLevel.Information, "waiting", "the region's nodes are here; waiting for the run above to ask for a round"); break;
             case RunEvent.RoundStarted started:
                 Say(LogLevel.Debug, "round-started", $"round {started.Plan.Round}, attempt {started.Plan.Attempt}: {started.Plan.Slots.Count} nodes asked",
                     ("round", started.Plan.Round.Value), ("attempt", started.Plan.Attempt), ("asked", started.Plan.Slots.Count));
@@ -75,8 +75,8 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
             case RunEvent.SlotReopened reopened:
                 Say(LogLevel.Debug, "slot-reopened", $"round {reopened.Key.Round}: {nameOf(reopened.Client)} is back and goes on", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
                 break;
-            case RunEvent.Paused: Say(LogLevel.Info, "paused", "the run is paused: the open round is finished, no other starts until it is resumed"); break;
-            case RunEvent.Resumed: Say(LogLevel.Info, "resumed", "the run is resumed"); break;
+            case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the open round is finished, no other starts until it is resumed"); break;
+            case RunEvent.Resumed: Say(LogLevel.Information, "resumed", "the run is resumed"); break;
         }
     }
 
@@ -165,7 +165,7 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
         string named = (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricWords.Named(trained)}" : "")
             + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricWords.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
-        Say(LogLevel.Info, "round",
+        Say(LogLevel.Information, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}" +
             $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{dropouts}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
@@ -177,5 +177,5 @@ internal sealed class RunLines(HostLog log, Func<ClientId, string> nameOf, int r
     private string Members() => Figures.Count(_members, "node");
 
     private void Say(LogLevel level, string happened, string text, params ReadOnlySpan<(string Name, object? Value)> fields) =>
-        log.Say(level, happened, text, fields);
+        log.Event(level, happened, text, fields);
 }

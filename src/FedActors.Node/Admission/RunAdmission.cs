@@ -2,7 +2,7 @@ namespace FedActors.Node.Admission;
 
 /// <summary>Keeps the site's position on the run that is led, examines it again when that is due, and records each change. One caller at a time.</summary>
 /// <param name="hasTrainer">Whether a program's own trainer has the default data.</param>
-internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog record, HostLog log, TimeProvider time, bool hasTrainer) : IDisposable
+internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog record, ILogger log, TimeProvider time, bool hasTrainer) : IDisposable
 {
     private static readonly TimeSpan ReadAgain = TimeSpan.FromSeconds(10);
 
@@ -70,12 +70,12 @@ internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog 
         _decided = (decision, part.Refusal?.ForSite);
         (LogLevel level, string text) = decision.Decision switch
         {
-            Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Info, $"run {part.Run} is accepted"),
+            Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"),
             Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} waits for approval at this site: `fedactors site pending --kit {node.Kit}` shows the request"),
             _ => (LogLevel.Warning, $"run {part.Run} is declined: {part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
         };
         string state = SettingType.Kebab(decision.Decision!.Value);
-        log.Say(level, "decision", text, ("run", part.Run), ("decision", state), ("digest", digest?.ToString()));
+        log.Event(level, "decision", text, ("run", part.Run), ("decision", state), ("digest", digest?.ToString()));
         try
         {
             record.Write(Entry(SiteLogEvent.Decision, text) with { Decision = state });
@@ -83,7 +83,7 @@ internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog 
         catch (IOException error)
         {
             // The exit lets nothing out while the log cannot be written.
-            log.Say(LogLevel.Error, "site-log", $"the decision is not in the site log: {error.Message}", ("reason", error.Message));
+            log.Event(LogLevel.Error, "site-log", $"the decision is not in the site log: {error.Message}", ("reason", error.Message));
         }
     }
 }

@@ -2,7 +2,7 @@ namespace FedActors.Node.Admission;
 
 /// <summary>Examines a run for a site, in this order: data set, policy, data, approval, and earlier answers over nearly the same rows.</summary>
 /// <param name="hasTrainer">Whether a program's own trainer has the default data.</param>
-internal sealed class RunReview(NodeOptions node, string federation, Approvals approvals, HostLog log, bool hasTrainer)
+internal sealed class RunReview(NodeOptions node, string federation, Approvals approvals, ILogger log, bool hasTrainer)
 {
     // Too few rows, none, and too small a difference share one sentence: telling them apart would answer a question about a few rows.
     private const string FilterRefused = "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
@@ -109,7 +109,7 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
 
         if (usable.Length < selected.Length)
         {
-            log.Say(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: since an earlier run fewer than {cellMin} rows "
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: since an earlier run fewer than {cellMin} rows "
                 + "have changed (node.policy.cell-min), and the difference between the two runs would reveal them. They are used once more rows have changed");
         }
 

@@ -16,31 +16,27 @@ internal static class ExportedLines
     /// <summary>A log for exporters that gets the filtered lines of the node's own, and passes the exporters' own trouble back to it.</summary>
     public static HostLog Of(HostLog log)
     {
-        var exported = new HostLog((level, happened, text, fields) =>
+        var exported = new HostLog(entry =>
         {
-            if (happened == ExportTrouble)
+            if (entry.Name == ExportTrouble)
             {
-                log.Say(level, happened, text, [.. fields.Select(field => (field.Key, field.Value))]);
+                log.Event(entry);
             }
         });
-        log.Copy += Filter((level, happened, text, fields) => exported.Say(level, happened, text, [.. fields.Select(field => (field.Key, field.Value))]));
+        log.Copy += entry =>
+        {
+            if (entry.Name != ExportTrouble)
+            {
+                exported.Event(WithoutData.Contains(entry.Name) ? entry : Reduce(entry));
+            }
+        };
         return exported;
     }
 
-    private static LineTaker Filter(LineTaker export) => (level, happened, text, fields) =>
+    private static LogEntry Reduce(LogEntry entry)
     {
-        if (happened == ExportTrouble)
-        {
-            return;
-        }
-
-        if (WithoutData.Contains(happened))
-        {
-            export(level, happened, text, fields);
-            return;
-        }
-
-        KeyValuePair<string, object?>[] kept = [.. fields.Where(field => Positions.Contains(field.Key) && field.Value is not null)];
-        export(level, happened, $"{happened}{string.Concat(kept.Select(field => $", {field.Key} {field.Value}"))}; the node's own log has the details", kept);
-    };
+        KeyValuePair<string, object?>[] kept = [.. entry.Fields.Where(field => Positions.Contains(field.Key) && field.Value is not null)];
+        string position = string.Concat(kept.Select(field => $", {field.Key} {field.Value}"));
+        return entry with { Text = LogEvents.OneLine($"{entry.Name}{position}; the node's own log has the details"), Fields = kept };
+    }
 }

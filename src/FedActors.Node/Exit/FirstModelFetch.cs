@@ -7,7 +7,7 @@ internal static class FirstModelFetch
 
     public static bool IsNeeded(NodeOptions options) => options.Federation.Model is { Trained.Count: > 0, From: { } from } && !File.Exists(from.Path);
 
-    public static void Run(NodeOptions options, PeerTransport transport, HostLog log, StopRequest stop)
+    public static void Run(NodeOptions options, PeerTransport transport, ILogger log, StopRequest stop)
     {
         string path = options.Federation.Model.From!.Path, run = options.Federation.Name, said = "";
         var seeds = new SeedClient(transport, options.Seeds);
@@ -18,7 +18,7 @@ internal static class FirstModelFetch
                 ModelPlace place = seeds.ModelAsync(run, round: 0).GetAwaiter().GetResult();
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 long bytes = seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path).GetAwaiter().GetResult();
-                log.Say(LogLevel.Info, "first-model", $"the first model of run {run} is here: {path}, {bytes} bytes", ("run", run), ("file", path));
+                log.Event(LogLevel.Information, "first-model", $"the first model of run {run} is here: {path}, {bytes} bytes", ("run", run), ("file", path));
                 return;
             }
             catch (Exception error) when (error is not (IOException or UnauthorizedAccessException))
@@ -26,7 +26,7 @@ internal static class FirstModelFetch
                 if (error.Message != said)
                 {
                     said = error.Message;
-                    log.Say(LogLevel.Info, "first-model", $"{path} is not there, and the seeds do not give the first model of run {run} yet: {said}", ("run", run), ("reason", said));
+                    log.Event(LogLevel.Information, "first-model", $"{path} is not there, and the seeds do not give the first model of run {run} yet: {said}", ("run", run), ("reason", said));
                 }
             }
         }

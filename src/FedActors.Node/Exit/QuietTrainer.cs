@@ -2,7 +2,7 @@ namespace FedActors.Node.Exit;
 
 /// <summary>Keeps in the node's own log why training has failed: a trainer's reason may quote a row.</summary>
 /// <param name="tellsReasons">Whether the reasons that the trainer gives by itself may leave the site. Its exceptions never do.</param>
-internal sealed class QuietTrainer(ITrainer trainer, HostLog log, bool tellsReasons) : ITrainer
+internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReasons) : ITrainer
 {
     public long Examples => trainer.Examples;
 
@@ -23,7 +23,7 @@ internal sealed class QuietTrainer(ITrainer trainer, HostLog log, bool tellsReas
 
     private TrainingOutcome.Failed Withhold(TrainingTask task, string reason)
     {
-        log.Say(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
+        log.Event(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
 
         // Only the operator can fix this one.
         string what = $"Training of {task.Client} in round {task.Round}";

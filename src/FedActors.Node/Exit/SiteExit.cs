@@ -7,7 +7,7 @@ namespace FedActors.Node.Exit;
 /// The one way from a node to the seeds. It lets nothing about the site's data out before the site has accepted the run, applies the policy and the
 /// disclosure threshold, and writes what leaves into the site's log first. Sessions go through its <see cref="ExitSession"/>s.
 /// </summary>
-internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, HostLog log, TimeProvider time)
+internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, ILogger log, TimeProvider time)
 {
     private static readonly TimeSpan SayAgain = TimeSpan.FromSeconds(30);
 
@@ -184,7 +184,7 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
             if (text != _trouble.Text || time.GetElapsedTime(_trouble.At) >= SayAgain)
             {
                 _trouble = (text, time.GetTimestamp());
-                log.Say(LogLevel.Warning, happened, text, ("reason", text));
+                log.Event(LogLevel.Warning, happened, text, ("reason", text));
             }
         }
     }

@@ -30,7 +30,7 @@ internal static class LocalSchema
 
     /// <summary>The node's options for training in that run.</summary>
     /// <exception cref="DataRequestException">The brief goes beyond what a person has approved.</exception>
-    public static NodeOptions ForTraining(RunBrief brief, SiteRun part, HostLog log)
+    public static NodeOptions ForTraining(RunBrief brief, SiteRun part, ILogger log)
     {
         if (part.Approval is not null && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
         {
@@ -41,12 +41,12 @@ internal static class LocalSchema
         Schema? schema = brief.Schema is null || (table is null && part.Data?.Pictures is null) ? null : Of(brief.Schema, part);
         foreach (string note in part.Data?.Rows?.Notes ?? [])
         {
-            log.Say(LogLevel.Info, "data", note);
+            log.Event(LogLevel.Information, "data", note);
         }
 
         if (table is not null && schema is null)
         {
-            log.Say(LogLevel.Info, "columns", "the run has no schema: columns are taken by position, and scaled by this node's own rows");
+            log.Event(LogLevel.Information, "columns", "the run has no schema: columns are taken by position, and scaled by this node's own rows");
         }
         else if (table is not null && brief.IsUnscaled)
         {
@@ -56,7 +56,7 @@ internal static class LocalSchema
         {
             foreach (string doubt in UnitDoubt.Of(schema!, table.ProfileBy(schema!)).Take(NamedMax))
             {
-                log.Say(LogLevel.Warning, "columns", doubt);
+                log.Event(LogLevel.Warning, "columns", doubt);
             }
         }
 

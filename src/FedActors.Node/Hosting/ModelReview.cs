@@ -4,7 +4,7 @@ namespace FedActors.Node.Hosting;
 /// Has a run's models judged at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.
 /// No round waits for it. What is found is told to the seeds as far as the site's policy allows.
 /// </summary>
-internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog log, TimeProvider time) : IDisposable
+internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
     // While the run goes on, rounds have this machine for nine tenths of the time at least.
     private const int PauseOverWork = 9;
@@ -111,7 +111,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog l
     }
 
     /// <summary>That the node stops is no news.</summary>
-    private void Complain(string run, string what, Exception error) => log.Say(
+    private void Complain(string run, string what, Exception error) => log.Event(
         _stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "model-trouble", $"run {run}: {what}", ("run", run), ("reason", error.Message));
 
     private void Say(string run, CentreReport found)
@@ -125,7 +125,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, HostLog l
         string more = metrics is null ? rows : $"{rows}: {MetricWords.Line(metrics)}";
         string named = MetricWords.Named(found.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel());
         more += named.Length == 0 ? "" : global.Length == 0 ? $" has {named} here" : $"; {named}";
-        log.Say(LogLevel.Info, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
+        log.Event(LogLevel.Information, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
             ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss), ("ownAccuracy", found.PersonalAccuracy), ("ownLoss", found.PersonalLoss),
             ("ownModel", isOwn ? path : null),
             ("examples", found.Rows), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision), ("f1", metrics?.F1),

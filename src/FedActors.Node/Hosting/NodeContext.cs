@@ -1,7 +1,7 @@
 namespace FedActors.Node.Hosting;
 
 /// <summary>What all parts of a running node share.</summary>
-internal sealed record NodeContext(NodeOptions Options, SiteKit Kit, HostLog Log, StopRequest Stop, SiteExit Exit)
+internal sealed record NodeContext(NodeOptions Options, SiteKit Kit, ILogger Log, StopRequest Stop, SiteExit Exit)
 {
     /// <summary>Ends the process if its settings want that at the end of a run.</summary>
     public void StopIfWanted(RunBrief ended)

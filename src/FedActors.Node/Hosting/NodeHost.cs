@@ -10,7 +10,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1);
 
     private readonly NodeOptions _options;
-    private readonly HostLog _log;
+    private readonly ILogger _log;
     private readonly StopRequest _stop;
     private readonly NodeLines _lines;
     private readonly NodeTrace _trace;
@@ -34,28 +34,28 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private NodeHost(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
     {
-        (NodeOptions options, SiteKit kit, HostLog log, _stop, _exit) = node;
+        (NodeOptions options, SiteKit kit, ILogger log, _stop, _exit) = node;
         (_options, _log, _run, _judged) = (options, log, run.Name, run.Judged);
         _scoresWanted = run.EndsForScores ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
         DataSetRules rules = options.Rules;
         foreach (string line in task.DataLines)
         {
-            log.Say(LogLevel.Info, "data", line);
+            log.Event(LogLevel.Information, "data", line);
         }
 
         if ((_processes = task.Processes) is { } processes)
         {
-            processes.Output.Heard = line => log.Say(LogLevel.Info, "trainer", line);
+            processes.Output.Heard = line => log.Event(LogLevel.Information, "trainer", line);
             processes.Rounds = () => gate.Part?.Description?.Method.Rounds;
-            processes.Progressed = far => log.Say(LogLevel.Info, "training", far);
-            processes.Troubled = why => log.Say(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
+            processes.Progressed = far => log.Event(LogLevel.Information, "training", far);
+            processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
         }
 
         ClientId number = kit.Identity.Client!.Value;
         var charged = new ChargedTrainer(
             new QuietTrainer(task.Trainer, log, tellsReasons: rules.CellMin == 1 && rules.Metrics.Allows(SiteMetrics.TrainLoss)),
             new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), rules.ExampleBudget,
-            said => log.Say(LogLevel.Info, "example-privacy", said))
+            said => log.Event(LogLevel.Information, "example-privacy", said))
         {
             AddsNoise = task.AddsNoise,
         };
@@ -63,7 +63,7 @@ internal sealed class NodeHost : IAsyncDisposable
         bool addsUp = run.Sum is not null;
         (_lines, _trace) = (new NodeLines(log, trainer, TimeProvider.System, addsUp), trainer.Trace);
 
-        _memory = new FileCentreMemory(Path.Combine(options.State, "memory"), trouble => log.Say(LogLevel.Warning, "memory", trouble));
+        _memory = new FileCentreMemory(Path.Combine(options.State, "memory"), trouble => log.Event(LogLevel.Warning, "memory", trouble));
 
         // One task at a time, and a second thread for the next one while a cancelled one notices.
         var centre = new LocalCentre(trainer)
@@ -85,7 +85,7 @@ internal sealed class NodeHost : IAsyncDisposable
         };
         _link = _exit.Open(link, gate, rules, trainer.Examples, run.Sum, OnLink);
         _finished = new FileFinishedUpdates(
-            Path.Combine(options.State, "finished"), Setting(options, trainer.Examples, number), trouble => log.Say(LogLevel.Warning, "finished-update", trouble));
+            Path.Combine(options.State, "finished"), Setting(options, trainer.Examples, number), trouble => log.Event(LogLevel.Warning, "finished-update", trouble));
         _receipts = options.ReceiptsMax > 0 ? new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax) : null;
         var machine = new ClientMachine(number, trainer.Examples, options.Federation.Clients, Claims(options, task))
         {
@@ -145,26 +145,26 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>What the site remembers of the runs on one data set.</summary>
-    public static SiteMemory OpenMemory(NodeOptions options, HostLog log) =>
-        FileSiteMemory.Open(options.State, Today, trouble => log.Say(LogLevel.Warning, "memory", trouble));
+    public static SiteMemory OpenMemory(NodeOptions options, ILogger log) =>
+        FileSiteMemory.Open(options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble));
 
     private void SayStart(NodeTask task, SiteKit kit)
     {
-        _log.Say(LogLevel.Info, "started",
+        _log.Event(LogLevel.Information, "started",
             $"node {kit.Identity.Name} ({kit.Identity.Client}) of '{kit.Identity.Federation}': {(task.Processes?.ExamplesMax is null ? "" : "at most ")}{task.Trainer.Examples} examples, {task.Shape.Dimension} parameters; seeds {string.Join(", ", _options.Seeds)}",
             ("node", kit.Identity.Name), ("client", kit.Identity.Client?.Value), ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
     }
 
     private void Leave(string reason, HostExit exit)
     {
-        _log.Say(exit == HostExit.Done ? LogLevel.Info : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
+        _log.Event(exit == HostExit.Done ? LogLevel.Information : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
         _client.Tell(new ClientInput.Leave());
 
         // A stop of all actors would overtake the goodbye.
         _hasLeft.Wait(EndMax);
         _exit.LeaveCluster(EndMax);
         DisposeAsync().AsTask().GetAwaiter().GetResult();
-        _log.Say(LogLevel.Info, "stopped", "stopped");
+        _log.Event(LogLevel.Information, "stopped", "stopped");
     }
 
     /// <summary>The goodbye goes out before the link ends, the threads after what they have in hand.</summary>
@@ -189,7 +189,7 @@ internal sealed class NodeHost : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _log.Say(LogLevel.Warning, "receipt", $"the last receipts are not kept: {error.Message}", ("reason", error.Message));
+            _log.Event(LogLevel.Warning, "receipt", $"the last receipts are not kept: {error.Message}", ("reason", error.Message));
         }
     }
 
@@ -263,7 +263,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private void Broke(Exception cause)
     {
-        _log.Say(LogLevel.Error, "broken", $"the node has broken: {cause.Message}");
+        _log.Event(LogLevel.Error, "broken", $"the node has broken: {cause.Message}");
         _stop.Ask(cause.Message, HostExit.Failed);
         _hasLeft.Set();
     }
@@ -274,7 +274,7 @@ internal sealed class NodeHost : IAsyncDisposable
         CertificateTrust? trust = CertificateTrust.Of(kit, TimeProvider.System, out string? flaw);
         if (flaw is not null)
         {
-            _log.Say(LogLevel.Warning, "kit", flaw);
+            _log.Event(LogLevel.Warning, "kit", flaw);
         }
 
         return trust;
@@ -285,7 +285,7 @@ internal sealed class NodeHost : IAsyncDisposable
         FinishedUpdate? kept = finished.Load();
         if (kept is not null)
         {
-            _log.Say(LogLevel.Info, "resumed", $"the update of round {kept.Round} was finished before; it is not trained again", ("round", kept.Round.Value));
+            _log.Event(LogLevel.Information, "resumed", $"the update of round {kept.Round} was finished before; it is not trained again", ("round", kept.Round.Value));
         }
 
         return kept;

@@ -4,7 +4,7 @@ namespace FedActors.Node.Hosting;
 
 /// <summary>Says what a node does: one line a task, and who it is connected to.</summary>
 /// <param name="isOfColumns">Whether the run only adds up columns: its end is no news, because the run itself follows.</param>
-internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider time, bool isOfColumns)
+internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider time, bool isOfColumns)
 {
     private readonly LinkWords _words = new(time);
     private bool _isEvaluation, _hasSaidCap;
@@ -15,7 +15,7 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
     {
         if (_words.Of(happened) is { } line && !(isOfColumns && line.Event == "run-ended"))
         {
-            log.Say(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Info, _ => LogLevel.Debug }, line.Event, line.Text, line.Fields);
+            log.Event(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Information, _ => LogLevel.Debug }, line.Event, line.Text, line.Fields);
         }
     }
 
@@ -28,7 +28,7 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
                 (_isEvaluation, _weightMax) = (EvaluationOnly.IsAskedBy(train.Task.Local), train.Asked?.Masked?.Setting.Encoding.WeightMax);
                 break;
             case ClientEffect.TaskEnded ended: SayTask(ended); break;
-            case ClientEffect.Report report: log.Say(LogLevel.Warning, "trouble", report.Message); break;
+            case ClientEffect.Report report: log.Event(LogLevel.Warning, "trouble", report.Message); break;
         }
     }
 
@@ -53,12 +53,12 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
         if (!_hasSaidCap && _weightMax > 1 && trainer.Last?.Examples > _weightMax)
         {
             _hasSaidCap = true;
-            log.Say(LogLevel.Warning, "trouble", $"under masks this site's {trainer.Last.Examples} examples weigh as {_weightMax}. "
+            log.Event(LogLevel.Warning, "trouble", $"under masks this site's {trainer.Last.Examples} examples weigh as {_weightMax}. "
                 + "To weigh it by its size, raise aggregation.weight-max in the run's file");
         }
 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;
-        log.Say(isTrouble ? LogLevel.Warning : LogLevel.Info, "task", $"round {round}: {figures}; {outcome}",
+        log.Event(isTrouble ? LogLevel.Warning : LogLevel.Information, "task", $"round {round}: {figures}; {outcome}",
             ("round", round), ("attempt", ended.Key.Attempt), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail),
             ("examples", trainer.Last?.Examples), ("loss", trainer.Last?.Loss), ("seconds", trainer.Last?.Took.TotalSeconds));
     }
@@ -66,7 +66,7 @@ internal sealed class NodeLines(HostLog log, TimedTrainer trainer, TimeProvider 
 
 /// <summary>A trainer that remembers how its last training went, for the log, and notes each when debugging: none should happen twice.</summary>
 /// <param name="metrics">What a telemetry collector may be told.</param>
-internal sealed class TimedTrainer(ITrainer trainer, HostLog log, TimeProvider time, MetricsPolicy metrics) : ITrainer
+internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider time, MetricsPolicy metrics) : ITrainer
 {
     private volatile LastTraining? _last;
 
@@ -85,13 +85,13 @@ internal sealed class TimedTrainer(ITrainer trainer, HostLog log, TimeProvider t
         long began = time.GetTimestamp();
         int round = task.Round.Value;
         using Activity? activity = Trace.Begin("train", round);
-        log.Say(LogLevel.Debug, "training", $"round {round}: training begins", ("round", round));
+        log.Event(LogLevel.Debug, "training", $"round {round}: training begins", ("round", round));
         TrainingOutcome outcome = trainer.Train(task, model, update, cancellation);
         if (outcome is TrainingOutcome.Trained trained)
         {
             _last = new LastTraining(round, trained.Examples, trained.TrainLoss, time.GetElapsedTime(began));
             activity?.SetTag("fedactors.examples", metrics.Release(trained.Examples));
-            log.Say(LogLevel.Debug, "trained", $"round {round}: training has ended", ("round", round));
+            log.Event(LogLevel.Debug, "trained", $"round {round}: training has ended", ("round", round));
         }
 
         return outcome;

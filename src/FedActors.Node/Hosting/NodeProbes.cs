@@ -13,7 +13,7 @@ namespace FedActors.Node.Hosting;
 internal sealed class NodeProbes(WebApplication app) : IDisposable
 {
     /// <exception cref="MalformedInputException">The address is in use, or is none of this machine.</exception>
-    public static NodeProbes Start(string address, SeedContact contact, HostLog log)
+    public static NodeProbes Start(string address, SeedContact contact, ILogger log)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>().AddRoutingCore();
@@ -36,7 +36,7 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
             throw new MalformedInputException("node.probes", $"{address} cannot be listened on: {error.GetBaseException().Message.TrimEnd('.')}. Name a free port and an address of this machine.");
         }
 
-        log.Say(LogLevel.Info, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz", ("address", app.Urls.Single()));
+        log.Event(LogLevel.Information, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz", ("address", app.Urls.Single()));
         return probes;
     }
 

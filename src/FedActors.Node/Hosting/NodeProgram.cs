@@ -67,9 +67,9 @@ internal static class NodeProgram
     /// <param name="actors">Actors of the program around it; null for none.</param>
     /// <param name="trainer">The program's own trainer; null for what the file describes.</param>
     /// <param name="contact">Told whether a seed answers, for the program's health check.</param>
-    public static HostExit TakePart(NodeOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null, ITrainer? trainer = null, SeedContact? contact = null)
+    public static HostExit TakePart(NodeOptions options, ILogger log, StopRequest stop, IOwnActors? actors = null, ITrainer? trainer = null, SeedContact? contact = null)
     {
-        log.Say(options.Ineffective);
+        log.Warn(options.Ineffective);
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
         {
@@ -103,7 +103,7 @@ internal static class NodeProgram
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)
         {
-            log.Say(LogLevel.Warning, "kit", forgetfulness);
+            log.Event(LogLevel.Warning, "kit", forgetfulness);
         }
 
         CentreMembership? cluster = NodeCluster.Of(options, kit, log, actors);
@@ -123,7 +123,7 @@ internal static class NodeProgram
     }
 
     /// <summary>Prepares the node's own work before any run is known; null if its script lacks a run's settings or a module.</summary>
-    private static NodeTask? TryStart(NodeOptions options, ClientId number, HostLog log)
+    private static NodeTask? TryStart(NodeOptions options, ClientId number, ILogger log)
     {
         try
         {
@@ -131,22 +131,22 @@ internal static class NodeProgram
         }
         catch (MalformedInputException error) when (AdaptedClients.LacksModule(options.Federation.Model, error))
         {
-            log.Say(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node tries again when a run begins.", ("reason", error.Message));
+            log.Event(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node tries again when a run begins.", ("reason", error.Message));
             return null;
         }
         catch (MalformedInputException error) when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
         {
-            log.Say(LogLevel.Info, "trainer", $"the script is started when a run has sent its settings and arguments. Without them: {cause.Message}");
+            log.Event(LogLevel.Information, "trainer", $"the script is started when a run has sent its settings and arguments. Without them: {cause.Message}");
             return null;
         }
     }
 
     /// <summary>Each run reads its data again. A default file that cannot be read ends the start; a database or a further data set may be there later.</summary>
-    private static void CheckData(NodeOptions options, HostLog log, bool hasTrainer)
+    private static void CheckData(NodeOptions options, ILogger log, bool hasTrainer)
     {
         foreach (NamedDataSet set in options.DataSets.Where(set => set.Data.Source == DataSource.Csv && !Path.Exists(set.Data.Csv.PathIn(null))))
         {
-            log.Say(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that choose it are declined until there is");
+            log.Event(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that choose it are declined until there is");
         }
 
         DataOptions data = options.Federation.Data;
@@ -178,12 +178,12 @@ internal static class NodeProgram
 internal static class NodeCluster
 {
     /// <summary>A membership that begins with the first connection; null for a guest.</summary>
-    public static CentreMembership? Of(NodeOptions options, SiteKit kit, HostLog log, IOwnActors? actors) => options.Membership == NodeMembership.Member
-        ? new CentreMembership(kit.Identity, said => log.Say(LogLevel.Info, "cluster", said), new MemberOptions { Akka = options.Akka, Actors = actors })
+    public static CentreMembership? Of(NodeOptions options, SiteKit kit, ILogger log, IOwnActors? actors) => options.Membership == NodeMembership.Member
+        ? new CentreMembership(kit.Identity, said => log.Event(LogLevel.Information, "cluster", said), new MemberOptions { Akka = options.Akka, Actors = actors })
         : actors is null ? null : throw new ArgumentException("node.membership is guest, and this program has actors of its own, which only members can have. Set node.membership = member.");
 
     /// <summary>Its way into the cluster, which has not begun. A newer process of the site ends this one, as it does in a run.</summary>
-    public static MemberLink Link(IClusterMembership membership, NodeOptions options, HostLog log, StopRequest stop)
+    public static MemberLink Link(IClusterMembership membership, NodeOptions options, ILogger log, StopRequest stop)
     {
         string? said = null;
         return new MemberLink(membership, options.Seeds, refusal =>
@@ -194,7 +194,7 @@ internal static class NodeCluster
             }
             else if (refusal.Detail != Interlocked.Exchange(ref said, refusal.Detail))
             {
-                log.Say(LogLevel.Warning, "cluster", $"not in the cluster ({refusal.Reason}): {refusal.Detail}", ("reason", refusal.Reason));
+                log.Event(LogLevel.Warning, "cluster", $"not in the cluster ({refusal.Reason}): {refusal.Detail}", ("reason", refusal.Reason));
             }
         });
     }

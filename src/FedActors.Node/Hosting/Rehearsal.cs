@@ -55,14 +55,14 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         }
         catch (Exception error)
         {
-            node.Log.Say(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}", ("reason", error.Message));
+            node.Log.Event(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}", ("reason", error.Message));
         }
     }
 
     /// <summary>The seed sends the node away, because sites have to agree first.</summary>
     private void Dial()
     {
-        using var silent = new HostLog(new LogOptions { Level = LogLevel.Error }, TextWriter.Null, TimeProvider.System);
+        using var silent = new HostLog(new LogOptions { Level = LogVerbosity.Error }, TextWriter.Null, TimeProvider.System);
 
         // Nothing of the site's: a seed that took the node in all the same would learn nothing from it.
         var task = new NodeTask(new SyntheticTrainer(1), ModelShape.Flat(1));
@@ -95,7 +95,7 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
 
         FederationOptions run = FederationReader.ReadText(isMasked ? $"{Play}\n{Masked}" : Play, Name);
         InProcessFederation.Run(run, FederatedTaskFactory.Create(run), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), _ending.Token);
-        node.Log.Say(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
+        node.Log.Event(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
     }
 
     private Schema OwnSchema() => SchemaFit.Of(table.Profile, table.Options);

@@ -15,7 +15,7 @@ internal sealed class RunFollower(
     private static readonly TimeSpan ReadQuietly = TimeSpan.FromMilliseconds(40);
 
     private readonly SiteExit _exit = node.Exit;
-    private readonly HostLog _log = node.Log;
+    private readonly ILogger _log = node.Log;
     private readonly StopRequest _stop = node.Stop;
     private SiteRun? _described, _withoutSums;
     private Rehearsal? _rehearsal;
@@ -40,7 +40,7 @@ internal sealed class RunFollower(
         }
         catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound && node.Options.HasDefaultDataSet)
         {
-            _log.Say(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
+            _log.Event(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
             return SessionFollower.Run(node, admission, trainer, TaskOf(node.Options));
         }
         finally
@@ -165,7 +165,7 @@ internal sealed class RunFollower(
 
         if (!part.HasOwnData && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
-            _log.Say(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads its table by what the other sites agree on. Add columns, and column-sums for its part in means and deviations.");
+            _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads its table by what the other sites agree on. Add columns, and column-sums for its part in means and deviations.");
         }
 
         _described = part;
@@ -233,7 +233,7 @@ internal sealed class RunFollower(
         if (_hasSummed)
         {
             _hasSummed = false;
-            _log.Say(LogLevel.Info, "columns", brief.IsUnscaled ? "the columns could not be added up: numbers are scaled by this node's own rows" : "the columns of all sites are added up; the run begins");
+            _log.Event(LogLevel.Information, "columns", brief.IsUnscaled ? "the columns could not be added up: numbers are scaled by this node's own rows" : "the columns of all sites are added up; the run begins");
         }
 
         NodeOptions own = LocalSchema.ForTraining(brief, part, _log);
@@ -290,9 +290,9 @@ internal sealed class RunFollower(
     private HostExit Stopped()
     {
         (string reason, HostExit exit) = _stop.Wait();
-        _log.Say(exit == HostExit.Done ? LogLevel.Info : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
+        _log.Event(exit == HostExit.Done ? LogLevel.Information : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
         _exit.LeaveCluster(TimeSpan.FromSeconds(1));
-        _log.Say(LogLevel.Info, "stopped", "stopped");
+        _log.Event(LogLevel.Information, "stopped", "stopped");
         return exit;
     }
 }

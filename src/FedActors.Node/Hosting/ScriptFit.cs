@@ -4,7 +4,7 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Hosting;
 
 /// <summary>Holds the model of a site's script against the one that a seed knows from its first model file.</summary>
-internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, HostLog log) : IModelFit
+internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IModelFit
 {
     private const string WriteFirst = "write the seeds' model.from by \"fedactors model first\" with this script";
 
@@ -64,7 +64,7 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
             Warn("the digest of the frozen base, so the sites' bases are not compared");
         }
 
-        void Warn(string found) => log.Say(
+        void Warn(string found) => log.Event(
             LogLevel.Warning, "tensor-roles",
                 $"the seeds of run {terms.RunId} do not know {found}. Use seeds of this release, and {WriteFirst}");
     }

@@ -4,7 +4,7 @@ namespace FedActors.Seed.Agreeing;
 /// Has the sites agree on how their tables are read before the first round of a run, in one epoch of this seed: they say what columns, categories and classes they have,
 /// and then add up counts, means and squares in two rounds. A run that has begun goes on as it began.
 /// </summary>
-internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistry desk, AgreementPorts ports, HostLog log, TimeProvider time) : IDisposable
+internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistry desk, AgreementPorts ports, ILogger log, TimeProvider time) : IDisposable
 {
     // Where the run waits for several sites it begins with them; where one is enough, people start the others a moment later.
     private static readonly TimeSpan QuietOfSeveral = TimeSpan.FromMilliseconds(100), QuietOfOne = TimeSpan.FromSeconds(1.5), LookEvery = TimeSpan.FromSeconds(1), SumMax = TimeSpan.FromMinutes(2);
@@ -27,7 +27,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         }
         catch (Exception error) when (!_stopping.IsCancellationRequested)
         {
-            log.Say(LogLevel.Error, "columns", $"nothing is trained: the sites cannot agree on columns: {error.Message}", ("reason", error.Message));
+            log.Event(LogLevel.Error, "columns", $"nothing is trained: the sites cannot agree on columns: {error.Message}", ("reason", error.Message));
             ports.Wait(new RunNotice.AgreementFailed(error.Message));
         }
     });
@@ -64,7 +64,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         if (draft is null)
         {
             string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
-            log.Say(silent.Length > 0 ? LogLevel.Warning : LogLevel.Info, "columns", silent.Length > 0
+            log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
                 ? $"{string.Join(", ", silent)}: the policy lets out no names of columns, so that tables are taken by position as data.declared describes them, each scaled by its own rows. A wrong order is not noticed. "
                     + "Add columns and column-sums to node.policy.metrics, or write data.schema into the run's file"
                 : "no site has a table; data are taken by position, as data.declared describes them");
@@ -83,7 +83,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         int giving = sites.Count(site => site.Table is { GivesSums: true });
         if (giving < Math.Max(1, QuorumChange.MaskedMin(run.Run)))
         {
-            log.Say(LogLevel.Warning, "columns", $"{(giving == 0 ? "no site gives sums over its rows" : "too few sites give sums over their rows to mask them")}: each scales numbers "
+            log.Event(LogLevel.Warning, "columns", $"{(giving == 0 ? "no site gives sums over its rows" : "too few sites give sums over their rows to mask them")}: each scales numbers "
                 + "by its own, and the model is worse where sites differ. A site gives them if it has node.policy.cell-min rows and allows column-sums in "
                 + "node.policy.metrics. Otherwise write data.schema with means and deviations.");
             Train(draft.Schema, isUnscaled: true);
@@ -97,12 +97,12 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         }
         catch (SiteDeclinedException error)
         {
-            log.Say(LogLevel.Warning, "columns", $"the sites agree on their columns again: {error.Message}", ("reason", error.Message));
+            log.Event(LogLevel.Warning, "columns", $"the sites agree on their columns again: {error.Message}", ("reason", error.Message));
             return false;
         }
         catch (Exception error) when (!_stopping.IsCancellationRequested)
         {
-            log.Say(LogLevel.Error, "columns", $"columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.", ("reason", error.Message));
+            log.Event(LogLevel.Error, "columns", $"columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.", ("reason", error.Message));
             Train(draft.Schema, isUnscaled: true);
             return true;
         }
@@ -151,7 +151,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
                 {
                     said = error.Message;
                     ports.Wait(new RunNotice.TablesDiffer(said));
-                    log.Say(LogLevel.Error, "columns", $"nothing is trained yet: {said}", ("reason", said));
+                    log.Event(LogLevel.Error, "columns", $"nothing is trained yet: {said}", ("reason", said));
                     desk.Tell(new RunBrief(run.Name, RunStage.Wait) { Detail = said, IsRefused = true });
                 }
             }
@@ -173,7 +173,7 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
         vector ??= ports.Read(sums, AddingRun.TaskOf(sums).Shape, await SumAsync(sums, draft, giving)) ?? throw new IOException("the sums are not in the store");
         FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), vector.Values, cellMin);
         int counted = ports.Counted(sums);
-        log.Say(counted < wanted ? LogLevel.Warning : LogLevel.Info, "columns", $"{found.Rows} rows of {(counted < wanted ? $"{counted} of {wanted}" : "all")} sites are counted{(counted < wanted ? ", because others were not in time" : "")}; "
+        log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns", $"{found.Rows} rows of {(counted < wanted ? $"{counted} of {wanted}" : "all")} sites are counted{(counted < wanted ? ", because others were not in time" : "")}; "
             + "numbers are scaled by their means and deviations", ("rows", found.Rows), ("run", sums.Name));
         return found.Complete(draft.Schema);
     }
@@ -220,20 +220,20 @@ internal sealed class Agreement(FederationOptions run, Epoch epoch, TableRegistr
     {
         Schema schema = draft.Schema;
         string answer = schema.Label.IsClass ? $"the classes {string.Join(", ", schema.Label.Classes.Take(10))}{(schema.Label.Classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\"" : $"the number \"{schema.Label.Name}\"";
-        log.Say(LogLevel.Info, "columns", $"{sites.Count(site => site.Table is not null)} sites agree on {(schema.Picture is { } picture ? $"pictures of {picture}" : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)")} and {answer}",
+        log.Event(LogLevel.Information, "columns", $"{sites.Count(site => site.Table is not null)} sites agree on {(schema.Picture is { } picture ? $"pictures of {picture}" : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)")} and {answer}",
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", schema.Label.Classes.Count));
         IEnumerable<string> unknown = run.Data.RequestForSites.Ignored
             .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
             .Select(name => $"the run ignores \"{name}\", but no site offers such a column. If the name is wrong, the model uses the column that was meant");
         foreach (string note in draft.Notes.Concat(unknown))
         {
-            log.Say(LogLevel.Warning, "columns", note);
+            log.Event(LogLevel.Warning, "columns", note);
         }
 
         string[] others = [.. sites.Where(site => !site.HasTable).Select(site => site.Site)];
         if (others.Length > 0)
         {
-            log.Say(LogLevel.Warning, "columns",
+            log.Event(LogLevel.Warning, "columns",
                 $"{string.Join(", ", others)}: of an earlier release, or without a table. Such nodes take their columns by position and scale them by their own rows; upgrade them, or make sure that their columns stand in this order: {string.Join(", ", schema.FeatureNames.Take(50))}",
                 ("nodes", string.Join(", ", others)));
         }

@@ -5,7 +5,7 @@ namespace FedActors.Seed.Agreeing;
 /// that it has done so; then one masked round adds up what they found.
 /// </summary>
 /// <param name="round">The run's last committed round.</param>
-internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch, TableRegistry desk, AgreementPorts ports, HostLog log, TimeProvider time)
+internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch, TableRegistry desk, AgreementPorts ports, ILogger log, TimeProvider time)
 {
     // To judge takes seconds for a million rows. Who has gone with the run is not waited for longer than others took.
     private static readonly TimeSpan JudgeMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10), OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
@@ -41,7 +41,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
                 : judged.Count > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites can say it" : null;
             if (flaw is not null)
             {
-                log.Say(LogLevel.Warning, "model", $"run {run.Name}: how good the last model is over all sites is not known: {flaw}", ("run", run.Name), ("reason", flaw));
+                log.Event(LogLevel.Warning, "model", $"run {run.Name}: how good the last model is over all sites is not known: {flaw}", ("run", run.Name), ("reason", flaw));
                 return;
             }
 
@@ -49,7 +49,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         }
         catch (Exception error) when (!cancellation.IsCancellationRequested)
         {
-            log.Say(LogLevel.Warning, "model", $"run {run.Name}: how good the last model is over all sites is not known: {error.Message}", ("run", run.Name), ("reason", error.Message));
+            log.Event(LogLevel.Warning, "model", $"run {run.Name}: how good the last model is over all sites is not known: {error.Message}", ("run", run.Name), ("reason", error.Message));
         }
     }
 
@@ -109,7 +109,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         if (StoredNamed?.Invoke() is { } named)
         {
             NamedPublished?.Invoke(named);
-            log.Say(LogLevel.Info, "model", $"run {run.Name}: {MetricWords.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
+            log.Event(LogLevel.Information, "model", $"run {run.Name}: {MetricWords.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
                 ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
         }
     }
@@ -119,7 +119,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
         int evaluated = BestRound ?? round;
         if (found.Metrics is not { } metrics)
         {
-            log.Say(LogLevel.Warning, "model",
+            log.Event(LogLevel.Warning, "model",
                 $"run {run.Name}: the figures of the model of round {evaluated} are withheld: they rest on too few test rows (cell-min)",
                 ("run", run.Name), ("round", evaluated), ("sites", found.Sites));
             return;
@@ -127,7 +127,7 @@ internal sealed class ModelScoring(FederationOptions run, int round, Epoch epoch
 
         Published?.Invoke(evaluated, metrics);
         string rows = $"{MetricWords.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
-        log.Say(LogLevel.Info, "model",
+        log.Event(LogLevel.Information, "model",
             $"run {run.Name}: the model of round {evaluated} has {MetricWords.All(metrics)} on {rows}, "
                 + $"added up under masks{MetricWords.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
             ("run", run.Name), ("round", evaluated), ("sites", found.Sites), ("examples", metrics.Examples), ("accuracy", metrics.Accuracy),

@@ -2,7 +2,7 @@ namespace FedActors.Seed.Hosting;
 
 /// <summary>Says how good a run's exported model is once the run has ended, where the sites keep the test rows: they judge it then, each in its own time.</summary>
 /// <param name="patience">How long further sites are waited for before it is said, or said again.</param>
-internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, HostLog log, TimeSpan patience)
+internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILogger log, TimeSpan patience)
 {
     private int _isDue;
 
@@ -41,7 +41,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
         catch (Exception error)
         {
             // The store may be away, or closed with the seed: whoever asks for the run's centres reads the same.
-            log.Say(LogLevel.Debug, "model", $"run {run}: what its sites say of the last model cannot be read: {error.Message}", ("run", run), ("reason", error.Message));
+            log.Event(LogLevel.Debug, "model", $"run {run}: what its sites say of the last model cannot be read: {error.Message}", ("run", run), ("reason", error.Message));
         }
     }
 
@@ -51,7 +51,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
         if (centres is { NamedMetrics: { } named, NamedMetricsRound: { } evaluated } && evaluated == centres.ExportedRound)
         {
             NamedTold?.Invoke(evaluated, named);
-            log.Say(LogLevel.Info, "model", $"run {run}: {MetricWords.Named(centres)}",
+            log.Event(LogLevel.Information, "model", $"run {run}: {MetricWords.Named(centres)}",
                 ("run", run), ("round", evaluated), ("sites", centres.NamedMetricsSites));
         }
 
@@ -65,7 +65,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, Host
             Told?.Invoke(round, metrics);
         }
 
-        log.Say(LogLevel.Info, "model",
+        log.Event(LogLevel.Information, "model",
             $"run {run}: {MetricWords.Model(centres)} has {MetricWords.All(metrics)} on {MetricWords.Coverage(centres, metrics)}",
             ("run", run), ("round", centres.MetricsRound), ("sites", centres.MetricsCentres), ("examples", metrics.Examples),
             ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2),

@@ -3,7 +3,7 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Hosting;
 
 /// <summary>Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many threads.</summary>
-internal sealed class LeakWatch(HostLog log)
+internal sealed class LeakWatch(ILogger log)
 {
     private readonly Lock _gate = new();
     private (Sha256Digest Record, ModelMetrics? Metrics, int? Round, LeakWarning? Warning) _last;
@@ -40,7 +40,7 @@ internal sealed class LeakWatch(HostLog log)
             if (_logged != (run, warning.Fix))
             {
                 _logged = (run, warning.Fix);
-                log.Say(LogLevel.Warning, "leak", $"run {run}: {warning}", ("run", run));
+                log.Event(LogLevel.Warning, "leak", $"run {run}: {warning}", ("run", run));
             }
         }
     }

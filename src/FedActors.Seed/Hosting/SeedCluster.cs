@@ -8,11 +8,11 @@ internal sealed class SeedCluster
     private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200);
 
     /// <param name="run">How the run stands that this seed leads; null where it leads none.</param>
-    public SeedCluster(SiteKit kit, PeerTransport transport, SessionHub sessions, int membersMax, HostLog log, MemberOptions options, Func<RunState?> run)
+    public SeedCluster(SiteKit kit, PeerTransport transport, SessionHub sessions, int membersMax, ILogger log, MemberOptions options, Func<RunState?> run)
     {
         _sessions = sessions;
         _membership = new SeedMembership(
-            kit.Identity, transport, said => log.Say(LogLevel.Info, "cluster", said), (who, reason, detail) => sessions.NoteRefusal(_connected.GetValueOrDefault(who), reason, detail), options: options);
+            kit.Identity, transport, said => log.Event(LogLevel.Information, "cluster", said), (who, reason, detail) => sessions.NoteRefusal(_connected.GetValueOrDefault(who), reason, detail), options: options);
         _membership.Member.Run = run;
         sessions.Revoked = _membership.Expel;
         sessions.MemberRefusal = who => _elsewhere ?? (HasPlace(MemberName.Of(who)!.Value, membersMax) ? null : new Refusal(

@@ -12,7 +12,7 @@ internal sealed class SeedHost : ILeadershipHost
         Reasons.StoreUnavailable, "this seed has not reached its store yet and tries again each second; connect to another one, or to this one again.",
         Retryable: true, RetryAfterMilliseconds: 1000);
 
-    private readonly HostLog _log;
+    private readonly ILogger _log;
     private readonly StopRequest _stop;
     private readonly SeedNetwork _network;
     private readonly SeedStanding _standing;
@@ -27,7 +27,7 @@ internal sealed class SeedHost : ILeadershipHost
     private volatile bool _isStopping;
 
     private SeedHost(
-        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedStanding standing, RunExports exports, WallClock clock, SiteKit kit, HostLog log, StopRequest stop, IOwnActors? actors, RunAbove? above)
+        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedStanding standing, RunExports exports, WallClock clock, SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
     {
         (_network, _standing, _log, _stop) = (network, standing, log, stop);
         _name = kit.Identity.Name;
@@ -48,10 +48,10 @@ internal sealed class SeedHost : ILeadershipHost
                 standing.Resume(epoch, last, wish);
                 if (last is not null)
                 {
-                    log.Say(LogLevel.Info, "resumed", $"the run goes on after round {last.Round}, model {last.NextModel.Short}", ("round", last.Round.Value), ("model", last.NextModel.ToString()));
+                    log.Event(LogLevel.Information, "resumed", $"the run goes on after round {last.Round}, model {last.NextModel.Short}", ("round", last.Round.Value), ("model", last.NextModel.ToString()));
                 }
             },
-            Corrected = before => log.Say(LogLevel.Warning, "corrected", $"the run has no committed round yet and takes this seed's settings; it had {before}", ("before", before)),
+            Corrected = before => log.Event(LogLevel.Warning, "corrected", $"the run has no committed round yet and takes this seed's settings; it had {before}", ("before", before)),
             OpenBook = () => new CertificateBook(kit.Anchors, TimeProvider.System),
             Identity = CertificateTrust.Of(kit, TimeProvider.System, out _),
             Chosen = network.Choose,
@@ -64,7 +64,7 @@ internal sealed class SeedHost : ILeadershipHost
         _transport = new PeerTransport(new SiteCredentials(kit));
         _cluster = new SeedCluster(kit, _transport, network.Sessions, options.Limits.MembersMax, log, new MemberOptions { Akka = options.Akka, Actors = actors }, () => standing.RunState(kit.Identity.Name));
         _watch = new LeaderWatch(_transport, gone => Tell(new LeadershipInput.LeaderGone(gone)), resigned => Tell(new LeadershipInput.LeaderResigned(resigned)),
-            trouble => log.Say(LogLevel.Error, "watch-trouble", trouble));
+            trouble => log.Event(LogLevel.Error, "watch-trouble", trouble));
         LeadershipOptions lease = options.Lease with { JitterSeed = BitConverter.ToUInt64(self.Boot.ToByteArray()) };
         _leadership = new LeadershipDriver(new LeadershipMachine(self, lease), store.Lease, self, network.Address, lease.TimeToLive, clock.Now, this);
     }
@@ -78,12 +78,12 @@ internal sealed class SeedHost : ILeadershipHost
         bool isOpen = store.TryOpen();
         var clock = new WallClock(TimeProvider.System);
         var standing = new SeedStanding(clock.Now, options.Federation.Run);
-        using RunExports exports = RunExports.Of(options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Say(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble)));
+        using RunExports exports = RunExports.Of(options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble)));
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
         var view = new SeedView(standing, store, kit, log, TimeProvider.System) { Exports = exports, Above = above, News = news };
         using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, standing.Sites, log);
-        log.Say(LogLevel.Info, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves {network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
+        log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves {network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
             ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", options.Federation.Name), ("process", Environment.ProcessId));
         if (!isOpen)
         {
@@ -168,7 +168,7 @@ internal sealed class SeedHost : ILeadershipHost
     private void OnFailed(Epoch epoch, Exception cause)
     {
         string bug = cause is InvariantBrokenException ? " This is a bug of the program." : "";
-        _log.Say(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {epoch} has ended: {cause.Message}{bug}", ("epoch", epoch.Value), ("reason", cause.Message));
+        _log.Event(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {epoch} has ended: {cause.Message}{bug}", ("epoch", epoch.Value), ("reason", cause.Message));
         _leadership.Tell(new LeadershipInput.Resigned(epoch, cause.Message));
     }
 
@@ -177,11 +177,11 @@ internal sealed class SeedHost : ILeadershipHost
     {
         bool wasLeading = _runs.IsLeading;
         _isStopping = true;
-        _log.Say(LogLevel.Info, "stopping", $"stopping: {reason}", ("reason", reason));
+        _log.Event(LogLevel.Information, "stopping", $"stopping: {reason}", ("reason", reason));
         bool isReleased = _leadership.Stop(ReleaseMax);
         if (!isReleased)
         {
-            _log.Say(LogLevel.Warning, "lease-kept", "the store did not answer in time; another seed leads once the lease has expired");
+            _log.Event(LogLevel.Warning, "lease-kept", "the store did not answer in time; another seed leads once the lease has expired");
         }
 
         // The cluster takes a while to agree that this seed leaves; nodes do not wait for that.
@@ -195,10 +195,10 @@ internal sealed class SeedHost : ILeadershipHost
         _transport.Dispose();
         if (!_ending.Wait(StoreWorkMax))
         {
-            _log.Say(LogLevel.Warning, "work-left",
+            _log.Event(LogLevel.Warning, "work-left",
                 $"the store has not finished within {StoreWorkMax.TotalSeconds:0} s what the aggregator had asked of it; the process ends without it, and the next leader goes by what the store has");
         }
 
-        _log.Say(LogLevel.Info, "stopped", "stopped");
+        _log.Event(LogLevel.Information, "stopped", "stopped");
     }
 }

@@ -1,9 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using System.Security.Cryptography.X509Certificates;
-using Level = Microsoft.Extensions.Logging.LogLevel;
-using LogLevel = FedActors.Federation.Configuration.LogLevel;
-using Microsoft.Extensions.Logging;
 
 namespace FedActors.Seed.Hosting;
 
@@ -13,14 +10,14 @@ internal sealed partial class SeedNetwork : IDisposable
     private readonly NetworkMetrics _metrics;
     private readonly BlobEndpoint _blobs;
 
-    private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, Page.SiteHistory sites, HostLog log)
+    private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, Page.SiteHistory sites, ILogger log)
     {
         TimeProvider time = TimeProvider.System;
         Tables = new TableRegistry(() => Sessions!.NotLeading, time)
         {
-            MisfitReport = (node, flaw) => log.Say(LogLevel.Warning, "columns", $"{node} has ended: {flaw}", ("node", node), ("reason", flaw)),
+            MisfitReport = (node, flaw) => log.Event(LogLevel.Warning, "columns", $"{node} has ended: {flaw}", ("node", node), ("reason", flaw)),
         };
-        Tables.Decisions.Changed = (node, sentence) => log.Say(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
+        Tables.Decisions.Changed = (node, sentence) => log.Event(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
         ServerLimits limits = options.Limits;
         _metrics = new NetworkMetrics();
         _blobs = new BlobEndpoint(store, _metrics) { IsWithheld = view.HoldsRawTotals };
@@ -45,7 +42,7 @@ internal sealed partial class SeedNetwork : IDisposable
             Routes = new PageEndpoint(new Page.PageSource(view, sites, kit, time)).Map,
             Limits = limits,
             Metrics = _metrics,
-            Log = new LogBridge(log),
+            Log = new NetworkLog(log),
             Time = time,
         });
         view.Watchers = () => _server.Watchers;
@@ -70,7 +67,7 @@ internal sealed partial class SeedNetwork : IDisposable
     private int EnclosedBytesMax { get; }
 
     /// <summary>Starts to listen; nodes are told that no leader is known yet.</summary>
-    public static SeedNetwork Start(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, Page.SiteHistory sites, HostLog log)
+    public static SeedNetwork Start(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, Page.SiteHistory sites, ILogger log)
     {
         var network = new SeedNetwork(options, store, kit, view, sites, log);
         network._server.StartAsync().GetAwaiter().GetResult();
@@ -157,32 +154,6 @@ internal sealed partial class SeedNetwork : IDisposable
 
     [GeneratedRegex(@"(?<![\w-])client-([0-9]{1,6})\b")]
     private static partial Regex NumberedSite();
-}
-
-/// <summary>Lines of the network side and its web server, in the seed's own log; what is less than a warning of theirs is for debugging.</summary>
-internal sealed class LogBridge(HostLog log) : ILoggerFactory, ILogger
-{
-    public ILogger CreateLogger(string categoryName) => this;
-
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The seed's log has one place.");
-
-    public IDisposable? BeginScope<TState>(TState state)
-        where TState : notnull => null;
-
-    public bool IsEnabled(Level logLevel) => logLevel != Level.None && log.IsOn(LevelOf(logLevel));
-
-    public void Log<TState>(Level logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
-    {
-        string failure = exception is null ? "" : $": {exception.GetType().Name}: {exception.Message}";
-        log.Say(LevelOf(logLevel), "network", formatter(state, exception) + failure, ("id", eventId.Name ?? $"{eventId.Id}"));
-    }
-
-    public void Dispose()
-    {
-        // The log is the host's.
-    }
-
-    private static LogLevel LevelOf(Level level) => level >= Level.Error ? LogLevel.Error : level == Level.Warning ? LogLevel.Warning : LogLevel.Debug;
 }
 
 internal static class SeedAddress

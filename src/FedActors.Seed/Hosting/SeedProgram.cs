@@ -73,7 +73,7 @@ internal static class SeedProgram
     /// <param name="actors">Actors of the program around it; null for none.</param>
     public static HostExit Serve(SeedOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null)
     {
-        log.Say(options.Ineffective);
+        log.Warn(options.Ineffective);
         MaskedCohort.Require(options.Federation.Run);
         StoreAddress address = StoreAddress.Parse(options.Store, "seed-node.store");
         SiteKit kit = SiteKit.Load(options.Kit);
@@ -88,7 +88,7 @@ internal static class SeedProgram
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)
         {
-            log.Say(LogLevel.Warning, "kit", forgetfulness);
+            log.Event(LogLevel.Warning, "kit", forgetfulness);
         }
 
         var storeOptions = new StoreOptions
@@ -96,7 +96,7 @@ internal static class SeedProgram
             Federation = kit.Identity.Federation,
             CacheDirectory = Path.Combine(options.State, "cache"),
             CachedBlobsMax = Math.Max(2, options.ModelsKept),
-            Trouble = trouble => log.Say(LogLevel.Warning, "store-trouble", trouble),
+            Trouble = trouble => log.Event(LogLevel.Warning, "store-trouble", trouble),
         };
         using var store = new StoreConnection($"{address}", () => FederationStore.Open(address, storeOptions), log, TimeProvider.System);
         return SeedHost.Run(options, task, store, kit, log, stop, actors);

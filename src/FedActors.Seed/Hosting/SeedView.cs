@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Hosting;
 
 /// <summary>What operators see of this seed and of the store, and the way their wishes take.</summary>
-internal sealed class SeedView(SeedStanding standing, StoreConnection door, SiteKit kit, HostLog log, TimeProvider time) : ISeedView
+internal sealed class SeedView(SeedStanding standing, StoreConnection door, SiteKit kit, ILogger log, TimeProvider time) : ISeedView
 {
     // Sites that judge a run's last model mostly do so within this time of each other.
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(1);
@@ -315,7 +315,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
             // Runs are led in the order in which the store has them.
             FindOrRegister(OwnRun?.Name);
             RegisteredRun run = StartedRuns.Add(Known, door.Store.Blobs, settings, by, log);
-            log.Say(LogLevel.Info, "run-started", $"{by} has started run {run.RunId}; it is led when those before it have ended", ("run", run.RunId), ("by", by));
+            log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; it is led when those before it have ended", ("run", run.RunId), ("by", by));
             WishMade?.Invoke();
             return Row(run, committed: 0);
         }
@@ -359,7 +359,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         }
 
         door.Store.Quorums.Change(run, change);
-        log.Say(LogLevel.Info, "wish", $"{by} wants run {run} to continue with {change}", ("run", run), ("wish", $"{change}"), ("by", by));
+        log.Event(LogLevel.Information, "wish", $"{by} wants run {run} to continue with {change}", ("run", run), ("wish", $"{change}"), ("by", by));
         return SetWish(run, RunWish.Run, by, out problem);
     }
 
@@ -390,7 +390,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         problem = wish != RunWish.Stop && Find(run) is { } now ? Refusal(now, standing.EndOf(run)) : null;
         if (isKnown && problem is null)
         {
-            log.Say(LogLevel.Info, "wish", $"{by} wants run {run} to {wish.ToString().ToLowerInvariant()}", ("run", run), ("wish", wish.ToString()), ("by", by));
+            log.Event(LogLevel.Information, "wish", $"{by} wants run {run} to {wish.ToString().ToLowerInvariant()}", ("run", run), ("wish", wish.ToString()), ("by", by));
             WishMade?.Invoke();
         }
 

@@ -9,7 +9,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(1), SayAgain = TimeSpan.FromSeconds(30);
 
     private readonly Func<FederationStore> _open;
-    private readonly HostLog _log;
+    private readonly ILogger _log;
     private readonly TimeProvider _time;
     private readonly long _since;
     private readonly DateTimeOffset _sinceTime;
@@ -17,7 +17,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
     private long? _said;
 
     /// <param name="open">Opens it; throws <see cref="StoreException"/> where it is not reached, and anything else where waiting is in vain.</param>
-    public StoreConnection(string name, Func<FederationStore> open, HostLog log, TimeProvider time)
+    public StoreConnection(string name, Func<FederationStore> open, ILogger log, TimeProvider time)
     {
         (Name, _open, _log, _time) = (name, open, log, time);
         (_since, _sinceTime) = (time.GetTimestamp(), time.GetLocalNow());
@@ -44,7 +44,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
             Away = null;
             if (_said is not null)
             {
-                _log.Say(LogLevel.Info, "store-back", $"the store is there after {_time.GetElapsedTime(_since).TotalSeconds:0.0} s", ("store", Name));
+                _log.Event(LogLevel.Information, "store-back", $"the store is there after {_time.GetElapsedTime(_since).TotalSeconds:0.0} s", ("store", Name));
             }
 
             return true;
@@ -55,7 +55,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
             if (_said is not { } last || _time.GetElapsedTime(last) >= SayAgain)
             {
                 _said = _time.GetTimestamp();
-                _log.Say(LogLevel.Warning, "store-lost",
+                _log.Event(LogLevel.Warning, "store-lost",
                     $"since {_sinceTime:HH:mm:ss} the store is not there: {error.Message} This seed listens, lets no node in meanwhile, and tries again each second.",
                     ("store", Name), ("reason", error.Message));
             }

@@ -8,7 +8,7 @@ internal static class BegunRun
     /// The file's quorum is then stored like an operator's change, so that it also holds for the other seeds.
     /// </summary>
     /// <returns>The file's own options in every other case; <see cref="RunInStore.Open"/> corrects or refuses those.</returns>
-    public static SeedOptions Resume(SeedOptions options, FederationStore store, HostLog log)
+    public static SeedOptions Resume(SeedOptions options, FederationStore store, ILogger log)
     {
         try
         {
@@ -35,7 +35,7 @@ internal static class BegunRun
 
             if (change.Validate(begun) is { } flaw)
             {
-                log.Say(LogLevel.Error, "quorum", $"the quorum is not changed: {flaw}", ("reason", flaw));
+                log.Event(LogLevel.Error, "quorum", $"the quorum is not changed: {flaw}", ("reason", flaw));
                 return options;
             }
 

@@ -19,7 +19,7 @@ internal sealed class RunSequence
     private readonly SeedNetwork _network;
     private readonly SeedStanding _standing;
     private readonly RunExports _exports;
-    private readonly HostLog _log;
+    private readonly ILogger _log;
     private readonly StopRequest _stop;
     private readonly RunAbove? _above;
     private readonly Lock _gate = new();
@@ -39,7 +39,7 @@ internal sealed class RunSequence
 
     /// <param name="aggregators">What each aggregator works with; that of the first run.</param>
     /// <param name="above">Says which runs there are, where this federation is a region; else null.</param>
-    public RunSequence(SeedOptions options, AggregatorHostOptions aggregators, SeedNetwork network, SeedStanding standing, RunExports exports, HostLog log, StopRequest stop, RunAbove? above)
+    public RunSequence(SeedOptions options, AggregatorHostOptions aggregators, SeedNetwork network, SeedStanding standing, RunExports exports, ILogger log, StopRequest stop, RunAbove? above)
     {
         (_options, _network, _standing, _exports, _log, _stop, _above, _run) = (options, network, standing, exports, log, stop, above, options.Federation);
         _lines = LinesOf(_run);
@@ -214,7 +214,7 @@ internal sealed class RunSequence
         QuorumChange change = stored.Validate(run) is null ? stored : stored with { UploadsMin = null };
         if (_standing.Change(run.RunId, change))
         {
-            _log.Say(LogLevel.Warning, "quorum",
+            _log.Event(LogLevel.Warning, "quorum",
                 $"run {run.RunId} continues with {change}, as an operator has set; it began with {new QuorumChange(run.MembersMin, run.UploadsMin)}",
                 ("run", run.RunId), ("membersMin", change.MembersMin), ("uploadsMin", change.UploadsMin));
             if (change.UploadsMin is not null)
@@ -364,14 +364,14 @@ internal sealed class RunSequence
         }
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
-            _log.Say(LogLevel.Warning, "above-last-run", $"the run that this region has led last cannot be read, and is not gone on with if it is over: {error.Message}", ("reason", error.Message));
+            _log.Event(LogLevel.Warning, "above-last-run", $"the run that this region has led last cannot be read, and is not gone on with if it is over: {error.Message}", ("reason", error.Message));
             return null;
         }
     }
 
     private void WaitForAbove(string detail, bool isFirst, CancellationToken leading)
     {
-        _log.Say(LogLevel.Info, "above-waiting", $"the region waits for the run above: {detail}", ("reason", detail));
+        _log.Event(LogLevel.Information, "above-waiting", $"the region waits for the run above: {detail}", ("reason", detail));
         lock (_gate)
         {
             if (isFirst && !leading.IsCancellationRequested)
@@ -421,7 +421,7 @@ internal sealed class RunSequence
                         var notice = new RunNotice.ColumnsNotAdded(_network.WithNames(failed.Reason));
                         _standing.Wait(notice);
                         hearFailure?.Invoke(notice.Reason);
-                        _log.Say(failed.Attempt == 1 ? LogLevel.Warning : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
+                        _log.Event(failed.Attempt == 1 ? LogLevel.Warning : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
                     }
                 },
                 Ended = (_, end) => ended.TrySetResult(end),
@@ -482,7 +482,7 @@ internal sealed class RunSequence
         _standing.End(end);
         bool isFailed = end.Reason == RunEndReason.Failed;
         _exports.End(isFailed ? RunOutcome.Failed : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done, $"{end.Model}");
-        _log.Say(isFailed ? LogLevel.Error : LogLevel.Info, "run-ended",
+        _log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
             $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail}; {(end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ")}model {end.Model}",
             ("rounds", end.CommittedRounds), ("model", end.Model.ToString()), ("reason", end.Reason.ToString()), ("detail", end.Detail));
         _ = Task.Run(() => GoOnAsync(end, epoch, leading), CancellationToken.None);
@@ -553,7 +553,7 @@ internal sealed class RunSequence
             // A seed that begins to lead goes through the runs again: the one that was trained last is the one that operators mean.
             if ((waiting ?? (isFirstLook ? Find(StartedRuns.TrainedLater) : null)) is { } next)
             {
-                _log.Say(LogLevel.Info, waiting is null ? "last-run" : "next-run",
+                _log.Event(LogLevel.Information, waiting is null ? "last-run" : "next-run",
                     waiting is null ? $"run {next.Name} was trained last, and stays the present one" : $"run {next.Name} begins, as {next.Run.StartedBy} has wished", ("run", next.Name), ("by", next.Run.StartedBy));
                 lock (_gate)
                 {
@@ -602,7 +602,7 @@ internal sealed class RunSequence
         {
             if (_standing.BlockNext(error.Message))
             {
-                _log.Say(LogLevel.Error, "next-run", $"the next run cannot begin: {error.Message}", ("reason", error.Message));
+                _log.Event(LogLevel.Error, "next-run", $"the next run cannot begin: {error.Message}", ("reason", error.Message));
             }
 
             return null;

@@ -5,7 +5,7 @@ internal static class StartedRuns
 {
     /// <summary>Notes a run that is to be led when its turn comes.</summary>
     /// <exception cref="MalformedInputException">It cannot be led: the message says why, and what to change.</exception>
-    public static RegisteredRun Add(IRunRegistry runs, IBlobStore blobs, string settings, string by, HostLog? log = null)
+    public static RegisteredRun Add(IRunRegistry runs, IBlobStore blobs, string settings, string by, ILogger? log = null)
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
@@ -13,7 +13,7 @@ internal static class StartedRuns
             IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
 
             // It also has the attackers of every rule, derived from the cohort, which nobody wrote.
-            log?.Say(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
+            log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
         });
         string? flaw = runs.All().Any(run => run.RunId == options.Name)
             ? $"there is a run named {options.Name} already; give this one another name."

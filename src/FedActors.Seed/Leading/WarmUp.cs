@@ -11,9 +11,9 @@ internal static class WarmUp
         """;
 
     /// <summary>Begins it on a thread of its own; it takes some tenths of a second and changes nothing.</summary>
-    public static void Begin(HostLog log, Func<Task> dial, Action read) => new Thread(() => Run(log, dial, read)) { IsBackground = true, Name = "warm-up" }.Start();
+    public static void Begin(ILogger log, Func<Task> dial, Action read) => new Thread(() => Run(log, dial, read)) { IsBackground = true, Name = "warm-up" }.Start();
 
-    private static void Run(HostLog log, Func<Task> dial, Action read)
+    private static void Run(ILogger log, Func<Task> dial, Action read)
     {
         try
         {
@@ -22,7 +22,7 @@ internal static class WarmUp
         catch (Exception error)
         {
             // An address that only others can reach is no fault.
-            log.Say(LogLevel.Debug, "not-dialled", $"this seed does not reach its own address; the first node that it lets in waits a moment longer: {error.Message}", ("reason", error.Message));
+            log.Event(LogLevel.Debug, "not-dialled", $"this seed does not reach its own address; the first node that it lets in waits a moment longer: {error.Message}", ("reason", error.Message));
         }
 
         try
@@ -30,7 +30,7 @@ internal static class WarmUp
             read();
             FederationOptions options = FederationReader.ReadText(Play, "warm-up");
             InProcessFederation.Run(options, FederatedTaskFactory.Create(options), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), CancellationToken.None);
-            log.Say(LogLevel.Info, "warmed-up", "this seed can take over without delay: its code is compiled and its connections are open");
+            log.Event(LogLevel.Information, "warmed-up", "this seed can take over without delay: its code is compiled and its connections are open");
         }
         catch (ObjectDisposedException)
         {
@@ -39,7 +39,7 @@ internal static class WarmUp
         catch (Exception error)
         {
             // The seed does without: its first take-over is slower, and nothing else is lost.
-            log.Say(LogLevel.Warning, "not-warmed-up", $"the warm-up failed; a take-over by this seed takes a moment longer: {error.Message}", ("reason", error.Message));
+            log.Event(LogLevel.Warning, "not-warmed-up", $"the warm-up failed; a take-over by this seed takes a moment longer: {error.Message}", ("reason", error.Message));
         }
     }
 }

@@ -10,10 +10,10 @@ internal sealed class RecentNews(TimeProvider time)
 
     private readonly Queue<PageNews> _lines = [];
 
-    /// <summary>A line has been written; its parameters are those of <see cref="HostLog.Copy"/>.</summary>
-    public void Hear(LogLevel level, string happened, string text, IReadOnlyList<KeyValuePair<string, object?>> fields)
+    /// <summary>Takes an entry of the log.</summary>
+    public void Hear(LogEntry entry)
     {
-        if (level > LogLevel.Info || Elsewhere.Contains(happened))
+        if (entry.Level < LogLevel.Information || Elsewhere.Contains(entry.Name))
         {
             return;
         }
@@ -25,7 +25,7 @@ internal sealed class RecentNews(TimeProvider time)
                 _lines.Dequeue();
             }
 
-            _lines.Enqueue(new PageNews(time.GetUtcNow(), text, level < LogLevel.Info));
+            _lines.Enqueue(new PageNews(time.GetUtcNow(), entry.Text, entry.Level > LogLevel.Information));
         }
     }
 

@@ -2,7 +2,7 @@ namespace FedActors.Seed.Regions;
 
 /// <summary>Brings a region the model that the run above has ended with, which is what became of the region's last round.</summary>
 /// <param name="misfit">Told why, where that model has other tensors than the region's.</param>
-internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport transport, Action<string> misfit, HostLog log, CancellationToken leaving)
+internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport transport, Action<string> misfit, ILogger log, CancellationToken leaving)
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(10);
 
@@ -46,7 +46,7 @@ internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport t
         {
             if (!leaving.IsCancellationRequested)
             {
-                log.Say(LogLevel.Warning, "above-last-model", $"run above: its last model cannot be had yet: {error.Message}", ("reason", error.Message));
+                log.Event(LogLevel.Warning, "above-last-model", $"run above: its last model cannot be had yet: {error.Message}", ("reason", error.Message));
             }
 
             return false;

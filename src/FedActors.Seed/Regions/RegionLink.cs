@@ -12,7 +12,7 @@ internal sealed class RegionLink : IAsyncDisposable
 
     private readonly RunAbove _above;
     private readonly Action<string> _misfit;
-    private readonly HostLog _log;
+    private readonly ILogger _log;
     private readonly StopRequest _stop;
     private readonly LinkWords _words = new(TimeProvider.System);
     private readonly WorkPool _work = new(1);
@@ -25,7 +25,7 @@ internal sealed class RegionLink : IAsyncDisposable
 
     public RegionLink(
         RunAbove above, SeedOptions options, FederationOptions run, SeedTask task, SiteKit kit, PeerTransport transport, IInbox<RunInput> aggregator, RegionBridge bridge,
-        Action<string> misfit, HostLog log, StopRequest stop)
+        Action<string> misfit, ILogger log, StopRequest stop)
     {
         (_above, _misfit, _log, _stop) = (above, misfit, log, stop);
         string state = Path.Combine(options.State, "upstream");
@@ -50,7 +50,7 @@ internal sealed class RegionLink : IAsyncDisposable
                 IsRegion = true,
                 Secrets = SystemRandomness.Instance,
                 Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
-                Memory = FileSiteMemory.Open(state, () => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime), trouble => log.Say(LogLevel.Warning, "above-memory", trouble)),
+                Memory = FileSiteMemory.Open(state, () => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime), trouble => log.Event(LogLevel.Warning, "above-memory", trouble)),
                 Dimension = task.Shape.Dimension,
             };
             var seat = new ActorLimits(_work, MailboxMax, cause => stop.Ask($"the region's part in the run above has broken: {cause.Message}", HostExit.Failed));
@@ -74,7 +74,7 @@ internal sealed class RegionLink : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _log.Say(LogLevel.Warning, "above-receipt", $"run above: the last receipts are not kept: {error.Message}", ("reason", error.Message));
+            _log.Event(LogLevel.Warning, "above-receipt", $"run above: the last receipts are not kept: {error.Message}", ("reason", error.Message));
         }
 
         _work.Dispose();
@@ -117,7 +117,7 @@ internal sealed class RegionLink : IAsyncDisposable
         _above.Hear(happened);
         if (_words.Of(happened) is { } line)
         {
-            _log.Say(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Info, _ => LogLevel.Debug }, $"above-{line.Event}", $"run above: {line.Text}", line.Fields);
+            _log.Event(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Information, _ => LogLevel.Debug }, $"above-{line.Event}", $"run above: {line.Text}", line.Fields);
         }
 
         if (happened is LinkEvent.Refused { Refusal: { Reason: Reasons.RunEnded or Reasons.ScoresFirst } ended })
@@ -138,7 +138,7 @@ internal sealed class RegionLink : IAsyncDisposable
         }
         else if (refusal.Reason == Reasons.Superseded)
         {
-            _log.Say(LogLevel.Warning, "above-superseded",
+            _log.Event(LogLevel.Warning, "above-superseded",
                 $"run above: another process takes part there for this region. If this seed still leads in {ComesBackAfter.TotalSeconds:0} s, it comes back; if that happens again and again, another region has the same kit.");
             _comingBack = ComeBackAsync();
         }
@@ -158,12 +158,12 @@ internal sealed class RegionLink : IAsyncDisposable
         {
             bool isCounted = ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate;
             string outcome = isCounted ? "the region's sum counts" : $"the region's sum does not count: {ended.Detail}";
-            _log.Say(isCounted ? LogLevel.Debug : ended.Answer == UpdateAnswer.RefusedInvalid ? LogLevel.Warning : LogLevel.Info, "above-task", $"run above: round {ended.Key.Round}: {outcome}",
+            _log.Event(isCounted ? LogLevel.Debug : ended.Answer == UpdateAnswer.RefusedInvalid ? LogLevel.Warning : LogLevel.Information, "above-task", $"run above: round {ended.Key.Round}: {outcome}",
                 ("round", ended.Key.Round.Value), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail));
         }
         else if (effect is ClientEffect.Report report)
         {
-            _log.Say(LogLevel.Warning, "above-trouble", $"run above: {report.Message}");
+            _log.Event(LogLevel.Warning, "above-trouble", $"run above: {report.Message}");
         }
     }
 }

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Regions;
 /// <summary>
 /// The federation above a region, as its seeds see it: which run is led there, and the way to take part in it. Whichever seed leads the region takes part for it.
 /// </summary>
-internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, StopRequest stop) : IDisposable
+internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, StopRequest stop) : IDisposable
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500);
 
@@ -70,7 +70,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
         if (!_hasWarnedOfCohort && happened is RunEvent.MemberJoined joined && RegionCentres.LeftOut(options, joined.Members) is { } warning)
         {
             _hasWarnedOfCohort = true;
-            log.Say(LogLevel.Warning, "region-cohort", warning);
+            log.Event(LogLevel.Warning, "region-cohort", warning);
         }
     }
 
@@ -78,7 +78,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
     public void PassOver(string run, string reason)
     {
         (_passedOver, _withoutSchema, _trouble) = (new Alarm.PassedOver(run, reason), null, null);
-        log.Say(LogLevel.Warning, "passed-over", $"run {run} is passed over: {reason}", ("run", run), ("reason", reason));
+        log.Event(LogLevel.Warning, "passed-over", $"run {run} is passed over: {reason}", ("run", run), ("reason", reason));
     }
 
     /// <summary>What the run above wants of the region next, as soon as one is led there.</summary>
@@ -173,7 +173,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, HostLog log, St
         if (RegionCentres.ForCentres(brief, own) is { IsRefused: true, Detail: { } detail })
         {
             _withoutSchema = brief.Run;
-            log.Say(LogLevel.Warning, "columns", detail);
+            log.Event(LogLevel.Warning, "columns", detail);
         }
 
         return own with

@@ -9,6 +9,7 @@ using FedActors.Export.OpenTelemetry;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Hosts;
 using Shared;
+using Microsoft.Extensions.Logging;
 
 namespace FedActors.Export.Tests.OpenTelemetry;
 
@@ -39,7 +40,7 @@ public sealed class TelemetryTests
             node.Begin("train", round: 1)!.Dispose();
             exports.Observe(default, new RunEvent.SlotEnded(key, new ClientId(4), SlotOutcome.Counted, null));
             exports.Observe(default, new RunEvent.RoundCommitted(run.Commit()));
-            log.Say(LogLevel.Info, "round", "round 1 of 100");
+            log.Event(LogLevel.Information, "round", "round 1 of 100");
             Assert.Null(Activity.Current);
 
             // A process that ends waits for a collector for a moment only.
@@ -69,7 +70,7 @@ public sealed class TelemetryTests
             using (Telemetry.Start("fedactors-seed", () => "seed-1", Environment.GetEnvironmentVariable, log))
             {
                 Assert.False(RoundTrace.Source.HasListeners());
-                log.Say(LogLevel.Info, "round", "round 1 of 100");
+                log.Event(LogLevel.Information, "round", "round 1 of 100");
                 Assert.True(SpinWait.SpinUntil(() => collector.Logs.Contains("round 1 of 100"), TimeSpan.FromSeconds(60)));
             }
         }
@@ -86,7 +87,7 @@ public sealed class TelemetryTests
         Environment.SetEnvironmentVariable("OTEL_EXPORTER_OTLP_PROTOCOL", "http/protobuf");
         Environment.SetEnvironmentVariable("OTEL_METRIC_EXPORT_INTERVAL", "100");
         var lines = new ConcurrentQueue<string>();
-        using var log = new HostLog((_, _, text, _) => lines.Enqueue(text));
+        using var log = new HostLog(entry => lines.Enqueue(entry.Text));
         using (Telemetry.Start("fedactors-seed", () => "seed-1", Environment.GetEnvironmentVariable, log))
         {
             Assert.True(SpinWait.SpinUntil(() => !lines.IsEmpty, TimeSpan.FromSeconds(60)));

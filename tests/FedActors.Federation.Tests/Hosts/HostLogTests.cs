@@ -4,6 +4,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Hosts;
+using Microsoft.Extensions.Logging;
 
 namespace FedActors.Federation.Tests.Hosts;
 
@@ -12,14 +13,14 @@ public sealed class HostLogTests
     [Fact]
     public void Lines_for_people_name_what_went_wrong_and_cannot_steer_a_terminal()
     {
-        string written = Written(new LogOptions(), log => log.Say(LogLevel.Warning, "trouble", "node \u001b[31mred\nX"));
+        string written = Written(new LogOptions(), log => log.Event(LogLevel.Warning, "trouble", "node \u001b[31mred\nX"));
         Assert.Matches(@"^\d\d:\d\d:\d\d warning: node  \[31mred X\n$", written);
     }
 
     [Fact]
     public void Lines_for_programs_are_one_object_each_with_its_fields()
     {
-        string written = Written(new LogOptions { Format = LogFormat.Json }, log => log.Say(LogLevel.Info, "round", "round 3", ("round", 3), ("loss", double.NaN), ("site", "a\"b")));
+        string written = Written(new LogOptions { Format = LogFormat.Json }, log => log.Event(LogLevel.Information, "round", "round 3", ("round", 3), ("loss", double.NaN), ("site", "a\"b")));
         using JsonDocument line = JsonDocument.Parse(written);
         Assert.Equal("round", line.RootElement.GetProperty("event").GetString());
         Assert.Equal(3, line.RootElement.GetProperty("round").GetInt32());
@@ -28,8 +29,18 @@ public sealed class HostLogTests
     }
 
     [Fact]
+    public void Entries_of_a_concurrent_run_name_it_in_the_text_and_in_a_field()
+    {
+        string written = Written(new LogOptions { Format = LogFormat.Json }, log => log.ForRun("quick").Event(LogLevel.Information, "round", "round {3}"));
+        using JsonDocument line = JsonDocument.Parse(written);
+        Assert.Equal("[quick] round {3}", line.RootElement.GetProperty("text").GetString());
+        Assert.Equal("quick", line.RootElement.GetProperty("run").GetString());
+        Assert.Equal("info", line.RootElement.GetProperty("level").GetString());
+    }
+
+    [Fact]
     public void What_matters_less_than_asked_for_is_not_written() =>
-        Assert.Empty(Written(new LogOptions { Level = LogLevel.Error }, log => log.Say(LogLevel.Warning, "trouble", "x")));
+        Assert.Empty(Written(new LogOptions { Level = LogVerbosity.Error }, log => log.Event(LogLevel.Warning, "trouble", "x")));
 
     [Fact]
     public void A_reader_that_does_not_read_holds_nobody_up()
@@ -38,7 +49,7 @@ public sealed class HostLogTests
         var log = new HostLog(new LogOptions(), stuck, TimeProvider.System);
         for (int i = 0; i < 10_000; i++)
         {
-            log.Say(LogLevel.Info, "x", "x");
+            log.Event(LogLevel.Information, "x", "x");
         }
 
         stuck.Release.Set();
