@@ -14,6 +14,9 @@ public static class SourceTree
     /// <summary>The C# files of src.</summary>
     public static IEnumerable<SourceFile> Sources => Files.Where(file => file.Path.StartsWith("src/", StringComparison.Ordinal));
 
+    /// <summary>The short name of the project that a file of src belongs to, such as Core.</summary>
+    public static string ProjectOf(string path) => path.Split('/')[1].Replace("FedActors.", "", StringComparison.Ordinal);
+
     public static string Read(string relative) => File.ReadAllText(Path.Combine(Root, relative));
 
     /// <summary>Every file that belongs to the repository, relative to its root.</summary>

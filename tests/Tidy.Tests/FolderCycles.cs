@@ -1,0 +1,53 @@
+namespace Tidy.Tests;
+
+/// <summary>Finds dependency cycles between the folders of one project. The project's root is a folder, and so is each subfolder.</summary>
+public static class FolderCycles
+{
+    /// <summary>The references between different folders of the same project.</summary>
+    public static IReadOnlyList<TypeReference> References(IEnumerable<SourceFile> sources, Func<string, bool> isChecked) =>
+        new TypeReferences(sources).Find((from, to) =>
+            Folder(from) != Folder(to) && SourceTree.ProjectOf(from) == SourceTree.ProjectOf(to) && isChecked(SourceTree.ProjectOf(from)));
+
+    /// <summary>One finding for each dependency that has to go. Those with the fewest references are chosen first.</summary>
+    public static IEnumerable<Finding> Check(IEnumerable<TypeReference> references)
+    {
+        ILookup<(string From, string To), TypeReference> edges = references.ToLookup(use => (Folder(use.FromPath), Folder(use.ToPath)));
+        List<(string From, string To)> kept = [];
+        foreach (IGrouping<(string From, string To), TypeReference> edge in edges.OrderByDescending(edge => edge.Count()))
+        {
+            if (ShortestPath(kept, edge.Key.To, edge.Key.From) is not { } back)
+            {
+                kept.Add(edge.Key);
+                continue;
+            }
+
+            string cycle = string.Join(" -> ", back.Prepend(edge.Key.From).Select(ShortName));
+            string uses = string.Join(", ", edge.Select(use => $"{Path.GetFileName(use.FromPath)}:{use.Line} uses {use.Type}"));
+            yield return new Finding(edge.First().FromPath, edge.First().Line, $"cycle {cycle}; its thinnest edge is the first: {uses}");
+        }
+    }
+
+    public static string Folder(string path) => path[..path.LastIndexOf('/')];
+
+    private static string ShortName(string folder) => folder.Split('/', 3) is [_, _, var inside] ? inside : "(root)";
+
+    private static string[]? ShortestPath(List<(string From, string To)> edges, string start, string end)
+    {
+        HashSet<string> seen = [start];
+        Queue<string[]> paths = new([[start]]);
+        while (paths.TryDequeue(out string[]? path))
+        {
+            if (path[^1] == end)
+            {
+                return path;
+            }
+
+            foreach ((_, string next) in edges.Where(edge => edge.From == path[^1] && seen.Add(edge.To)))
+            {
+                paths.Enqueue([.. path, next]);
+            }
+        }
+
+        return null;
+    }
+}

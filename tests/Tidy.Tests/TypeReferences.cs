@@ -1,0 +1,90 @@
+using Microsoft.CodeAnalysis;
+using Microsoft.CodeAnalysis.CSharp;
+using Microsoft.CodeAnalysis.CSharp.Syntax;
+
+namespace Tidy.Tests;
+
+/// <summary>A line of one source file that uses a type declared in another.</summary>
+public sealed record TypeReference(string FromPath, int Line, string Type, string ToPath);
+
+/// <summary>
+/// Finds the types that each source file names or calls extension members of. The compiler resolves the names, because global usings
+/// hide them and a public type may have a namespace other than its folder.
+/// </summary>
+public sealed class TypeReferences
+{
+    private readonly CSharpCompilation _compilation;
+    private readonly ILookup<string, string> _pathsByName;
+
+    public TypeReferences(IEnumerable<SourceFile> sources)
+    {
+        SyntaxTree[] trees = [.. sources.AsParallel().AsOrdered().Select(file => CSharpSyntaxTree.ParseText(file.Text, path: file.Path))];
+        _compilation = CSharpCompilation.Create("sources", trees, [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
+        _pathsByName = trees.SelectMany(tree => DeclaredNames(tree).Select(name => (Name: name, Path: tree.FilePath)))
+            .ToLookup(declared => declared.Name, declared => declared.Path);
+    }
+
+    /// <summary>The references for which <paramref name="wanted"/> accepts the paths of the using and the declaring file.</summary>
+    public IReadOnlyList<TypeReference> Find(Func<string, string, bool> wanted) =>
+        [.. _compilation.SyntaxTrees.AsParallel().AsOrdered().SelectMany(tree => Find(tree, path => wanted(tree.FilePath, path)))];
+
+    private IEnumerable<TypeReference> Find(SyntaxTree tree, Func<string, bool> wanted)
+    {
+        SemanticModel model = _compilation.GetSemanticModel(tree);
+        HashSet<string> found = [];
+        foreach (SimpleNameSyntax name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
+        {
+            // Resolving is the slow part. It is needed only for a name that a wanted file declares, and only until that file is found.
+            string text = name.Identifier.ValueText;
+            if (!_pathsByName[text].Concat(_pathsByName[text + "Attribute"]).Any(path => wanted(path) && !found.Contains(text + path)))
+            {
+                continue;
+            }
+
+            foreach ((string type, string path) in Resolve(model, name))
+            {
+                if (wanted(path) && found.Add(text + path))
+                {
+                    yield return new TypeReference(tree.FilePath, name.GetLocation().GetLineSpan().StartLinePosition.Line + 1, type, path);
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<(string Type, string Path)> Resolve(SemanticModel model, SimpleNameSyntax name)
+    {
+        SymbolInfo info = model.GetSymbolInfo(name);
+        IEnumerable<ISymbol> symbols = info.Symbol is { } resolved ? [resolved] : info.CandidateSymbols;
+        if (!symbols.Any() && name.Parent is MemberAccessExpressionSyntax or MemberBindingExpressionSyntax)
+        {
+            // The receiver's type comes from a package, which this compilation lacks: any extension method of this name may be meant.
+            symbols = model.Compilation.GetSymbolsWithName(name.Identifier.ValueText, SymbolFilter.Member)
+                .Where(symbol => symbol is IMethodSymbol { IsExtensionMethod: true, Parameters: [{ Type.TypeKind: TypeKind.Error }, ..] });
+        }
+
+        return symbols.Select(symbol => symbol switch
+            {
+                INamedTypeSymbol type => type,
+                IMethodSymbol { IsExtensionMethod: true } or IMethodSymbol { MethodKind: MethodKind.Constructor } => symbol.ContainingType,
+                { ContainingType.IsExtension: true } => symbol.ContainingType.ContainingType,
+                _ => null,
+            })
+            .OfType<INamedTypeSymbol>()
+            .SelectMany(type => type.DeclaringSyntaxReferences.Select(declaration => (type.Name, declaration.SyntaxTree.FilePath)));
+    }
+
+    private static IEnumerable<string> DeclaredNames(SyntaxTree tree) => tree.GetRoot()
+        .DescendantNodes(node => node is CompilationUnitSyntax or BaseNamespaceDeclarationSyntax or TypeDeclarationSyntax)
+        .Select(node => node switch
+        {
+            BaseTypeDeclarationSyntax { Parent: not TypeDeclarationSyntax } type => type.Identifier.ValueText,
+            DelegateDeclarationSyntax { Parent: not TypeDeclarationSyntax } type => type.Identifier.ValueText,
+            MethodDeclarationSyntax method when IsExtension(method) => method.Identifier.ValueText,
+            PropertyDeclarationSyntax { Parent: ExtensionBlockDeclarationSyntax } property => property.Identifier.ValueText,
+            _ => null,
+        })
+        .OfType<string>();
+
+    private static bool IsExtension(MethodDeclarationSyntax method) => method.Parent is ExtensionBlockDeclarationSyntax
+        || method.ParameterList.Parameters is [var first, ..] && first.Modifiers.Any(SyntaxKind.ThisKeyword);
+}
