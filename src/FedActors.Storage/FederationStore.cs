@@ -23,7 +23,9 @@ internal abstract class FederationStore : IDisposable
 
     public ISiteRegistry Sites => field ??= new SqlSites(Database);
 
-    public IRunRegistry Runs => field ??= new SqlRuns(Database);
+    public SqlRuns Runs => field ??= new SqlRuns(Database);
+
+    public SqlConcurrentRuns ConcurrentRuns => field ??= new SqlConcurrentRuns(Database);
 
     internal SqlQuorums Quorums => field ??= new SqlQuorums(Database);
 

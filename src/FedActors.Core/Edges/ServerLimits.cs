@@ -16,6 +16,8 @@ internal sealed record ServerLimits
 
     public int MembersMax { get; init; } = 200;
 
+    public int RunsMax { get; init; } = 16;
+
     public int WatchersMax { get; init; } = 64;
 
     public TimeSpan HandshakeTimeout { get; init; } = TimeSpan.FromSeconds(10);

@@ -92,6 +92,9 @@ public interface IRunRegistry
     bool SetWish(string runId, RunWish wish);
 
     IReadOnlyList<RegisteredRun> All();
+
+    /// <summary>One run by its name; null if there is none.</summary>
+    RegisteredRun? Find(string runId) => All().FirstOrDefault(run => run.RunId == runId);
 }
 
 /// <summary>Which sites have ever joined, shared by all seeds: it ties a site's name to its number and counts its lives.</summary>

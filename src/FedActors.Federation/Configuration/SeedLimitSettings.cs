@@ -9,6 +9,8 @@ internal static class SeedLimitSettings
         .Set("sessions", Whole(1, 1_000_000), o => o.SessionsMax, "The most nodes at a time; more are refused as overloaded and told when to come again.")
         .Set("members", Whole(0, 1000), o => o.MembersMax,
             "The most nodes that are members of the Akka.NET cluster; further ones take part in rounds as guests. 0: all are guests.")
+        .Set("runs-max", Whole(1, 1000), o => o.RunsMax,
+            "The most runs under way at a time: the present run of the queue and those of `fedactors start --now`. One more is refused.")
         .Set("watchers", Whole(1, 1000), o => o.WatchersMax, "The most seeds that watch this one while it leads.")
         .Set("handshake-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.HandshakeTimeout,
             "How long a TLS handshake may take; then the connection is closed.")

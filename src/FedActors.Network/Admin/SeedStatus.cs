@@ -12,7 +12,18 @@ namespace FedActors.Network.Admin;
 /// <param name="RegionOf">The https address of a seed of the federation above, where this one is a region; else null.</param>
 internal sealed record SeedStatus(
     string Seed, string Software, DateTimeOffset StartedAt, string Standing, long Epoch, string? Leader, string? LeaderAddress,
-    int Sessions, int? Members, StoreStatus Store, RunStatus? Run, IReadOnlyList<string> Alarms, IReadOnlyList<string>? StandingBy = null, IReadOnlyList<ClusterRow>? Cluster = null, string? RegionOf = null);
+    int Sessions, int? Members, StoreStatus Store, RunStatus? Run, IReadOnlyList<string> Alarms, IReadOnlyList<string>? StandingBy = null, IReadOnlyList<ClusterRow>? Cluster = null, string? RegionOf = null)
+{
+    /// <summary>
+    /// <see cref="Run"/>, then the concurrent runs with the last few that have ended; only the leader knows them. Null from a seed of an earlier release.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RunStatus>? Runs { get; init; }
+
+    /// <summary>The runs beside the queue.</summary>
+    [JsonIgnore]
+    public IEnumerable<RunStatus> Concurrent => Runs?.Where(run => run.IsConcurrent) ?? [];
+}
 
 /// <summary>How a seed's store stands.</summary>
 /// <param name="Kind">sqlite or postgresql.</param>
@@ -31,6 +42,14 @@ internal sealed record StoreStatus(string Kind, bool IsReachable, string? Troubl
 internal sealed record RunStatus(string RunId, string Wish, string Phase, int Committed, int RoundsMax, OpenRound? Round, double? Loss, double? Accuracy, double? Epsilon = null,
     double? EpsilonMax = null, double? Delta = null, string? Detail = null, string? MeasuredOn = null)
 {
+    /// <summary>Whether it is led beside the queue.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsConcurrent { get; init; }
+
+    /// <summary>How many members it has; null once it has ended.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public int? Members { get; init; }
+
     /// <summary>What an operator can do about <see cref="Detail"/>; null where there is none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Next { get; init; }

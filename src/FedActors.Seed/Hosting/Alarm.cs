@@ -34,11 +34,12 @@ internal abstract record Alarm
     }
 
     /// <summary>A full disk is read and keeps its lease: nothing else shows that it takes no round.</summary>
-    public sealed record StoreTrouble(int Round, string Reason, DateTimeOffset Since) : Alarm
+    /// <param name="Run">The name of a concurrent run; null for the run of the queue.</param>
+    public sealed record StoreTrouble(int Round, string Reason, DateTimeOffset Since, string? Run = null) : Alarm
     {
         public override string Event => "store-trouble";
 
-        public override string Cause => $"the store has not taken round {Round} since {Since:u}: {Reason}";
+        public override string Cause => $"the store has not taken round {Round}{(Run is null ? "" : $" of run {Run}")} since {Since:u}: {Reason}";
 
         public override string Concerns => "The whole run stands still; nodes keep what they have trained";
 

@@ -15,7 +15,7 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly ILogger _log;
     private readonly StopRequest _stop;
     private readonly SeedNetwork _network;
-    private readonly SeedStanding _standing;
+    private readonly SeedState _state;
     private readonly string _name;
     private readonly RunSequence _runs;
     private readonly LeadershipDriver _leadership;
@@ -27,9 +27,9 @@ internal sealed class SeedHost : ILeadershipHost
     private volatile bool _isStopping;
 
     private SeedHost(
-        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedStanding standing, RunExports exports, WallClock clock, SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
+        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedState state, WallClock clock, SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
     {
-        (_network, _standing, _log, _stop) = (network, standing, log, stop);
+        (_network, _state, _log, _stop) = (network, state, log, stop);
         _name = kit.Identity.Name;
         var self = new SeedIncarnation(kit.Identity.Name, Guid.NewGuid());
         var aggregators = new AggregatorHostOptions
@@ -41,11 +41,11 @@ internal sealed class SeedHost : ILeadershipHost
             ModelsKept = options.ModelsKept,
             UpdateStore = network.Spool,
             StackDirectory = options.State,
-            Links = new TracedLinks(network.Sessions, exports),
+            Links = new TracedLinks(network.Sessions, state.Queue.Exports),
             Clock = clock.Now,
             Opened = (epoch, last, wish) =>
             {
-                standing.Resume(epoch, last, wish);
+                state.Queue.Resume(epoch, last, wish);
                 if (last is not null)
                 {
                     log.Event(LogLevel.Information, "resumed", $"the run goes on after round {last.Round}, model {last.NextModel.Short}", ("round", last.Round.Value), ("model", last.NextModel.ToString()));
@@ -60,9 +60,9 @@ internal sealed class SeedHost : ILeadershipHost
             Ended = (epoch, end) => Tell(new LeadershipInput.Resigned(epoch, end.Detail)),
             Failed = OnFailed,
         };
-        _runs = new RunSequence(options, aggregators, network, standing, exports, log, stop, above);
+        _runs = new RunSequence(options, aggregators, network, state.Queue, state.Queue.Exports, log, stop, above);
         _transport = new PeerTransport(new SiteCredentials(kit));
-        _cluster = new SeedCluster(kit, _transport, network.Sessions, options.Limits.MembersMax, log, new MemberOptions { Akka = options.Akka, Actors = actors }, () => standing.RunState(kit.Identity.Name));
+        _cluster = new SeedCluster(kit, _transport, network.Sessions, options.Limits.MembersMax, log, new MemberOptions { Akka = options.Akka, Actors = actors }, () => state.Queue.RunState(kit.Identity.Name));
         _watch = new LeaderWatch(_transport, gone => Tell(new LeadershipInput.LeaderGone(gone)), resigned => Tell(new LeadershipInput.LeaderResigned(resigned)),
             trouble => log.Event(LogLevel.Error, "watch-trouble", trouble));
         LeadershipOptions lease = options.Lease with { JitterSeed = BitConverter.ToUInt64(self.Boot.ToByteArray()) };
@@ -77,17 +77,17 @@ internal sealed class SeedHost : ILeadershipHost
         // Before anything is listened on or written: another process's store, or another federation's, ends this one.
         bool isOpen = store.TryOpen();
         var clock = new WallClock(TimeProvider.System);
-        var standing = new SeedStanding(clock.Now, options.Federation.Run);
-        using RunExports exports = RunExports.Of(options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble)));
+        using var state = new SeedState(clock.Now, options.Federation.Run, () => RunExports.Of(
+            options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble))));
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
-        var view = new SeedView(standing, store, kit, log, TimeProvider.System) { Exports = exports, Above = above, News = news };
-        using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, standing.Sites, log);
+        var view = new SeedView(state, store, kit, log, TimeProvider.System) { Above = above, News = news };
+        using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state.Queue, log);
         log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves {network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
             ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", options.Federation.Name), ("process", Environment.ProcessId));
         if (!isOpen)
         {
-            standing.SetStoreTrouble(store.Away);
+            state.SetStoreTrouble(store.Away);
             network.Sessions.StepDown(WithoutStore);
             if (!store.WaitUntilOpen(stop))
             {
@@ -95,13 +95,13 @@ internal sealed class SeedHost : ILeadershipHost
                 return stop.Wait().Exit;
             }
 
-            standing.SetStoreTrouble(null);
+            state.SetStoreTrouble(null);
         }
 
         options = BegunRun.Resume(options, store.Store, log);
         view.OwnRun = options.Federation;
-        standing.Begin(options.Federation.Run);
-        var host = new SeedHost(options, task, store.Store, network, standing, exports, clock, kit, log, stop, actors, above);
+        state.Queue.Begin(options.Federation.Run);
+        var host = new SeedHost(options, task, store.Store, network, state, clock, kit, log, stop, actors, above);
         (view.WishMade, view.Cluster, host._runs.SitesHaveJudged) = (host._runs.LookForWish, host._cluster.Members, view.SayJudged);
         host._runs.Scored = view.WarnOfLeak;
         host._leadership.Start();
@@ -115,14 +115,14 @@ internal sealed class SeedHost : ILeadershipHost
     {
         _watch.Rest();
         _cluster.Lead();
-        _standing.Lead(_name, _network.Address, epoch);
+        _state.Lead(_name, _network.Address, epoch);
         _runs.Lead(epoch);
     }
 
     public void StepDown(Epoch epoch, string reason)
     {
         _ending = Task.WhenAll(_ending, _runs.StepDown(reason));
-        _standing.NotLead(null, null);
+        _state.NotLead(null, null);
         if (_isStopping)
         {
             _network.Sessions.Part(Stopping);
@@ -135,7 +135,7 @@ internal sealed class SeedHost : ILeadershipHost
 
     public void Follow(SeedIncarnation leader, string address, Epoch epoch)
     {
-        _standing.NotLead((leader.Name, address), epoch);
+        _state.NotLead((leader.Name, address), epoch);
         _watch.Follow(new Uri(address), epoch);
         _cluster.Follow(leader, address);
         _network.Sessions.StepDown(new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address));
@@ -143,7 +143,7 @@ internal sealed class SeedHost : ILeadershipHost
 
     public void NoLeader(string reason)
     {
-        _standing.NotLead(null, null);
+        _state.NotLead(null, null);
         _watch.Rest();
         if (!_isStopping)
         {
@@ -153,7 +153,7 @@ internal sealed class SeedHost : ILeadershipHost
 
     public void Report(LeadershipEvent happened)
     {
-        _standing.Hear(happened);
+        _state.Hear(happened);
         if (!_isStopping)
         {
             LeadershipLines.Say(_log, happened);

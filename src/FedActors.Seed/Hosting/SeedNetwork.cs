@@ -10,7 +10,7 @@ internal sealed partial class SeedNetwork : IDisposable
     private readonly NetworkMetrics _metrics;
     private readonly BlobEndpoint _blobs;
 
-    private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, Page.SiteHistory sites, ILogger log)
+    private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, RunProgress queue, ILogger log)
     {
         TimeProvider time = TimeProvider.System;
         Tables = new TableRegistry(() => Sessions!.NotLeading, time)
@@ -24,9 +24,9 @@ internal sealed partial class SeedNetwork : IDisposable
         var board = new AssignedTasks();
         Spool = new UpdateSpool(Path.Combine(options.State, "spool"), options.Federation.Run.RunId, limits);
         Sessions = new SessionHub(store, board, Spool, limits, _metrics, time);
-        view.Sessions = Sessions;
+        queue.Sessions = Sessions;
         view.OwnRun = options.Federation;
-        view.Waiting = () => Tables.Waiting;
+        queue.Waiting = () => Tables.Waiting;
         Sessions.Knocked = Tables.Knock;
         UploadBytesMax = limits.UploadBytesMax;
         ChunkBytesMax = limits.ChunkBytesMax;
@@ -39,7 +39,7 @@ internal sealed partial class SeedNetwork : IDisposable
             Blobs = _blobs,
             Updates = new UpdateEndpoint(Spool, board, Sessions, limits, _metrics, time),
             Admin = new AdminEndpoint(view) { Tables = Tables, Uploads = Path.Combine(options.State, "cache") },
-            Routes = new PageEndpoint(new Page.PageSource(view, sites, kit, time)).Map,
+            Routes = new PageEndpoint(new Page.PageSource(view, queue.Sites, kit, time)).Map,
             Limits = limits,
             Metrics = _metrics,
             Log = new NetworkLog(log),
@@ -67,9 +67,9 @@ internal sealed partial class SeedNetwork : IDisposable
     private int EnclosedBytesMax { get; }
 
     /// <summary>Starts to listen; nodes are told that no leader is known yet.</summary>
-    public static SeedNetwork Start(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, Page.SiteHistory sites, ILogger log)
+    public static SeedNetwork Start(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, RunProgress queue, ILogger log)
     {
-        var network = new SeedNetwork(options, store, kit, view, sites, log);
+        var network = new SeedNetwork(options, store, kit, view, queue, log);
         network._server.StartAsync().GetAwaiter().GetResult();
         IPEndPoint endpoint = network._server.Endpoints[0];
         network.Listening = $"{endpoint}";

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Hosting;
 
 /// <summary>What operators see of this seed and of the store, and the way their wishes take.</summary>
-internal sealed class SeedView(SeedStanding standing, StoreConnection door, SiteKit kit, ILogger log, TimeProvider time) : ISeedView
+internal sealed class SeedView(SeedState state, StoreConnection door, SiteKit kit, ILogger log, TimeProvider time) : ISeedView
 {
     // Sites that judge a run's last model mostly do so within this time of each other.
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(1);
@@ -13,18 +13,14 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     private ParticipationBook _participation = new();
     private string? _participationRun;
 
-    public SessionHub? Sessions { get; set; }
+    private RunProgress standing => state.Queue;
 
-    /// <summary>How many nodes wait beside the sessions, because the sites agree on columns first.</summary>
-    public Func<int>? Waiting { get; set; }
+    private SessionHub? Sessions => state.Queue.Sessions;
 
     public Func<IReadOnlyList<string>>? Watchers { get; set; }
 
     /// <summary>The members of the Akka.NET cluster; null where all nodes are guests.</summary>
     public Func<IReadOnlyList<ClusterRow>?>? Cluster { get; set; }
-
-    /// <summary>Who outside is told how the run goes; null for nobody.</summary>
-    public RunExports? Exports { get; init; }
 
     /// <summary>The run above, where this federation is a region; else null.</summary>
     public RunAbove? Above { get; init; }
@@ -45,8 +41,8 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         IReadOnlyList<ClusterRow>? cluster = Cluster?.Invoke();
 
         // Between runs only members of the cluster are connected.
-        int connected = Math.Max(Math.Max(Sessions?.Count ?? 0, Waiting?.Invoke() ?? 0), cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0);
-        SeedStatus status = standing.Status(kit.Identity.Name, HostSoftware.Name, _startedAt, connected, door.Kind, OtherAlarms(), Sessions?.Objections, client => Sessions?.NameOf(client))
+        int connected = cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0;
+        SeedStatus status = state.Status(kit.Identity.Name, HostSoftware.Name, _startedAt, connected, door.Kind, OtherAlarms())
             with { Cluster = cluster, RegionOf = Above?.Address };
         return status.Standing == "leading" ? status with { StandingBy = Watchers?.Invoke() } : status;
     }
@@ -54,20 +50,20 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
     public string? SitesHidden => standing.SitesHidden;
 
-    /// <inheritdoc cref="SeedStanding.IsAsynchronous"/>
+    /// <inheritdoc cref="RunProgress.IsAsynchronous"/>
     public bool IsAsynchronous => standing.IsAsynchronous;
 
-    /// <inheritdoc cref="SeedStanding.Spending"/>
+    /// <inheritdoc cref="RunProgress.Spending"/>
     public ExampleSpending? Spending => standing.Spending;
 
     /// <summary>What an operator should look at.</summary>
-    public IReadOnlyList<Alarm> Alarms() => [.. standing.Alarms, .. OtherAlarms()];
+    public IReadOnlyList<Alarm> Alarms() => [.. state.Alarms, .. OtherAlarms()];
 
     private IEnumerable<Alarm> OtherAlarms()
     {
         DateTimeOffset now = time.GetUtcNow();
         IEnumerable<string> kitTroubles = [.. kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. kit.Warnings(now)];
-        return [.. kitTroubles.Select(trouble => new Alarm.Kit(trouble)), .. Above?.Alarms(now) ?? [], .. Exports?.Alarms.Select(trouble => new Alarm.Export(trouble)) ?? []];
+        return [.. kitTroubles.Select(trouble => new Alarm.Kit(trouble)), .. Above?.Alarms(now) ?? []];
     }
 
     public string? CertificateFlaw() => kit.Validate(time.GetUtcNow());
@@ -102,7 +98,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
     }
 
     /// <summary>The started runs that wait for their turn, the next one first.</summary>
-    public IReadOnlyList<string> Queued() => [.. StartedRuns.After(Known.All(), standing.RunId).Where(run => !run.HasBegun).Select(run => run.RunId)];
+    public IReadOnlyList<string> Queued() => [.. StartedRuns.After(door.Store, standing.RunId).Where(run => !run.HasBegun).Select(run => run.RunId)];
 
     /// <summary>The present run's settings under a name that is free, for an operator to edit; empty where they are not known.</summary>
     public string NextSettings()
@@ -276,12 +272,12 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
         door.Store.Reports.Keep(run, client, report, last?.Best?.Round.Value);
         standing.Sites.Hear(run, client, report);
         bool isOfExported = standing.EndOf(run) is not null && report.Round == (last?.Best?.Round.Value ?? committed);
-        Exports?.Hear(run, client, report, isOfExported);
+        standing.Exports.Hear(run, client, report, isOfExported);
         if (standing.EndOf(run) is not null)
         {
             _judged ??= new JudgedModels(Centres, log, OthersMax)
             {
-                Told = (round, metrics) => Exports?.Judge(round, metrics), NamedTold = (round, named) => Exports?.JudgeNamed(round, named), Leaks = _leaks,
+                Told = (round, metrics) => standing.Exports.Judge(round, metrics), NamedTold = (round, named) => standing.Exports.JudgeNamed(round, named), Leaks = _leaks,
             };
             _ = _judged.HearAsync(run);
         }
@@ -414,7 +410,7 @@ internal sealed class SeedView(SeedStanding standing, StoreConnection door, Site
 
     private IRunRegistry Known => Registry ?? door.Store.Runs;
 
-    private RegisteredRun? Find(string run) => Known.All().FirstOrDefault(known => known.RunId == run);
+    private RegisteredRun? Find(string run) => Known.Find(run);
 
     /// <summary>The run of this seed's own file is not in the store while it waits for its sites; an operator's request puts it there.</summary>
     private RegisteredRun? FindOrRegister(string? run) => run is null ? null : Find(run) ?? (Above is null && OwnRun is { } own && own.Name == run

@@ -17,7 +17,7 @@ internal sealed class RunSequence
     private readonly SeedOptions _options;
     private readonly AggregatorHostOptions _aggregators;
     private readonly SeedNetwork _network;
-    private readonly SeedStanding _standing;
+    private readonly RunProgress _standing;
     private readonly RunExports _exports;
     private readonly ILogger _log;
     private readonly StopRequest _stop;
@@ -39,7 +39,7 @@ internal sealed class RunSequence
 
     /// <param name="aggregators">What each aggregator works with; that of the first run.</param>
     /// <param name="above">Says which runs there are, where this federation is a region; else null.</param>
-    public RunSequence(SeedOptions options, AggregatorHostOptions aggregators, SeedNetwork network, SeedStanding standing, RunExports exports, ILogger log, StopRequest stop, RunAbove? above)
+    public RunSequence(SeedOptions options, AggregatorHostOptions aggregators, SeedNetwork network, RunProgress standing, RunExports exports, ILogger log, StopRequest stop, RunAbove? above)
     {
         (_options, _network, _standing, _exports, _log, _stop, _above, _run) = (options, network, standing, exports, log, stop, above, options.Federation);
         _lines = LinesOf(_run);

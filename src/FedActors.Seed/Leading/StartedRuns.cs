@@ -37,7 +37,7 @@ internal static class StartedRuns
     /// <summary>The first started run that has not ended; null where none waits.</summary>
     public static FederationOptions? Next(FederationStore store, string after)
     {
-        foreach (RegisteredRun run in After(store.Runs.All(), after))
+        foreach (RegisteredRun run in After(store, after))
         {
             FederationOptions options = Read(run.Settings, $"settings of run {run.RunId}", store.Blobs);
             if ((store.LastEntry(run.RunId)?.Round.Value ?? 0) < options.Run.RoundsMax)
@@ -54,7 +54,7 @@ internal static class StartedRuns
     {
         IRoundJournal journal = store.OpenJournal(new Core.Leadership.SeedIncarnation("reader", Guid.Empty));
         long own = TrainedAt(than);
-        if (Behind(store.Runs.All(), than).Select(run => (Run: run, At: TrainedAt(run.RunId))).Where(run => run.At > own).OrderBy(run => run.At).LastOrDefault().Run is not { } last)
+        if (Behind(store, than).Select(run => (Run: run, At: TrainedAt(run.RunId))).Where(run => run.At > own).OrderBy(run => run.At).LastOrDefault().Run is not { } last)
         {
             return null;
         }
@@ -67,7 +67,12 @@ internal static class StartedRuns
     }
 
     /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>
-    public static IEnumerable<RegisteredRun> After(IReadOnlyList<RegisteredRun> all, string after) => Behind(all, after).Where(run => run.Wish != RunWish.Stop);
+    public static IEnumerable<RegisteredRun> After(FederationStore store, string after) => Behind(store, after).Where(run => run.Wish != RunWish.Stop);
+
+    /// <summary>The options of a started run.</summary>
+    /// <exception cref="MalformedInputException">This release cannot read its settings.</exception>
+    public static FederationOptions OptionsOf(FederationStore store, string run) =>
+        Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}", "the store does not have it."), $"settings of run {run}", store.Blobs);
 
     /// <summary>Whether an operator has started it, so that no seed's file describes it.</summary>
     public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
@@ -90,6 +95,13 @@ internal static class StartedRuns
         }
     }
 
-    private static IEnumerable<RegisteredRun> Behind(IReadOnlyList<RegisteredRun> all, string after) =>
-        all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1).Where(IsStarted);
+    /// <summary>The runs of the queue behind that one.</summary>
+    private static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
+    {
+        // In this order: a concurrent run that is started in between is in neither list, or only in the second.
+        IReadOnlyList<RegisteredRun> all = store.Runs.All();
+        IReadOnlySet<string> concurrent = store.ConcurrentRuns.All();
+        return all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1)
+            .Where(run => IsStarted(run) && !concurrent.Contains(run.RunId));
+    }
 }

@@ -4,12 +4,7 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
 {
     public RegisteredRun Open(RegisteredRun run) => database.Together($"opening run {run.RunId}", session =>
     {
-        session.Execute(
-            """
-            insert into runs (run_id, configuration, settings, initial_model, wish, created_at) values ($1, $2, $3, $4, $5, clock_timestamp())
-            on conflict (run_id) do nothing
-            """,
-            run.RunId, run.Configuration, run.Settings, run.InitialModel, run.Wish.ToString());
+        Insert(session, run);
         return Read(session, run.RunId);
     });
 
@@ -42,11 +37,25 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
         return session.Scalar("select 1 from runs where run_id = $1", runId) is not null;
     });
 
-    public IReadOnlyList<RegisteredRun> All() => database.Do("listing the runs", Read);
+    public IReadOnlyList<RegisteredRun> All() => database.Do("listing the runs", session => Select(session, "order by ordinal"));
 
-    private static RegisteredRun Read(SqlSession session, string runId) => Read(session).Single(known => known.RunId == runId);
+    public RegisteredRun? Find(string runId) => database.Do($"reading run {runId}", session => Find(session, runId));
 
-    private static List<RegisteredRun> Read(SqlSession session) => session.Rows(
+    /// <summary>Registers a run; false if its name is taken.</summary>
+    public bool TryAdd(RegisteredRun run) => database.Together($"adding run {run.RunId}", session => Insert(session, run));
+
+    internal static RegisteredRun? Find(SqlSession session, string runId) => Select(session, "where run_id = $1", runId).SingleOrDefault();
+
+    internal static bool Insert(SqlSession session, RegisteredRun run) => session.Execute(
+        """
+        insert into runs (run_id, configuration, settings, initial_model, wish, created_at) values ($1, $2, $3, $4, $5, clock_timestamp())
+        on conflict (run_id) do nothing
+        """,
+        run.RunId, run.Configuration, run.Settings, run.InitialModel, run.Wish.ToString()) > 0;
+
+    private static RegisteredRun Read(SqlSession session, string runId) => Select(session, "where run_id = $1", runId).Single();
+
+    private static List<RegisteredRun> Select(SqlSession session, string clause, params ReadOnlySpan<object?> values) => session.Rows(
         row => new RegisteredRun(
             row.GetString(0),
             new Sha256Digest(row.GetFieldValue<byte[]>(1)),
@@ -54,7 +63,8 @@ internal sealed class SqlRuns(ISqlDatabase database) : IRunRegistry
             new Sha256Digest(row.GetFieldValue<byte[]>(3)),
             Enum.Parse<RunWish>(row.GetString(4)),
             StoreClock.Read(row, 5)),
-        "select run_id, configuration, settings, initial_model, wish, created_at from runs order by ordinal");
+        $"select run_id, configuration, settings, initial_model, wish, created_at from runs {clause}",
+        values);
 }
 
 /// <summary>

@@ -47,12 +47,12 @@ public sealed class FewerSitesTests : IDisposable
     [InlineData("aggregation.rule = krum", 4, "aggregation.rule = krum needs 5 updates")]
     public void Status_names_who_has_left_and_how_the_others_can_continue(string settings, int staying, string advice)
     {
-        var standing = new SeedStanding(() => new Instant(0), Seed(settings).Federation.Run);
-        standing.Lead("seed-1", "https://seed-1:7443", new Epoch(1));
-        standing.Resume(new Epoch(1), null, RunWish.Run);
-        standing.Hear(new RunEvent.MemberLeft(new ClientId(5), new Incarnation(1), staying, "its session ended"));
-        standing.Hear(new RunEvent.WaitingForMembers(staying, 6));
-        RunStatus run = standing.Status("seed-1", "", default, 0, "sqlite", [], null, _ => "bremen").Run!;
+        using var state = new SeedState(() => new Instant(0), Seed(settings).Federation.Run);
+        state.Lead("seed-1", "https://seed-1:7443", new Epoch(1));
+        state.Queue.Resume(new Epoch(1), null, RunWish.Run);
+        state.Queue.Hear(new RunEvent.MemberLeft(new ClientId(5), new Incarnation(1), staying, "its session ended"));
+        state.Queue.Hear(new RunEvent.WaitingForMembers(staying, 6));
+        RunStatus run = state.Queue.Status([], _ => "bremen")!;
         Assert.EndsWith("bremen has left", run.Detail);
         Assert.Contains(advice, run.Next);
         Assert.DoesNotContain("bremen", run.DetailForSites);
@@ -129,7 +129,7 @@ public sealed class FewerSitesTests : IDisposable
         $"name = \"{Records.Run}\", data.source = declared, run {{ cohort = 6, members-min = 6 }}\n{settings}", "seed.conf")));
 
     private SeedView View(SeedOptions options) => new(
-        new SeedStanding(() => new Instant(0), options.Federation.Run), _store, _federation.Load("seed-1"), _log, TimeProvider.System)
+        new SeedState(() => new Instant(0), options.Federation.Run), _store, _federation.Load("seed-1"), _log, TimeProvider.System)
     {
         OwnRun = options.Federation,
     };

@@ -19,7 +19,7 @@ public sealed class SeedViewTests : IDisposable
 {
     private readonly TestFederation _federation = new();
     private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
-    private readonly SeedStanding _standing = new(() => new Instant(0), new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 10, CohortSize = 1 });
+    private readonly SeedState _state = new(() => new Instant(0), new RunOptions { RunId = "trial", Seed = 1, RoundsMax = 10, CohortSize = 1 });
     private readonly StoreConnection _door;
     private readonly SeedView _view;
 
@@ -28,11 +28,12 @@ public sealed class SeedViewTests : IDisposable
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
         _door = new StoreConnection($"{address}", () => FederationStore.Open(address, new StoreOptions()), _log, TimeProvider.System);
-        _view = new SeedView(_standing, _door, _federation.Load("seed-1"), _log, TimeProvider.System);
+        _view = new SeedView(_state, _door, _federation.Load("seed-1"), _log, TimeProvider.System);
     }
 
     public void Dispose()
     {
+        _state.Dispose();
         _door.Dispose();
         _log.Dispose();
         _federation.Dispose();
@@ -62,7 +63,7 @@ public sealed class SeedViewTests : IDisposable
     public void A_run_that_has_ended_by_itself_is_not_resumed()
     {
         Open();
-        _standing.End(new RunEnd(RunEndReason.RoundsDone, 10, default, "all 10 rounds are committed"));
+        _state.Queue.End(new RunEnd(RunEndReason.RoundsDone, 10, default, "all 10 rounds are committed"));
         _view.SetWish("trial", RunWish.Run, "olga", out Problem? problem);
         Assert.Contains("all 10 rounds are committed", problem!.Detail, StringComparison.Ordinal);
     }
@@ -76,7 +77,7 @@ public sealed class SeedViewTests : IDisposable
     public void A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
     {
         Open();
-        _standing.End(new RunEnd(reason, 4, default, "nobody came."));
+        _state.Queue.End(new RunEnd(reason, 4, default, "nobody came."));
         _view.SetWish("trial", RunWish.Run, "olga", out Problem? problem);
         Assert.Equal((409, Reasons.RunEnded, false), (problem!.Status, problem.Reason, problem.Retryable));
         Assert.Contains(expected, problem.Detail, StringComparison.Ordinal);
@@ -95,7 +96,7 @@ public sealed class SeedViewTests : IDisposable
     public void A_wish_that_comes_just_after_a_stop_is_not_answered_as_done(RunWish wish)
     {
         Open();
-        var view = new SeedView(_standing, _door, _federation.Load("seed-1"), _log, TimeProvider.System)
+        var view = new SeedView(_state, _door, _federation.Load("seed-1"), _log, TimeProvider.System)
         {
             Registry = new StoppedMeanwhile(_door.Store.Runs),
             WishMade = () => Assert.Fail("a wish that is void was told"),
@@ -117,7 +118,7 @@ public sealed class SeedViewTests : IDisposable
         _view.SetWish("trial-3", RunWish.Stop, "olga", out _);
         Assert.Equal(["trial-2"], _view.Queued());
 
-        _standing.Begin(_view.OwnRun.Run with { RunId = "trial-2" });
+        _state.Queue.Begin(_view.OwnRun.Run with { RunId = "trial-2" });
         Assert.Empty(_view.Queued());
         Assert.Equal("name = \"trial-4\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\ntraining.epochs = 4\n", _view.NextSettings());
     }
@@ -191,7 +192,7 @@ public sealed class SeedViewTests : IDisposable
         Assert.Equal((3, 1, 0, 3, "test"), (centres.Centres, centres.TookPart, centres.CountedLeast, centres.CountedMost, centres.MeasuredOn));
         Assert.Equal((0.25, 4, 0.5, 0.375, 0.75), (centres.Accuracy!.Worst, centres.Accuracy.WorstCentre, centres.Accuracy.Best, centres.Accuracy.Mean, centres.PersonalAccuracy!.Mean));
 
-        var secret = new SeedStanding(() => new Instant(0), new RunOptions
+        var secret = new SeedState(() => new Instant(0), new RunOptions
         {
             RunId = "trial", Seed = 1, RoundsMax = 10, CohortSize = 1, Privacy = new ClientPrivacy { PopulationSize = 3, NoiseMultiplier = 1, EpsilonMax = 10, Delta = 1e-2 },
         });

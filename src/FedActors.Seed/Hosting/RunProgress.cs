@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary>How this seed and its run stand, kept up by what happens, so that it can be told when the store does not answer. Safe for many threads.</summary>
-internal sealed class SeedStanding
+/// <summary>How far the present run of one lane is and what it waits for, kept up to date from its events. Safe for many threads.</summary>
+internal sealed class RunProgress
 {
     private readonly Lock _gate = new();
     private readonly Func<Instant> _clock;
@@ -14,10 +14,7 @@ internal sealed class SeedStanding
     private readonly Dictionary<ClientId, TaskKey> _working = [];
     private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
     private readonly Dictionary<ClientId, (Incarnation Incarnation, bool IsMember)> _known = [];
-    private string _standing = "no-leader";
-    private Epoch _epoch;
-    private (string Name, string Address)? _leader;
-    private (string Trouble, DateTimeOffset Since)? _storeTrouble;
+    private Epoch? _ledIn;
     private Alarm.StoreTrouble? _notTaken;
     private string _phase = "waiting";
     private string _wish = "run";
@@ -30,11 +27,33 @@ internal sealed class SeedStanding
     private double? _epsilon;
     private RunNotice? _notice;
 
-    public SeedStanding(Func<Instant> clock, RunOptions run)
+    public RunProgress(Func<Instant> clock, RunOptions run, RunExports exports)
     {
-        (_clock, _runId, _run) = (clock, run.RunId, run);
+        (_clock, _runId, _run, Exports) = (clock, run.RunId, run, exports);
         Begin(run);
     }
+
+    /// <summary>Whether the run is led beside the queue.</summary>
+    public bool IsConcurrent { get; init; }
+
+    public RunExports Exports { get; }
+
+    /// <summary>The nodes' sessions in this lane.</summary>
+    public SessionHub? Sessions { get; set; }
+
+    /// <summary>How many nodes wait without a session, because the sites agree on columns first.</summary>
+    public Func<int>? Waiting { get; set; }
+
+    /// <summary>How many nodes are connected for this run.</summary>
+    public int Connected => Math.Max(Sessions?.Count ?? 0, Waiting?.Invoke() ?? 0);
+
+    /// <summary>How many members the run has; null if this seed does not lead.</summary>
+    public int? Members => _gate.Read(() => _members);
+
+    public bool HasEnded => EndOf(_runId) is not null;
+
+    /// <summary>The round that the store does not take, if any.</summary>
+    public Alarm? Alarm => _gate.Read(() => _notTaken);
 
     /// <summary>How each site fares, where that is no secret.</summary>
     public Page.SiteHistory Sites { get; } = new();
@@ -77,11 +96,11 @@ internal sealed class SeedStanding
         }
     }
 
-    public void Lead(string name, string address, Epoch epoch)
+    public void Lead(Epoch epoch)
     {
         lock (_gate)
         {
-            (_standing, _epoch, _leader, _members) = ("leading", epoch, (name, address), 0);
+            (_ledIn, _members) = (epoch, 0);
             (_phase, _open, _committed, _notice, _notTaken, _needed) = ("waiting", null, null, null, null, null);
             ForgetNodes();
         }
@@ -92,7 +111,7 @@ internal sealed class SeedStanding
     {
         lock (_gate)
         {
-            if (_standing != "leading" || _epoch != epoch)
+            if (_ledIn != epoch)
             {
                 return;
             }
@@ -109,7 +128,7 @@ internal sealed class SeedStanding
     {
         lock (_gate)
         {
-            if (_standing == "leading")
+            if (_ledIn is not null)
             {
                 (_phase, _committed, _notice) = ("waiting", _committed ?? 0, notice);
             }
@@ -129,36 +148,12 @@ internal sealed class SeedStanding
         }
     }
 
-    public void NotLead((string Name, string Address)? leader, Epoch? epoch)
+    public void NotLead()
     {
         lock (_gate)
         {
-            (_standing, _leader, _members) = (leader is null ? "no-leader" : "following", leader, null);
-            _epoch = epoch ?? _epoch;
-            (_open, _notTaken) = (null, null);
+            (_ledIn, _members, _open, _notTaken) = (null, null, null, null);
             ForgetNodes();
-        }
-    }
-
-    /// <summary>Why the store has not been reached yet, and since when; null once it has.</summary>
-    public void SetStoreTrouble((string Trouble, DateTimeOffset Since)? trouble)
-    {
-        lock (_gate)
-        {
-            _storeTrouble = trouble;
-        }
-    }
-
-    public void Hear(LeadershipEvent happened)
-    {
-        lock (_gate)
-        {
-            _storeTrouble = happened switch
-            {
-                LeadershipEvent.StoreLost lost => (lost.Reason, TimeProvider.System.GetUtcNow()),
-                LeadershipEvent.StoreBack => null,
-                _ => _storeTrouble,
-            };
         }
     }
 
@@ -250,19 +245,28 @@ internal sealed class SeedStanding
 
     /// <summary>What members of the cluster are told of the run; null where this seed does not lead it.</summary>
     public RunState? RunState(string seed) =>
-        _gate.Read<RunState?>(() => _standing == "leading" ? new RunState(_runId, _phase, _committed ?? 0, _open?.Round.Value, _roundsMax, seed) : null);
+        _gate.Read<RunState?>(() => _ledIn is not null ? new RunState(_runId, _phase, _committed ?? 0, _open?.Round.Value, _roundsMax, seed) : null);
 
-    public SeedStatus Status(
-        string seed, string software, DateTimeOffset startedAt, int sessions, string storeKind, IEnumerable<Alarm> alarms, IReadOnlyList<NodeObjection>? objections = null, Func<ClientId, string?>? nameOf = null)
+    /// <summary>Null if this seed does not lead, or has not read from the journal yet how far the run is.</summary>
+    public RunStatus? Status() => Status(Sessions?.Objections ?? [], client => Sessions?.NameOf(client));
+
+    /// <inheritdoc cref="Status()"/>
+    /// <param name="objections">The nodes that refuse a run's model.</param>
+    public RunStatus? Status(IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf)
     {
         IReadOnlyList<string> undecided = Undecided?.Invoke() ?? [];
         lock (_gate)
         {
-            var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
+            if (_ledIn is null || _committed is not { } committed)
+            {
+                return null;
+            }
+
             OpenRound? open = _open is not { } plan ? null : new OpenRound(
-                plan.Round.Value, plan.Attempt, plan.Slots.Count, _counted, plan.UploadsWanted, plan.UploadsMin, Math.Max(0, (plan.Deadline - _clock()).TotalSeconds)) { Working = [.. _working.Keys] };
+                plan.Round.Value, plan.Attempt, plan.Slots.Count, _counted, plan.UploadsWanted, plan.UploadsMin,
+                Math.Max(0, (plan.Deadline - _clock()).TotalSeconds)) { Working = [.. _working.Keys] };
             bool lacksNodes = _notice is RunNotice.NodesMissing or RunNotice.QuorumMissing or RunNotice.MasksNeedMore;
-            RunNotice? notice = lacksNodes ? WhyMissing(_notice!, objections ?? [], nameOf) : _notice;
+            RunNotice? notice = lacksNodes ? WhyMissing(_notice!, objections, nameOf) : _notice;
             string? cause = lacksNodes ? $"{notice!.Cause}{WhoHasLeft(nameOf)}" : notice?.Cause;
             string? next = notice?.Next;
             if (undecided.Count > 0 && _end is null)
@@ -272,17 +276,19 @@ internal sealed class SeedStanding
             }
 
             next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ? $"{next}. If they stay away: {advice}" : next;
-
-            // Between taking the lead and reading the journal it is not known how far the run is, and nothing is told rather than something wrong.
-            RunStatus? run = _standing == "leading" && _committed is { } committed ? new RunStatus(_runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax, _privacy?.Delta, cause, _metrics?.MeasuredOn)
-                { Measured = _metrics, Next = next, DetailForSites = notice?.CauseForSites, IsFailing = notice is { IsFailure: true } } : null;
-            return new SeedStatus(
-                seed, software, startedAt, _standing, _epoch.Value, _leader?.Name, _leader?.Address, sessions, _members, store, run, [.. Alarms.Concat(alarms).Select(alarm => $"{alarm}")]);
+            return new RunStatus(
+                _runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax,
+                _privacy?.Delta, cause, _metrics?.MeasuredOn)
+            {
+                Measured = _metrics,
+                Next = IsConcurrent && next is not null ? ConcurrentAdvice.For(_runId, next, _end) : next,
+                DetailForSites = notice?.CauseForSites,
+                IsFailing = notice is { IsFailure: true },
+                IsConcurrent = IsConcurrent,
+                Members = _end is null ? _members : null,
+            };
         }
     }
-
-    public IReadOnlyList<Alarm> Alarms =>
-        _gate.Read<IReadOnlyList<Alarm>>(() => [.. _storeTrouble is { } away ? [new Alarm.StoreLost(away.Trouble)] : Array.Empty<Alarm>(), .. _notTaken is { } refused ? [refused] : Array.Empty<Alarm>()]);
 
     private void ForgetNodes()
     {
@@ -315,10 +321,10 @@ internal sealed class SeedStanding
     private void NotTaken(RunEvent.JournalTrouble trouble)
     {
         // What an aggregator that has stepped down still hears of its last commit is no matter of this seed's any more.
-        if (_standing == "leading")
+        if (_ledIn is not null)
         {
             DateTimeOffset since = _notTaken is { } known && known.Round == trouble.Round.Value ? known.Since : TimeProvider.System.GetUtcNow();
-            (_notTaken, _notice) = (new Alarm.StoreTrouble(trouble.Round.Value, trouble.Reason, since), new RunNotice.NotCommitted(trouble.Round.Value));
+            (_notTaken, _notice) = (new Alarm.StoreTrouble(trouble.Round.Value, trouble.Reason, since, IsConcurrent ? _runId : null), new RunNotice.NotCommitted(trouble.Round.Value));
         }
     }
 
