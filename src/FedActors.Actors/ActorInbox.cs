@@ -2,19 +2,22 @@ using Akka.Actor;
 
 namespace FedActors.Actors;
 
-/// <summary>The way into an actor's mailbox for all that is no actor: it says when the actor does not keep up, or has ended.</summary>
+/// <summary>Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports if it does not keep up or has ended.</summary>
 public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
 {
-    /// <summary>The actor itself. What is told to it directly is bounded by nothing.</summary>
+    private readonly RunMailbox<TInput> _mailbox = seat.MailboxOf<TInput>();
+
+    /// <summary>The actor itself. Messages that are sent to it directly do not count against the limit.</summary>
     public IActorRef Actor => actor;
 
-    /// <summary>Ends the actor when it has taken what it was told before. True when it has ended; false when the timeout passed first, after which it still ends on its own.</summary>
+    /// <summary>Ends the actor after the waiting inputs. False if the timeout passes first; it then still ends later.</summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {
+        _mailbox.Post(_mailbox.Stop);
         try
         {
-            return await actor.GracefulStop(timeout);
+            return await actor.GracefulStop(timeout, Turn.Instance);
         }
         catch (TaskCanceledException)
         {
@@ -23,14 +26,5 @@ public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInb
     }
 
     /// <inheritdoc/>
-    public TellResult Tell(TInput message)
-    {
-        TellResult result = seat.Admit();
-        if (result == TellResult.Accepted)
-        {
-            actor.Tell(new Admitted<TInput>(message), ActorRefs.NoSender);
-        }
-
-        return result;
-    }
+    public TellResult Tell(TInput message) => _mailbox.Tell(message);
 }

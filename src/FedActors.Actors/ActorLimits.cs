@@ -1,28 +1,30 @@
 namespace FedActors.Actors;
 
-/// <summary>What an actor works with and is bound by, the same after a restart.</summary>
+/// <summary>The resources and limits of one actor. They stay the same across its restarts.</summary>
 /// <param name="work">Where its long work is done.</param>
-/// <param name="mailboxMax">So many messages of others may wait; timers and ended work do not count.</param>
-/// <param name="failed">Told why, where it has ended by failing.</param>
+/// <param name="mailboxMax">How many inputs may wait; timers and finished work do not count.</param>
+/// <param name="failed">Receives the cause if the actor ends by a failure.</param>
 public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception> failed)
 {
-    private const int RestartsMax = 10;
-    private static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);
+    /// <summary>How often a client is restarted within <see cref="RestartsWithin"/> before it ends.</summary>
+    internal const int RestartsMax = 10;
+    internal static readonly TimeSpan RestartsWithin = TimeSpan.FromMinutes(1);
 
     private readonly Queue<long> _restarts = new();
+    private object? _mailbox;
     private int _waiting;
-    private volatile bool _hasEnded;
 
     internal IWorkPool Work => work;
 
-    /// <summary>Makes room for one message more.</summary>
+    internal Action<Exception> Failed => failed;
+
+    /// <summary>The mailbox that a stand-alone actor and its <see cref="ActorInbox{TInput}"/> share.</summary>
+    internal RunMailbox<TInput> MailboxOf<TInput>()
+        where TInput : class => (RunMailbox<TInput>)LazyInitializer.EnsureInitialized(ref _mailbox, () => new RunMailbox<TInput>(this));
+
+    /// <summary>Counts one more waiting input, if there is room.</summary>
     internal TellResult Admit()
     {
-        if (_hasEnded)
-        {
-            return TellResult.Dead;
-        }
-
         if (Interlocked.Increment(ref _waiting) <= mailboxMax)
         {
             return TellResult.Accepted;
@@ -32,20 +34,11 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
         return TellResult.Full;
     }
 
-    /// <summary>A message that was let in has its turn.</summary>
+    /// <summary>An admitted input has been taken.</summary>
     internal void Leave() => Interlocked.Decrement(ref _waiting);
 
-    internal void End() => _hasEnded = true;
-
-    /// <summary>The actor ends by that failure.</summary>
-    internal void Fail(Exception cause)
-    {
-        _hasEnded = true;
-        failed(cause);
-    }
-
-    /// <summary>Whether an actor that goes on after failures may do so once more. One that fails again and again does not.</summary>
-    internal bool MayGoOn(TimeProvider time)
+    /// <summary>Counts a restart of a stand-alone actor, whose supervisor sets no limit. False if it is one too many.</summary>
+    internal bool TryRestart(TimeProvider time)
     {
         while (_restarts.TryPeek(out long first) && time.GetElapsedTime(first) > RestartsWithin)
         {

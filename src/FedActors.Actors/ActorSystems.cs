@@ -3,7 +3,7 @@ using Akka.Configuration;
 
 namespace FedActors.Actors;
 
-/// <summary>Where this process's actors live.</summary>
+/// <summary>The local actor system of a process that is no cluster member.</summary>
 public static class ActorSystems
 {
     // The programs have logs, signals and ends of their own. Each actor tells why it has failed.
@@ -13,7 +13,7 @@ public static class ActorSystems
           stdout-loglevel = OFF
           loglevel = OFF
           log-dead-letters = off
-          # Its timers are not used here (Alarm), and would wake a waiting node hundreds of times a second.
+          # Its timers are not used here, and would wake a waiting node hundreds of times a second.
           scheduler.tick-duration = 500ms
           log-dead-letters-during-shutdown = off
           coordinated-shutdown { run-by-clr-shutdown-hook = off, exit-clr = off }
@@ -24,11 +24,11 @@ public static class ActorSystems
 
     private static int _count;
 
-    /// <summary>The process's actor system: one for all runs, because starting another takes longer than a round. It ends with the process.</summary>
+    /// <summary>One system for all runs, started on first use. It ends with the process. A cluster member never starts it.</summary>
     public static ActorSystem OfProcess => Started.Value;
 
-    /// <summary>Starts an actor.</summary>
-    /// <param name="name">What its name begins with; a number follows, because a name is taken until whoever had it has ended.</param>
+    /// <summary>Starts a stand-alone actor.</summary>
+    /// <param name="name">The start of its name. A number follows, because a name stays taken until its actor has ended.</param>
     public static ActorInbox<TInput> Start<TInput>(string name, Props props, ActorLimits seat)
         where TInput : class => new(OfProcess.ActorOf(props, $"{name}-{Interlocked.Increment(ref _count)}"), seat);
 }

@@ -1,32 +1,22 @@
-using Akka.Actor;
-
 namespace FedActors.Actors;
 
-/// <summary>A piece of long work that an actor has asked for; its end comes back as a message.</summary>
-internal sealed class ActorWork<TInput, TResult>(IActorRef actor, Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput) : IWorkItem, IEndedWork<TInput>
+/// <summary>Long work that an executor has asked for. Its outcome is reported exactly once, also if it fails or is discarded.</summary>
+internal sealed class ActorWork<TResult>(Func<TResult> work, Action<WorkOutcome<TResult>> report) : IWorkItem
 {
-    private WorkOutcome<TResult> _outcome;
-
     public void Execute()
     {
+        WorkOutcome<TResult> outcome;
         try
         {
-            End(new WorkOutcome<TResult>(WorkStatus.Completed, work(), null));
+            outcome = new WorkOutcome<TResult>(WorkStatus.Completed, work(), null);
         }
         catch (Exception error)
         {
-            // The actor hears of it, whatever it is.
-            End(new WorkOutcome<TResult>(WorkStatus.Failed, default, error));
+            outcome = new WorkOutcome<TResult>(WorkStatus.Failed, default, error);
         }
+
+        report(outcome);
     }
 
-    public void Discard() => End(new WorkOutcome<TResult>(WorkStatus.Rejected, default, null));
-
-    public TInput ToInput() => toInput(_outcome);
-
-    private void End(WorkOutcome<TResult> outcome)
-    {
-        _outcome = outcome;
-        actor.Tell(this, ActorRefs.NoSender);
-    }
+    public void Discard() => report(new WorkOutcome<TResult>(WorkStatus.Rejected, default, null));
 }

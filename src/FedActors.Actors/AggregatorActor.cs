@@ -3,26 +3,39 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Leads one run: collects the updates of data centres, with time-outs for stragglers, and broadcasts the new model. What it decides is the
-/// <see cref="RunMachine"/>'s, what it does the <see cref="RoundExecutor"/>'s. There is one at a time, where the store's lease is.
+/// Leads one run: broadcasts the model and collects the sites' updates, with a time-out for stragglers. <see cref="RunMachine"/>
+/// decides and <see cref="RoundExecutor"/> acts. It is <c>/user/aggregator/RUN</c> on the seed that holds the store's lease.
 /// </summary>
-public sealed class AggregatorActor(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat) : ExecutorActor<RunInput>(seat)
+public sealed class AggregatorActor : ExecutorActor<RunInput>
 {
-    private readonly RoundExecutor _executor = new(machine, options, ports);
+    private readonly RoundExecutor _executor;
 
-    /// <summary>How it is started.</summary>
-    public static Props Props(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat) => Akka.Actor.Props.Create(() => new AggregatorActor(machine, options, ports, seat));
+    /// <summary>A stand-alone aggregator with an executor of its own.</summary>
+    public AggregatorActor(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat)
+        : base(seat) => _executor = new RoundExecutor(machine, options, ports);
+
+    internal AggregatorActor(RoundExecutor executor, RunMailbox<RunInput> mailbox)
+        : base(mailbox) => _executor = executor;
+
+    /// <summary>A failed aggregator is stopped: its state may be half updated. The next one resumes from the journal.</summary>
+    internal static SupervisorStrategy Supervision => new OneForOneStrategy(_ => Directive.Stop);
+
+    /// <summary>The props of a stand-alone aggregator.</summary>
+    public static Props Props(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat) =>
+        Akka.Actor.Props.Create(() => new AggregatorActor(machine, options, ports, seat));
 
     /// <inheritdoc/>
-    protected override void PreStart() => _executor.Begin(this);
+    protected override void PreStart()
+    {
+        if (IsStandAlone)
+        {
+            _executor.Begin(this);
+        }
+    }
 
     /// <inheritdoc/>
     protected override void Take(RunInput input) => _executor.Take(input, this);
 
-    /// <summary>It does not go on after a failure: what it holds may be half of something. The next one resumes from the journal.</summary>
-    protected override void PostRestart(Exception reason)
-    {
-        Seat.Fail(reason);
-        Context.Stop(Self);
-    }
+    /// <summary>Only a stand-alone aggregator is ever restarted. It ends instead.</summary>
+    protected override void PostRestart(Exception reason) => Mailbox.Fail(reason);
 }

@@ -3,42 +3,40 @@ using Akka.Actor;
 namespace FedActors.Actors;
 
 /// <summary>
-/// Takes part for one data centre: fetches models, trains, hands updates over. What it decides is the <see cref="ClientMachine"/>'s, what it does the
-/// <see cref="ClientExecutor"/>'s; both outlive a failed turn.
+/// Takes part in one run for one site: fetches the model, trains and uploads the update. <see cref="ClientMachine"/> decides and
+/// <see cref="ClientExecutor"/> acts; both outlive a failed turn. It is <c>/user/client/RUN</c> on a node.
 /// </summary>
-public sealed class ClientActor(ClientExecutor executor, ActorLimits seat) : ExecutorActor<ClientInput>(seat)
+public sealed class ClientActor : ExecutorActor<ClientInput>
 {
-    /// <summary>How it is started.</summary>
-    public static Props Props(ClientExecutor executor, ActorLimits seat) => Akka.Actor.Props.Create(() => new ClientActor(executor, seat));
+    private readonly ClientExecutor _executor;
+
+    /// <summary>A stand-alone client.</summary>
+    public ClientActor(ClientExecutor executor, ActorLimits seat)
+        : base(seat) => _executor = executor;
+
+    internal ClientActor(ClientExecutor executor, RunMailbox<ClientInput> mailbox)
+        : base(mailbox) => _executor = executor;
+
+    /// <summary>A failed client is restarted, up to ten times a minute.</summary>
+    internal static SupervisorStrategy Supervision =>
+        new OneForOneStrategy(ActorLimits.RestartsMax, ActorLimits.RestartsWithin, _ => Directive.Restart);
+
+    /// <summary>The props of a stand-alone client.</summary>
+    public static Props Props(ClientExecutor executor, ActorLimits seat) =>
+        Akka.Actor.Props.Create(() => new ClientActor(executor, seat));
 
     /// <inheritdoc/>
-    protected override void Take(ClientInput input) => executor.Take(input, this);
+    protected override void Take(ClientInput input) => _executor.Take(input, this);
 
-    /// <inheritdoc/>
+    /// <summary>Greets the aggregator again and repeats the present step.</summary>
     protected override void PostRestart(Exception reason)
     {
-        if (Seat.MayGoOn(TimeProvider.System))
+        if (IsStandAlone && !Mailbox.Limits.TryRestart(TimeProvider.System))
         {
-            // On a turn of its own: what fails here is not restarted.
-            Self.Tell(new Restarted(reason));
+            Mailbox.Fail(reason);
             return;
         }
 
-        Seat.Fail(reason);
-        Context.Stop(Self);
+        Mailbox.Post(() => _executor.GoOnAfter(reason, Mailbox));
     }
-
-    /// <inheritdoc/>
-    protected override void OnReceive(object message)
-    {
-        if (message is Restarted restarted)
-        {
-            executor.GoOnAfter(restarted.Reason, this);
-            return;
-        }
-
-        base.OnReceive(message);
-    }
-
-    private sealed record Restarted(Exception Reason);
 }

@@ -2,36 +2,37 @@ using Akka.Actor;
 
 namespace FedActors.Actors;
 
-/// <summary>Gives an executor its turns: each message, timer and end of work is one input.</summary>
-/// <param name="seat">What outlives a restart.</param>
-public abstract class ExecutorActor<TInput>(ActorLimits seat) : UntypedActor, IExecutorHost<TInput>
+/// <summary>Gives an executor its turns: each message, timer and finished piece of work is one input.</summary>
+public abstract class ExecutorActor<TInput> : UntypedActor, IExecutorHost<TInput>
     where TInput : class
 {
-    private readonly Dictionary<int, Alarm<TInput>> _alarms = [];
-    private IInbox<TInput>? _inbox;
+    /// <summary>A stand-alone actor, outside the tree of a seed or node. Its inputs end with it.</summary>
+    /// <param name="seat">What outlives a restart.</param>
+    protected ExecutorActor(ActorLimits seat)
+        : this(seat.MailboxOf<TInput>()) => Mailbox.Take = Take;
 
-    IInbox<TInput> IExecutorHost<TInput>.Self => _inbox ??= new ActorInbox<TInput>(Self, seat);
-
-    private protected ActorLimits Seat => seat;
-
-    void IExecutorHost<TInput>.StartTimer(int key, TimeSpan due, TInput input)
+    private protected ExecutorActor(RunMailbox<TInput> mailbox)
     {
-        Cancel(key);
-        _alarms[key] = new Alarm<TInput>(Self, key, due, input);
+        Mailbox = mailbox;
+        mailbox.Attach(Self);
     }
 
-    void IExecutorHost<TInput>.CancelTimer(int key) => Cancel(key);
+    IInbox<TInput> IExecutorHost<TInput>.Self => Mailbox;
+
+    private protected RunMailbox<TInput> Mailbox { get; }
+
+    private protected bool IsStandAlone => Mailbox.Registry is null;
+
+    void IExecutorHost<TInput>.StartTimer(int key, TimeSpan due, TInput input) => Mailbox.StartTimer(key, due, input);
+
+    void IExecutorHost<TInput>.CancelTimer(int key) => Mailbox.CancelTimer(key);
 
     void IExecutorHost<TInput>.RunWork<TResult>(Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput) =>
-        seat.Work.Queue(new ActorWork<TInput, TResult>(Self, work, toInput));
+        Mailbox.RunWork(work, toInput);
 
-    void IExecutorHost<TInput>.Stop()
-    {
-        seat.End();
-        Context.Stop(Self);
-    }
+    void IExecutorHost<TInput>.Stop() => Mailbox.Stop();
 
-    /// <summary>One turn.</summary>
+    /// <summary>Takes one input.</summary>
     protected abstract void Take(TInput input);
 
     /// <inheritdoc/>
@@ -39,48 +40,18 @@ public abstract class ExecutorActor<TInput>(ActorLimits seat) : UntypedActor, IE
     {
         switch (message)
         {
-            case Admitted<TInput> told:
-                seat.Leave();
-                Take(told.Input);
-                break;
-            case IEndedWork<TInput> ended: Take(ended.ToInput()); break;
-            case Alarm<TInput> alarm:
-                // One that was cancelled on its way is none any more.
-                if (_alarms.GetValueOrDefault(alarm.Key) == alarm)
-                {
-                    Cancel(alarm.Key);
-                    Take(alarm.Input);
-                }
+            case Turn or TInput when Mailbox.HasEnded: Context.Stop(Self); break;
+            case Turn: Mailbox.TakeTurn(); break;
 
-                break;
-            case TInput input: Take(input); break;
+            // In the tree, other members can reach the actor by its path, so inputs come through the mailbox only.
+            case TInput input when IsStandAlone: Take(input); break;
             default: Unhandled(message); break;
         }
     }
 
     /// <inheritdoc/>
-    protected override void PostStop()
-    {
-        seat.End();
-        CancelAll();
-    }
+    protected override void PostStop() => Mailbox.Detach(Self);
 
-    /// <summary>A restart is no end: the mailbox stays open.</summary>
-    protected override void PreRestart(Exception reason, object message) => CancelAll();
-
-    private void Cancel(int key)
-    {
-        if (_alarms.Remove(key, out Alarm<TInput>? alarm))
-        {
-            alarm.Dispose();
-        }
-    }
-
-    private void CancelAll()
-    {
-        foreach (int key in _alarms.Keys)
-        {
-            Cancel(key);
-        }
-    }
+    /// <summary>A restart keeps the waiting inputs and cancels the timers.</summary>
+    protected override void PreRestart(Exception reason, object message) => Mailbox.Recover();
 }

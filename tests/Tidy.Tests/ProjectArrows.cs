@@ -18,7 +18,7 @@ public static class ProjectArrows
         ["Simulation"] = ["Core", "Learning", "Federation"],
         ["Storage"] = ["Core"],
         ["Network"] = ["Core"],
-        ["Cluster"] = ["Network"],
+        ["Cluster"] = ["Actors", "Network"],
         ["Seed"] = ["Cluster", "Export", "Federation", "Network", "Storage"],
         ["Node"] = ["Cluster", "Export", "Federation", "Network"],
         ["Hosting"] = ["Node", "Seed"],

@@ -20,7 +20,7 @@ internal sealed class LoadNode : IAsyncDisposable
     private readonly PeerTransport _transport;
     private readonly NodeLink _link;
     private readonly SwitchedExit? _exit;
-    private readonly ActorInbox<ClientInput> _client;
+    private readonly RunMailbox<ClientInput> _client;
     private readonly ProbedRef _probed;
     private readonly LoadFleet _fleet;
     private int _connections;
@@ -40,8 +40,8 @@ internal sealed class LoadNode : IAsyncDisposable
             Secrets = SystemRandomness.Instance,
             Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
         };
-        var seat = new ActorLimits(work, MailboxMax, fleet.NoteFailure);
-        _client = ActorSystems.Start<ClientInput>("client", ClientActor.Props(new ClientExecutor(machine, (IClientPort?)_exit ?? _link, ground, OnEffect), seat), seat);
+        var executor = new ClientExecutor(machine, (IClientPort?)_exit ?? _link, ground, OnEffect);
+        _client = (Member?.Tree ?? ActorTree.Local).StartClient("bench", executor, new ActorLimits(work, MailboxMax, fleet.NoteFailure));
         _probed = new ProbedRef(_client, (asked, answered) => _fleet.OnAnswered?.Invoke(asked, answered));
     }
 

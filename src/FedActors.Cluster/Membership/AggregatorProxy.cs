@@ -15,14 +15,20 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 
     private readonly Queue<IActorRef> _asking = new();
     private readonly Func<Address?> _seed;
+    private readonly SupervisedRuns _runs;
     private int _attempts;
 
     /// <summary>The proxy of a member.</summary>
     /// <param name="seed">Which seed is said to lead; null where that is not known.</param>
     /// <param name="aggregator">How the run stands that this member leads; null where it leads none.</param>
     public AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator)
+        : this(seed, aggregator, new ActorTree().Aggregators)
     {
-        _seed = seed;
+    }
+
+    internal AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator, SupervisedRuns runs)
+    {
+        (_seed, _runs) = (seed, runs);
         Receive<GetRunState>(_ =>
         {
             if (aggregator() is { } state)
@@ -62,10 +68,14 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
                 GiveUp();
             }
         });
+        Receive<object>(new RunSupervision(runs, Context).Receive);
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
+
+    /// <inheritdoc/>
+    protected override SupervisorStrategy SupervisorStrategy() => _runs.Strategy;
 
     private void Ask()
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Cluster.Membership;
 
-/// <summary>A data centre in the cluster. Nothing but a program's own actors starts before a seed that is in the cluster has let it in.</summary>
+/// <summary>A node in the cluster. Its actor system starts at once, and joins when a seed has greeted it.</summary>
 internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
 {
     // Leaving takes several exchanges with the seed, which may wait four seconds for another data centre that is silent.
@@ -17,10 +17,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
         };
         Member = new ClusterMember(port, seed: null, say, options);
         _uplink = new Uplink(port) { Connected = Member.OnGreeting, PutOut = Member.OnPutOut };
-        if (options?.Actors is not null)
-        {
-            _ = Member.BeginAsync();
-        }
+        _ = Member.BeginAsync();
     }
 
     public ClusterMember Member { get; }

@@ -8,7 +8,7 @@ using Akka.Event;
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// A process's membership: its actor system starts when there is somebody to join, and starts anew where the others have put it out. Safe for many threads.
+/// A process's membership and its one actor system, which restarts if the cluster removes the member. Safe for many threads.
 /// </summary>
 /// <param name="port">The member's port; disposed with this.</param>
 /// <param name="seed">What a seed judges others by; null for a data centre.</param>
@@ -34,7 +34,10 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
     /// <summary>How the run stands that this seed leads; null where it leads none. <see cref="AggregatorProxy"/> answers with it.</summary>
     public Func<RunState?> Run { get; set; } = () => null;
 
-    /// <summary>Starts the actor system before there is anybody to join, for a program that has actors of its own.</summary>
+    /// <summary>The runs of this process. Each actor system of this member hosts their actors.</summary>
+    public ActorTree Tree { get; } = new();
+
+    /// <summary>Starts the actor system before there is anybody to join. Runs do not wait for it.</summary>
     public Task BeginAsync() => InTurnAsync(async () =>
     {
         if (!_isOver)
@@ -147,7 +150,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         ActorSystem system = _options.Actors?.Create(settings, setups) ?? Start(settings, setups);
         if (seed is null)
         {
-            system.ActorOf(Props.Create(() => new Farewell()), "farewell");
+            system.ActorOf(ActorProps.Of(() => new Farewell()), "farewell");
         }
         else
         {
@@ -156,16 +159,21 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
 
         if (_options.Actors is null && ConfigurationFactory.ParseString($"akka : {_options.Akka}").HasPath("akka.loglevel"))
         {
-            system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new AkkaLog(Logging.LogLevelFor(system.Settings.LogLevel), say)), "log"), typeof(LogEvent));
+            system.EventStream.Subscribe(system.ActorOf(ActorProps.Of(() => new AkkaLog(Logging.LogLevelFor(system.Settings.LogLevel), say)), "log"), typeof(LogEvent));
         }
 
         Akka.Cluster.Cluster cluster = Akka.Cluster.Cluster.Get(system);
         cluster.RegisterOnMemberUp(() => _ = UpAsync(cluster));
         cluster.RegisterOnMemberRemoved(() => _ = PutOutAsync(system));
         Action putOut = () => _ = PutOutAsync(system);
-        system.ActorOf(Props.Create(() => new PutOutListener(putOut, seed)), "put-out");
-        system.ActorOf(Props.Create(() => new UndeliveredMessages(say)), "untravelled");
-        system.ActorOf(Props.Create(() => new AggregatorProxy(() => _contact, () => Run())), AggregatorProxy.Path["/user/".Length..]);
+        system.ActorOf(ActorProps.Of(() => new PutOutListener(putOut, seed)), "put-out");
+        system.ActorOf(ActorProps.Of(() => new UndeliveredMessages(say)), "untravelled");
+        system.ActorOf(ActorProps.Of(() => new AggregatorProxy(() => _contact, () => Run(), Tree.Aggregators)), ActorTree.AggregatorName);
+        if (seed is null || _options.HasClient)
+        {
+            system.ActorOf(ActorProps.Of(() => new ClientSupervisor(Tree.Clients)), ActorTree.ClientName);
+        }
+
         return system;
     }
 

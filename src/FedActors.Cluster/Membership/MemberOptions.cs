@@ -12,6 +12,9 @@ internal sealed record MemberOptions
 
     /// <summary>Actors of the program's own; null for a member that is one only to be seen.</summary>
     public IOwnActors? Actors { get; init; }
+
+    /// <summary>Whether a seed also has <c>/user/client</c>: a region's seed is a client of its parent run. A node always has it.</summary>
+    public bool HasClient { get; init; }
 }
 
 /// <summary>A program that has actors of its own in a member's actor system. Both methods are called again where the member has to start anew.</summary>

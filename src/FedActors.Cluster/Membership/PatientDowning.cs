@@ -11,7 +11,7 @@ internal sealed class PatientDowning(ActorSystem system, Akka.Cluster.Cluster cl
 {
     public TimeSpan DownRemovalMargin => TimeSpan.Zero;
 
-    public Props? DowningActorProps => system.Settings.Setup.Get<SeedSetup>() is { HasValue: true } setup ? Props.Create(() => new Judge(cluster, setup.Value)) : null;
+    public Props? DowningActorProps => system.Settings.Setup.Get<SeedSetup>() is { HasValue: true } setup ? ActorProps.Of(() => new Judge(cluster, setup.Value)) : null;
 
     private sealed class Judge : ReceiveActor, IWithTimers
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// A seed in the cluster. Its relay is there from the beginning; its actor system starts with the first data centre that is a member, so that a federation
-/// of guests pays nothing. Who holds the lease is who others join. Safe for many threads.
+/// A seed in the cluster. Its relay and its actor system start at once; the seeds form a cluster when the first member node connects.
+/// The others join the seed that holds the lease. Safe for many threads.
 /// </summary>
 internal sealed class SeedMembership : IAsyncDisposable
 {
@@ -24,6 +24,7 @@ internal sealed class SeedMembership : IAsyncDisposable
         _member = new ClusterMember(_port, new SeedSetup(_relay, _port.Self, () => Leader, awayMax ?? SeedSetup.AwayUsual), say, options) { IsUp = _relay.Greet };
         _link = new ClusterLink(transport);
         _hasCentres = options?.Actors is not null;
+        _ = _member.BeginAsync();
     }
 
     private MemberName? Leader

@@ -27,7 +27,7 @@ internal sealed class SeedSetup(Relay relay, MemberName self, Func<MemberName?> 
     {
         ConnectionDetector.Follow(system, relay);
         MemberName self = MemberName.Of(Akka.Cluster.Cluster.Get(system).SelfAddress)!.Value;
-        system.ActorOf(Props.Create(() => new PromptGossip(self, relay)), "gossip");
+        system.ActorOf(ActorProps.Of(() => new PromptGossip(self, relay)), "gossip");
     }
 }
 

@@ -127,8 +127,8 @@ internal sealed class InProcessFederation : IDisposable
             Ended = end => _ended.TrySetResult(end),
         };
         int mailboxMax = Math.Min(1 << 24, Math.Max(MailboxLeast, _task.Centres * MessagesPerClient));
-        var seat = new ActorLimits(_aggregatorWork, mailboxMax, Failed);
-        ActorInbox<RunInput> aggregator = ActorSystems.Start<RunInput>("aggregator", AggregatorActor.Props(machine, _run, ports, seat), seat);
+        var limits = new ActorLimits(_aggregatorWork, mailboxMax, Failed);
+        RunMailbox<RunInput> aggregator = ActorTree.Local.StartAggregator(_run.RunId, machine, _run, ports, limits);
         _actors.Add(() => aggregator.StopAsync(EndMax));
         IInbox<ClientInput>[] clients = [.. Enumerable.Range(0, _task.Centres).Select(id => SpawnClient(new ClientId(id), aggregator))];
         links.Connect(clients);
@@ -155,8 +155,8 @@ internal sealed class InProcessFederation : IDisposable
     {
         var machine = new ClientMachine(id, _task.ExamplesOf(id), _clientOptions) { Secrets = SystemRandomness.Instance, Trust = _sites.Of(id) };
         var port = new InProcessPort(id, Only, aggregator, _models, _updateStore);
-        var seat = new ActorLimits(_aggregatorWork, MailboxLeast, Failed);
-        ActorInbox<ClientInput> actor = ActorSystems.Start<ClientInput>("client", ClientActor.Props(new ClientExecutor(machine, port, _ground), seat), seat);
+        var limits = new ActorLimits(_aggregatorWork, MailboxLeast, Failed);
+        RunMailbox<ClientInput> actor = ActorTree.Local.StartClient($"{_run.RunId}~site{id.Value}", new ClientExecutor(machine, port, _ground), limits);
         _actors.Add(() => actor.StopAsync(EndMax));
         return actor;
     }

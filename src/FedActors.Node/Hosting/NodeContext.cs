@@ -1,8 +1,13 @@
+using FedActors.Actors;
+
 namespace FedActors.Node.Hosting;
 
 /// <summary>What all parts of a running node share.</summary>
 internal sealed record NodeContext(NodeOptions Options, SiteKit Kit, ILogger Log, StopRequest Stop, SiteExit Exit)
 {
+    /// <summary>Where the actors of this node's runs are started.</summary>
+    public required ActorTree Tree { get; init; }
+
     /// <summary>Ends the process if its settings want that at the end of a run.</summary>
     public void StopIfWanted(RunBrief ended)
     {

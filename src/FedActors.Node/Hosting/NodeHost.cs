@@ -23,7 +23,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly SiteExit _exit;
     private readonly ExitSession _link;
     private readonly ModelReview _review;
-    private readonly ActorInbox<ClientInput> _client;
+    private readonly RunMailbox<ClientInput> _client;
     private readonly ManualResetEventSlim _hasLeft = new();
     private readonly ScriptFit? _fit;
     private readonly string? _run;
@@ -102,8 +102,7 @@ internal sealed class NodeHost : IAsyncDisposable
         // Sums are added up again sooner than they are written down.
         FileFinishedUpdates? kept = addsUp ? null : _finished;
         var executor = new ClientExecutor(machine, _link, _ground, OnEffect, kept, _receipts is null ? null : _receipts.Take);
-        var seat = new ActorLimits(_work, MailboxMax, Broke);
-        _client = ActorSystems.Start<ClientInput>("client", ClientActor.Props(executor, seat), seat);
+        _client = node.Tree.StartClient(run.Name, executor, new ActorLimits(_work, MailboxMax, Broke));
         _client.Tell(new ClientInput.Start(Load(_finished)));
     }
 
@@ -199,6 +198,7 @@ internal sealed class NodeHost : IAsyncDisposable
         if (happened is LinkEvent.Connected connected)
         {
             _memory.Enter(connected.Terms.RunId);
+            _client.Rename(connected.Terms.RunId);
         }
         else if (happened is LinkEvent.Refused { Refusal: { Reason: Reasons.RunEnded } ended })
         {
@@ -244,6 +244,7 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         _lines.Say(effect);
         _review.Hear(effect);
+        _client.Publish(effect);
         if (effect is ClientEffect.Train train)
         {
             _trace.Ask(train.Asked);

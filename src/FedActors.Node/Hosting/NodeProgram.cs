@@ -1,3 +1,4 @@
+using FedActors.Actors;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Hosting;
@@ -112,7 +113,10 @@ internal static class NodeProgram
         try
         {
             link?.Begin(transport);
-            var node = new NodeContext(options, kit, log, stop, new SiteExit(transport, options.Seeds, record, log, TimeProvider.System));
+            var node = new NodeContext(options, kit, log, stop, new SiteExit(transport, options.Seeds, record, log, TimeProvider.System))
+            {
+                Tree = cluster?.Member.Tree ?? ActorTree.Local,
+            };
             return task is null ? new RunFollower(node, admission, trainer).Run() : SessionFollower.Run(node, admission, trainer, task);
         }
         finally

@@ -1,3 +1,5 @@
+using FedActors.Actors;
+
 namespace FedActors.Seed.Hosting;
 
 internal sealed class SeedCluster
@@ -23,6 +25,9 @@ internal sealed class SeedCluster
             return _membership.Attach(who, outgoing);
         };
     }
+
+    /// <summary>Where the actors of this seed's runs are started.</summary>
+    public ActorTree Tree => _membership.Member.Tree;
 
     public IReadOnlyList<ClusterRow>? Members() =>
         _membership.Members is { Count: > 0 } members ? [.. members.Select(member => new ClusterRow(member.Name.Name, member.Name.ClusterRole, member.Status))] : null;

@@ -32,8 +32,13 @@ internal sealed class SeedHost : ILeadershipHost
         (_network, _state, _log, _stop) = (network, state, log, stop);
         _name = kit.Identity.Name;
         var self = new SeedIncarnation(kit.Identity.Name, Guid.NewGuid());
+        _transport = new PeerTransport(new SiteCredentials(kit));
+        var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null };
+        _cluster = new SeedCluster(kit, _transport, network.Sessions, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
+        above?.Tree = _cluster.Tree;
         var aggregators = new AggregatorHostOptions
         {
+            Tree = _cluster.Tree,
             Federation = options.Federation,
             Task = task,
             Store = store,
@@ -61,8 +66,6 @@ internal sealed class SeedHost : ILeadershipHost
             Failed = OnFailed,
         };
         _runs = new RunSequence(options, aggregators, network, state.Queue, state.Queue.Exports, log, stop, above);
-        _transport = new PeerTransport(new SiteCredentials(kit));
-        _cluster = new SeedCluster(kit, _transport, network.Sessions, options.Limits.MembersMax, log, new MemberOptions { Akka = options.Akka, Actors = actors }, () => state.Queue.RunState(kit.Identity.Name));
         _watch = new LeaderWatch(_transport, gone => Tell(new LeadershipInput.LeaderGone(gone)), resigned => Tell(new LeadershipInput.LeaderResigned(resigned)),
             trouble => log.Event(LogLevel.Error, "watch-trouble", trouble));
         LeadershipOptions lease = options.Lease with { JitterSeed = BitConverter.ToUInt64(self.Boot.ToByteArray()) };

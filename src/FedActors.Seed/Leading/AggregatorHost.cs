@@ -12,7 +12,7 @@ internal sealed class AggregatorHost
     private readonly AggregatorHostOptions _options;
     private readonly LeaderEpoch _epoch;
     private readonly WorkPool _work = new(1);
-    private readonly ActorInbox<RunInput> _actor;
+    private readonly RunMailbox<RunInput> _actor;
     private readonly Lock _gate = new();
     private WishWatch? _wishes;
     private RunWish _wish;
@@ -28,8 +28,7 @@ internal sealed class AggregatorHost
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
         AggregatorPorts ports = Ports();
-        var seat = new ActorLimits(_work, MailboxCapacity, Failed);
-        _actor = ActorSystems.Start<RunInput>("aggregator", AggregatorActor.Props(machine, run, ports, seat), seat);
+        _actor = options.Tree.StartAggregator(run.RunId, machine, run, ports, new ActorLimits(_work, MailboxCapacity, Failed));
     }
 
     public Epoch Epoch => _epoch.Epoch;
@@ -163,6 +162,8 @@ internal sealed class AggregatorHost
 internal sealed record AggregatorHostOptions
 {
     public required FederationOptions Federation { get; init; }
+
+    public required ActorTree Tree { get; init; }
 
     public required SeedTask Task { get; init; }
 

@@ -19,8 +19,8 @@ internal sealed class RegionLink : IAsyncDisposable
     private readonly SiteReceipts _receipts;
     private readonly CancellationTokenSource _leaving = new();
     private readonly RegionEnd _end;
-    private readonly Func<(NodeLink Link, ActorInbox<ClientInput> Client)> _join;
-    private (NodeLink Link, ActorInbox<ClientInput> Client) _part;
+    private readonly Func<(NodeLink Link, RunMailbox<ClientInput> Client)> _join;
+    private (NodeLink Link, RunMailbox<ClientInput> Client) _part;
     private Task _comingBack = Task.CompletedTask;
 
     public RegionLink(
@@ -53,8 +53,8 @@ internal sealed class RegionLink : IAsyncDisposable
                 Memory = FileSiteMemory.Open(state, () => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime), trouble => log.Event(LogLevel.Warning, "above-memory", trouble)),
                 Dimension = task.Shape.Dimension,
             };
-            var seat = new ActorLimits(_work, MailboxMax, cause => stop.Ask($"the region's part in the run above has broken: {cause.Message}", HostExit.Failed));
-            ActorInbox<ClientInput> client = ActorSystems.Start<ClientInput>("region", ClientActor.Props(new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), seat), seat);
+            var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask($"the region's part in the run above has broken: {cause.Message}", HostExit.Failed));
+            RunMailbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);
             bridge.Connect(aggregator, client);
             client.Tell(new ClientInput.Start(null));
             return (link, client);

@@ -1,3 +1,5 @@
+using FedActors.Actors;
+
 namespace FedActors.Seed.Regions;
 
 /// <summary>
@@ -184,6 +186,9 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             Data = own.Data with { AgreedSchema = brief.Schema, Request = brief.Description?.Data ?? own.Data.Request },
         };
     }
+
+    /// <summary>Where the region's client is started; set when the seed's membership exists.</summary>
+    public ActorTree Tree { get; set; } = null!;
 
     /// <summary>Takes part in the run above.</summary>
     /// <param name="run">The region's run, which has its name.</param>

@@ -1,0 +1,23 @@
+using Akka.Actor;
+
+namespace FedActors.Actors;
+
+/// <summary>Props from a delegate. <c>Props.Create</c> needs a public constructor, and compiles an expression for each argument.</summary>
+internal static class ActorProps
+{
+    public static Props Of<TActor>(Func<TActor> create)
+        where TActor : ActorBase => Props.CreateBy(new Producer<TActor>(create)).WithDeploy(Deploy.Local);
+
+    private sealed class Producer<TActor>(Func<TActor> create) : IIndirectActorProducer
+        where TActor : ActorBase
+    {
+        public Type ActorType => typeof(TActor);
+
+        public ActorBase Produce() => create();
+
+        public void Release(ActorBase actor)
+        {
+            // The actor holds nothing of the producer's.
+        }
+    }
+}

@@ -1,0 +1,75 @@
+using Akka.Actor;
+
+namespace FedActors.Actors;
+
+/// <summary>
+/// The runs of one seed or node. Each has an actor in the present actor system, and gets a new one if that system restarts.
+/// <code>
+/// /user/aggregator        supervises, on the leading seed
+/// /user/aggregator/RUN    one AggregatorActor per run
+/// /user/client            supervises, on a node
+/// /user/client/RUN        one ClientActor per run
+/// </code>
+/// </summary>
+internal sealed class ActorTree
+{
+    public const string AggregatorName = "aggregator", ClientName = "client";
+
+    private static readonly Lazy<ActorTree> s_local = new(() => new ActorTree().HostIn(ActorSystems.OfProcess));
+
+    /// <summary>The tree of a process that is no cluster member, in a local actor system.</summary>
+    public static ActorTree Local => s_local.Value;
+
+    public SupervisedRuns Aggregators { get; } = new(AggregatorActor.Supervision);
+
+    public SupervisedRuns Clients { get; } = new(ClientActor.Supervision);
+
+    /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
+    /// <param name="run">The run's name, also during its column and score steps. Subscribers hear of training rounds only.</param>
+    public RunMailbox<RunInput> StartAggregator(
+        string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)
+    {
+        var mailbox = new RunMailbox<RunInput>(limits) { Registry = Aggregators };
+        var executor = new RoundExecutor(machine, options, run != options.RunId ? ports : ports with
+        {
+            Observe = ports.Observe + ((_, happened) => mailbox.Publish(happened)),
+        });
+        mailbox.Take = input => executor.Take(input, mailbox);
+        Aggregators.Add(run, mailbox, ActorProps.Of(() => new AggregatorActor(executor, mailbox)));
+        mailbox.Post(() => executor.Begin(mailbox));
+        return mailbox;
+    }
+
+    /// <summary>Starts a site's client for a run.</summary>
+    /// <param name="run">The run's name; null until the seed has named it (<see cref="RunMailbox{TInput}.Rename"/>).</param>
+    public RunMailbox<ClientInput> StartClient(string? run, ClientExecutor executor, ActorLimits limits)
+    {
+        var mailbox = new RunMailbox<ClientInput>(limits) { Registry = Clients };
+        mailbox.Take = input => executor.Take(input, mailbox);
+        Clients.Add(run ?? "_waiting", mailbox, ActorProps.Of(() => new ClientActor(executor, mailbox)));
+        return mailbox;
+    }
+
+    /// <summary>Starts both supervisors in a system without a cluster. A member's supervisors also serve subscriptions.</summary>
+    public ActorTree HostIn(ActorSystem system)
+    {
+        system.ActorOf(ActorProps.Of(() => new LocalSupervisor(Aggregators)), AggregatorName);
+        system.ActorOf(ActorProps.Of(() => new LocalSupervisor(Clients)), ClientName);
+        return this;
+    }
+
+    private sealed class LocalSupervisor(SupervisedRuns runs) : UntypedActor
+    {
+        private readonly RunSupervision _children = new(runs, Context);
+
+        protected override SupervisorStrategy SupervisorStrategy() => runs.Strategy;
+
+        protected override void OnReceive(object message)
+        {
+            if (!_children.Receive(message))
+            {
+                Unhandled(message);
+            }
+        }
+    }
+}

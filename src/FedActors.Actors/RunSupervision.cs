@@ -1,0 +1,51 @@
+using Akka.Actor;
+
+namespace FedActors.Actors;
+
+/// <summary>The part of a supervising actor that keeps one child for each run of a <see cref="SupervisedRuns"/>.</summary>
+internal sealed class RunSupervision
+{
+    private readonly Dictionary<string, (IActorRef Actor, IRunMailbox Mailbox)> _children = [];
+    private readonly SupervisedRuns _runs;
+    private readonly IActorContext _context;
+
+    public RunSupervision(SupervisedRuns runs, IActorContext context)
+    {
+        (_runs, _context) = (runs, context);
+        runs.Attach(context.Self);
+    }
+
+    /// <summary>Handles a message of the supervising actor; false if it is not about its children.</summary>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case SupervisedRuns.Changed changed when _children.TryGetValue(changed.Name, out var child):
+                // A successor starts once this child has stopped and its name is free.
+                if (child.Mailbox == changed.Renamed)
+                {
+                    _context.Stop(child.Actor);
+                }
+
+                return true;
+            case SupervisedRuns.Changed changed:
+                StartChild(changed.Name);
+                return true;
+            case Terminated { ActorRef: var actor } when _children.TryGetValue(actor.Path.Name, out var child) && child.Actor.Equals(actor):
+                // A child that was stopped from outside, for example by a PoisonPill, is replaced.
+                _children.Remove(actor.Path.Name);
+                child.Mailbox.EndIfFailed();
+                StartChild(actor.Path.Name);
+                return true;
+            default: return false;
+        }
+    }
+
+    private void StartChild(string name)
+    {
+        if (_runs.Find(name) is { } run)
+        {
+            _children[name] = (_context.Watch(_context.ActorOf(run.Props, name)), run.Mailbox);
+        }
+    }
+}

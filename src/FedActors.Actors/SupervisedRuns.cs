@@ -1,0 +1,104 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace FedActors.Actors;
+
+/// <summary>The runs that one supervisor should have children for. It outlives the actor system. Safe for many threads.</summary>
+internal sealed class SupervisedRuns(SupervisorStrategy strategy)
+{
+    private readonly Dictionary<string, Entry> _byName = [];
+    private readonly Dictionary<IRunMailbox, Entry> _byMailbox = [];
+    private readonly Lock _lock = new();
+    private IActorRef? _supervisor;
+    private volatile IActorRef? _listener;
+    private int _duplicates;
+
+    public SupervisorStrategy Strategy => strategy;
+
+    /// <summary>Receives each event of these runs as <see cref="Published"/>. Without a listener, events cost nothing.</summary>
+    public IActorRef? Listener { set => _listener = value; }
+
+    public void Add(string run, IRunMailbox mailbox, Props props)
+    {
+        lock (_lock)
+        {
+            // Several federations in one process may each have a run of that name.
+            string name = Uri.EscapeDataString(run);
+            var entry = new Entry(run, _byName.ContainsKey(name) ? $"{name}~{++_duplicates}" : name, mailbox, props);
+            _byName[entry.Name] = _byMailbox[mailbox] = entry;
+            _supervisor?.Tell(new Changed(entry.Name), ActorRefs.NoSender);
+        }
+    }
+
+    /// <summary>Frees the run's name. Its present actor stops by itself, and no new one is started.</summary>
+    public void Remove(IRunMailbox mailbox)
+    {
+        lock (_lock)
+        {
+            if (_byMailbox.Remove(mailbox, out Entry? entry))
+            {
+                _byName.Remove(entry.Name);
+            }
+        }
+    }
+
+    public void Rename(IRunMailbox mailbox, string run)
+    {
+        lock (_lock)
+        {
+            if (_byMailbox.TryGetValue(mailbox, out Entry? entry) && entry.Run != run)
+            {
+                Remove(mailbox);
+                _supervisor?.Tell(new Changed(entry.Name, Renamed: mailbox), ActorRefs.NoSender);
+                Add(run, mailbox, entry.Props);
+            }
+        }
+    }
+
+    public Entry? Find(string name)
+    {
+        lock (_lock)
+        {
+            return _byName.GetValueOrDefault(name);
+        }
+    }
+
+    /// <summary>That actor is the supervisor from now on, and is told of every run.</summary>
+    public void Attach(IActorRef supervisor)
+    {
+        lock (_lock)
+        {
+            (_supervisor, _listener) = (supervisor, null);
+            foreach (string name in _byName.Keys)
+            {
+                supervisor.Tell(new Changed(name), ActorRefs.NoSender);
+            }
+        }
+    }
+
+    public void Publish(IRunMailbox mailbox, object happened)
+    {
+        if (_listener is not { } listener)
+        {
+            return;
+        }
+
+        lock (_lock)
+        {
+            if (_byMailbox.TryGetValue(mailbox, out Entry? entry))
+            {
+                listener.Tell(new Published(entry.Run, happened), ActorRefs.NoSender);
+            }
+        }
+    }
+
+    /// <param name="Name">The last element of the actor's path.</param>
+    internal sealed record Entry(string Run, string Name, IRunMailbox Mailbox, Props Props);
+
+    /// <summary>Another run has that name now, or none has.</summary>
+    /// <param name="Renamed">The run that has moved to another name, if that is the reason.</param>
+    internal sealed record Changed(string Name, IRunMailbox? Renamed = null) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    /// <param name="Event">An aggregator's <see cref="RunEvent"/> or a client's <see cref="ClientEffect"/>.</param>
+    internal sealed record Published(string Run, object Event) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}
