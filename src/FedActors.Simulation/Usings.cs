@@ -7,6 +7,5 @@ global using FedActors.Simulation.Engine;
 global using FedActors.Simulation.Faults;
 global using FedActors.Simulation.Network;
 global using FedActors.Simulation.Scenarios;
-global using FedActors.Simulation.Seeds;
-global using FedActors.Simulation.Sessions;
 global using FedActors.Simulation.Store;
+global using FedActors.Simulation.Workloads;

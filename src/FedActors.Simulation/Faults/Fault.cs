@@ -17,7 +17,7 @@ internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan D
         $"{At.TotalSeconds,8:0.000} s  {Kind}{(Kind.StrikesCentre() ? $" of centre {Target}" : Kind.StrikesSeed() ? $" of seed {Target}" : "")} for {Duration.TotalSeconds:0.###} s";
 }
 
-/// <summary>What can go wrong in a simulated world; <see cref="Scenarios.ScenarioSettings"/> says what each kind does.</summary>
+/// <summary>What can go wrong in a simulated world; the setting <c>faults.script</c> says what each kind does.</summary>
 public enum FaultKind
 {
     CentreCrash,

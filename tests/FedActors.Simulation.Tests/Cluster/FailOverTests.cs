@@ -3,7 +3,6 @@ using FedActors.Core.Rounds;
 using FedActors.Simulation.Chaos;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Faults;
-using FedActors.Simulation.Seeds;
 using FedActors.Simulation.Store;
 
 namespace FedActors.Simulation.Tests.Cluster;

@@ -5,7 +5,6 @@ using FedActors.Core.Rounds;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Faults;
 using FedActors.Simulation.Network;
-using FedActors.Simulation.Sessions;
 using FedActors.Simulation.Store;
 
 namespace FedActors.Simulation.Tests.Cluster;

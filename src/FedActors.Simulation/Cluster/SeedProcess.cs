@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Seeds;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>One life of a seed: its leadership, the aggregator it hosts while it leads, and its sessions. It dies or stands still as a whole.</summary>
 internal sealed class SeedProcess

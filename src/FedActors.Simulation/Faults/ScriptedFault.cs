@@ -1,7 +1,7 @@
 using FedActors.Hocon;
 using static FedActors.Federation.Configuration.SettingType;
 
-namespace FedActors.Simulation.Scenarios;
+namespace FedActors.Simulation.Faults;
 
 /// <summary>An entry of <c>faults.script</c>: one fault, or the same one for a share of the centres.</summary>
 internal sealed record ScriptedFault

@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Seeds;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>A seed's machine: its name, clock and disk outlive its processes.</summary>
 internal sealed class SeedComputer

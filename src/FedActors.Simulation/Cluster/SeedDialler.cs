@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Sessions;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>A centre's way to whoever leads: it calls one seed after the other, and at once the one that it was sent to.</summary>
 internal sealed class SeedDialler

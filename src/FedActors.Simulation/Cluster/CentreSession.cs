@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Sessions;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>
 /// One connection between a centre's process and a seed's. Either side may have closed it without the other knowing: a cut link says nothing,

@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Faults;
+namespace FedActors.Simulation.Cluster;
 
 internal static class SeedFaults
 {

@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Store;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>
 /// The store as one aggregator reaches it: calls of the work pool that answer, fail, or fail although they were carried out, then or later.
@@ -116,6 +116,3 @@ internal sealed class SeedStore(SeedProcess seed, int process) : IRoundJournal, 
         }
     }
 }
-
-/// <summary>A call of the virtual store failed from the caller's point of view; what became of it is not known.</summary>
-internal sealed class StoreTroubleException(string message) : IOException(message);

@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Faults;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>What each kind of fault does to a world, and how it ends.</summary>
 internal static class FaultScript
@@ -57,7 +57,7 @@ internal static class FaultScript
         switch (fault.Kind)
         {
             case FaultKind.SessionsCut:
-                foreach (Seeds.SeedComputer seed in cluster.Seeds)
+                foreach (SeedComputer seed in cluster.Seeds)
                 {
                     seed.Process?.Hub.BreakAll();
                 }

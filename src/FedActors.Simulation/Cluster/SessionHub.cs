@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Sessions;
+namespace FedActors.Simulation.Cluster;
 
 /// <summary>The sessions of one seed's process, in the order in which they were opened.</summary>
 internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)

@@ -1,4 +1,4 @@
-namespace FedActors.Simulation.Attacks;
+namespace FedActors.Simulation.Scenarios;
 
 /// <summary>Attacks what everybody sees of a federated run, the models of its rounds, without client-level privacy and with it.</summary>
 /// <param name="pictures">What centres hold: a set for each run.</param>
