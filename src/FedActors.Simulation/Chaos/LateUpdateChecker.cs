@@ -63,12 +63,12 @@ internal sealed class LateUpdateChecker : WorldChecker
     }
 
     /// <summary>Whose update it is: that of the process that keeps it, else of the one that was asked; nobody's, where that process is gone and a newer one never had it.</summary>
-    private CentreProcess? ProcessOf(RunEvent.UpdateLate late)
+    private SiteClient? ProcessOf(RunEvent.UpdateLate late)
     {
-        CentreProcess[] living = [.. Cluster.Living.Where(process => process.Client == late.Client)];
+        SiteClient[] living = [.. Cluster.Living.Where(process => process.Client == late.Client)];
         return Array.Find(living, process => process.Machine.Keeps(late.Key))
             ?? Array.Find(living, process => _asked.TryGetValue(late.Key, out Incarnation asked) && process.Incarnation == asked);
     }
 
-    private sealed record Promise(CentreProcess Centre, int GivenUp, int Committed);
+    private sealed record Promise(SiteClient Centre, int GivenUp, int Committed);
 }

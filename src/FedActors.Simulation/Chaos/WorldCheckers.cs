@@ -46,7 +46,7 @@ internal sealed class BoundsChecker : WorldChecker
     {
         Require("no-actor-fails", Cluster.Failure is null, $"{Cluster.Failure!.GetType().Name}: {Cluster.Failure.Message}");
         Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} inputs found an inbox full");
-        foreach (CentreProcess process in Cluster.Living)
+        foreach (SiteClient process in Cluster.Living)
         {
             Require("stopped-means-gone", process.Machine.Phase != ClientPhase.Stopped, $"{process.Client} {process.Incarnation} has stopped and is still there");
         }

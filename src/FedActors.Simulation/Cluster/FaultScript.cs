@@ -29,7 +29,7 @@ internal static class FaultScript
     private static void StrikeCentre(SimulatedCluster cluster, Fault fault)
     {
         var client = new ClientId(fault.Target);
-        CentreProcess? process = cluster.YoungestOf(client);
+        SiteClient? process = cluster.YoungestOf(client);
         switch (fault.Kind)
         {
             case FaultKind.CentreCrash:

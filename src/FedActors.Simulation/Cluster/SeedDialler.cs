@@ -6,14 +6,14 @@ internal sealed class SeedDialler
     private const int SentOnMax = 3;
 
     private readonly SimulatedCluster _cluster;
-    private readonly CentreProcess _centre;
+    private readonly SiteClient _centre;
     private readonly SeededRandom _random;
     private int _next;
     private int _retries;
     private int _sentOn;
     private int _call;
 
-    public SeedDialler(SimulatedCluster cluster, CentreProcess centre)
+    public SeedDialler(SimulatedCluster cluster, SiteClient centre)
     {
         _cluster = cluster;
         _centre = centre;
@@ -21,11 +21,11 @@ internal sealed class SeedDialler
         _next = _random.NextInt(cluster.Seeds.Count);
     }
 
-    public CentreSession? Session { get; private set; }
+    public SiteSession? Session { get; private set; }
 
     public void Begin() => Call(_cluster.Seeds[_next]);
 
-    public void Adopt(CentreSession session)
+    public void Adopt(SiteSession session)
     {
         Session = session;
         (_retries, _sentOn) = (0, 0);
@@ -80,7 +80,7 @@ internal sealed class SeedDialler
         }
         else if (host.Process.Aggregator is not null)
         {
-            CentreSession session = host.Process.Hub.Open(_centre);
+            SiteSession session = host.Process.Hub.Open(_centre);
             After(_cluster.Network.Delay(), session.Greet, () => session.CloseAtCentre(silently: false));
             int call = _call;
             session.Welcome = () => Welcome(session, call);
@@ -104,7 +104,7 @@ internal sealed class SeedDialler
         }
     }
 
-    private void Welcome(CentreSession session, int call)
+    private void Welcome(SiteSession session, int call)
     {
         if (call != _call)
         {

@@ -3,13 +3,13 @@ namespace FedActors.Simulation.Cluster;
 /// <summary>The sessions of one seed's process, in the order in which they were opened.</summary>
 internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
 {
-    private readonly Dictionary<int, List<CentreSession>> _sessions = [];
+    private readonly Dictionary<int, List<SiteSession>> _sessions = [];
 
     /// <summary>A centre called and this seed leads.</summary>
-    public CentreSession Open(CentreProcess centre)
+    public SiteSession Open(SiteClient centre)
     {
-        var session = new CentreSession(cluster, centre, seed);
-        if (!_sessions.TryGetValue(centre.Client.Value, out List<CentreSession>? sessions))
+        var session = new SiteSession(cluster, centre, seed);
+        if (!_sessions.TryGetValue(centre.Client.Value, out List<SiteSession>? sessions))
         {
             _sessions[centre.Client.Value] = sessions = [];
         }
@@ -20,7 +20,7 @@ internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
 
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
     {
-        if (_sessions.TryGetValue(client.Value, out List<CentreSession>? sessions))
+        if (_sessions.TryGetValue(client.Value, out List<SiteSession>? sessions))
         {
             sessions.FindLast(session => session.Centre.Incarnation == incarnation)?.SendDown(message);
         }
@@ -28,7 +28,7 @@ internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
 
     public void SendToAll(ClientMessage message)
     {
-        foreach (CentreSession session in All())
+        foreach (SiteSession session in All())
         {
             session.SendDown(message);
         }
@@ -36,7 +36,7 @@ internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
 
     public void BreakAll()
     {
-        foreach (CentreSession session in All())
+        foreach (SiteSession session in All())
         {
             session.CloseAtCentre(silently: false);
             session.Centre.OnSessionLost(session);
@@ -44,9 +44,9 @@ internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
     }
 
     /// <summary>A session ended on the other side. Whoever has called again by now is not lost.</summary>
-    public void OnLost(CentreSession lost)
+    public void OnLost(SiteSession lost)
     {
-        if (!_sessions.TryGetValue(lost.Centre.Client.Value, out List<CentreSession>? sessions) || !sessions.Remove(lost))
+        if (!_sessions.TryGetValue(lost.Centre.Client.Value, out List<SiteSession>? sessions) || !sessions.Remove(lost))
         {
             return;
         }
@@ -65,10 +65,10 @@ internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
     /// <summary>Everybody is sent away: this seed does not lead any more, or its process is dead.</summary>
     public void Close()
     {
-        List<CentreSession> all = All();
+        List<SiteSession> all = All();
         _sessions.Clear();
         all.ForEach(session => session.CloseAtSeed());
     }
 
-    private List<CentreSession> All() => [.. _sessions.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value)];
+    private List<SiteSession> All() => [.. _sessions.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value)];
 }

@@ -5,9 +5,9 @@ internal sealed class SimulatedCluster : IDisposable
 {
     private static readonly TimeSpan RegionsEndMax = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<int, List<CentreProcess>> _processes = [];
+    private readonly Dictionary<int, List<SiteClient>> _processes = [];
     private readonly Dictionary<int, long> _incarnations = [];
-    private readonly Dictionary<int, CentreDisk> _disks = [];
+    private readonly Dictionary<int, SiteDisk> _disks = [];
     private readonly HashSet<int> _vanished = [];
     private readonly Attendance _attendance;
     private readonly SortedDictionary<FaultKind, long> _faultCounts = [];
@@ -108,7 +108,7 @@ internal sealed class SimulatedCluster : IDisposable
     public Exception? Failure { get; private set; }
 
     /// <summary>The processes of centres that exist now.</summary>
-    public IEnumerable<CentreProcess> Living => _processes.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value);
+    public IEnumerable<SiteClient> Living => _processes.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value);
 
     /// <summary>Starts the seeds, the centres and the clocks of everything that is to happen.</summary>
     public void Start()
@@ -164,7 +164,7 @@ internal sealed class SimulatedCluster : IDisposable
             return;
         }
 
-        CentreProcess process = Create(client);
+        SiteClient process = Create(client);
         process.Connect(LeadingSeed?.Hub.Open(process));
         Leader?.Inbox.Tell(new RunInput.FromClient(client, process.Incarnation, new AggregatorMessage.Hello(Task.ExamplesOf(client), null)));
     }
@@ -251,26 +251,26 @@ internal sealed class SimulatedCluster : IDisposable
     /// <summary>Starts a process of that centre, which then looks for the leader.</summary>
     public void Boot(ClientId client) => Create(client).Connect(null);
 
-    private CentreProcess Create(ClientId client)
+    private SiteClient Create(ClientId client)
     {
         long incarnation = _incarnations.GetValueOrDefault(client.Value) + 1;
         _incarnations[client.Value] = incarnation;
-        if (!_processes.TryGetValue(client.Value, out List<CentreProcess>? processes))
+        if (!_processes.TryGetValue(client.Value, out List<SiteClient>? processes))
         {
             _processes[client.Value] = processes = [];
         }
 
-        var process = new CentreProcess(this, client, new Incarnation(incarnation), (int)incarnation);
+        var process = new SiteClient(this, client, new Incarnation(incarnation), (int)incarnation);
         processes.Add(process);
         return process;
     }
 
-    public CentreDisk DiskOf(ClientId client) =>
-        _disks.TryGetValue(client.Value, out CentreDisk? disk) ? disk : _disks[client.Value] = new CentreDisk();
+    public SiteDisk DiskOf(ClientId client) =>
+        _disks.TryGetValue(client.Value, out SiteDisk? disk) ? disk : _disks[client.Value] = new SiteDisk();
 
     /// <summary>Starts a process of a centre that exists only for this task, as the one incarnation it ever has.</summary>
     private void BootFor(ClientId client, ClientMessage.TrainTask task) =>
-        _processes[client.Value] = [new CentreProcess(this, client, new Incarnation(1), (task.Key.Round.Value * 31) + task.Key.Attempt)];
+        _processes[client.Value] = [new SiteClient(this, client, new Incarnation(1), (task.Key.Round.Value * 31) + task.Key.Attempt)];
 
     /// <summary>Starts a process of that centre after a while, unless one lives by then.</summary>
     public void BootLater(ClientId client, TimeSpan delay) => Loop.After(delay, () => BootIfNone(client));
@@ -297,14 +297,14 @@ internal sealed class SimulatedCluster : IDisposable
         Loop.After(duration, () => _vanished.Remove(client.Value));
     }
 
-    public CentreProcess? YoungestOf(ClientId client) =>
-        _processes.TryGetValue(client.Value, out List<CentreProcess>? processes) && processes.Count > 0 ? processes[^1] : null;
+    public SiteClient? YoungestOf(ClientId client) =>
+        _processes.TryGetValue(client.Value, out List<SiteClient>? processes) && processes.Count > 0 ? processes[^1] : null;
 
-    private CentreProcess? Find(ClientId client, Incarnation incarnation)
+    private SiteClient? Find(ClientId client, Incarnation incarnation)
     {
-        if (_processes.TryGetValue(client.Value, out List<CentreProcess>? processes))
+        if (_processes.TryGetValue(client.Value, out List<SiteClient>? processes))
         {
-            foreach (CentreProcess process in processes)
+            foreach (SiteClient process in processes)
             {
                 if (process.Incarnation == incarnation)
                 {
@@ -316,9 +316,9 @@ internal sealed class SimulatedCluster : IDisposable
         return null;
     }
 
-    public void OnGone(CentreProcess process)
+    public void OnGone(SiteClient process)
     {
-        if (_processes.TryGetValue(process.Client.Value, out List<CentreProcess>? processes))
+        if (_processes.TryGetValue(process.Client.Value, out List<SiteClient>? processes))
         {
             processes.Remove(process);
             if (processes.Count == 0)
@@ -332,7 +332,7 @@ internal sealed class SimulatedCluster : IDisposable
     public bool IsReachable(ClientId client, LinkDirection direction) =>
         Leader is { IsAlive: true } && !Network.IsCut(client.Value, direction);
 
-    public void SendUp(CentreProcess from, AggregatorMessage message)
+    public void SendUp(SiteClient from, AggregatorMessage message)
     {
         if (Options.OnDemand)
         {
@@ -364,7 +364,7 @@ internal sealed class SimulatedCluster : IDisposable
             return;
         }
 
-        foreach (CentreProcess process in Living)
+        foreach (SiteClient process in Living)
         {
             SendDown(from, process.Client, process.Incarnation, message);
         }

@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>A centre's disk: what was finished there outlives its processes.</summary>
-internal sealed class CentreDisk : IFinishedUpdates
+internal sealed class SiteDisk : IFinishedUpdates
 {
     private FinishedUpdate? _kept;
 

@@ -4,11 +4,11 @@ namespace FedActors.Simulation.Cluster;
 /// One connection between a centre's process and a seed's. Either side may have closed it without the other knowing: a cut link says nothing,
 /// and only the keep-alive finds out.
 /// </summary>
-internal sealed class CentreSession(SimulatedCluster cluster, CentreProcess centre, SeedProcess seed)
+internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedProcess seed)
 {
     private long _blockedSince = -1;
 
-    public CentreProcess Centre => centre;
+    public SiteClient Centre => centre;
 
     public SeedProcess Seed => seed;
 
@@ -123,7 +123,7 @@ internal sealed class CentreSession(SimulatedCluster cluster, CentreProcess cent
         }
     }
 
-    private sealed class ArrivalDown(CentreSession session, ClientMessage message) : LoopEvent
+    private sealed class ArrivalDown(SiteSession session, ClientMessage message) : LoopEvent
     {
         public override void Occur()
         {

@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>One life of a centre's node: its executor, its machine's speed, and its training in virtual time.</summary>
-internal sealed class CentreProcess : IClientPort, ITrainingService
+internal sealed class SiteClient : IClientPort, ITrainingService
 {
     /// <summary>A node that stopped itself is started again by its operator, if no other of its site runs by then.</summary>
     private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(5);
@@ -11,20 +11,20 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     private readonly SimulatedProcess<ClientInput> _process;
     private readonly Device _device;
     private readonly SeededRandom _random;
-    private readonly CentreTransfers _transfers;
+    private readonly SiteTransfers _transfers;
     private readonly SeedDialler? _dialler;
     private Training? _training;
     private bool _leaving;
 
     /// <param name="life">Tells the random numbers of this life from those of the centre's other lives.</param>
-    public CentreProcess(SimulatedCluster cluster, ClientId client, Incarnation incarnation, int life)
+    public SiteClient(SimulatedCluster cluster, ClientId client, Incarnation incarnation, int life)
     {
         _cluster = cluster;
         Client = client;
         Incarnation = incarnation;
         Region = cluster.Regions.Count == 0 ? null : cluster.Regions[client.Value].Leader;
         _device = Device.Draw(cluster.Options.Devices, cluster.Options.Run.Seed, client.Value);
-        _transfers = new CentreTransfers(cluster, this, _device);
+        _transfers = new SiteTransfers(cluster, this, _device);
         _random = new SeededRandom(cluster.Options.Run.Seed, life, client.Value, RandomPurpose.Schedule);
         _machine = new ClientMachine(client, cluster.Task.ExamplesOf(client), cluster.Options.Client, Claims(cluster))
         {
@@ -57,7 +57,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     public ClientMachine Machine => _machine;
 
     /// <summary>Its connection to the seed it took for the leader; null while there is none, and for centres that exist only for a task.</summary>
-    public CentreSession? Session => _dialler?.Session;
+    public SiteSession? Session => _dialler?.Session;
 
     /// <summary>Whether the next update is to be full of NaN.</summary>
     public bool PoisonNext { get; set; }
@@ -68,7 +68,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     private bool Remembers => _cluster.Task.Strategy.NeedsMemory(_cluster.Options.Run.Local) || _cluster.Options.Run.SitesKeepState;
 
     /// <summary>Looks for the leader, or has found it from the beginning.</summary>
-    public void Connect(CentreSession? session)
+    public void Connect(SiteSession? session)
     {
         if (session is null)
         {
@@ -83,7 +83,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     /// <summary>There is a session again: greet the one who leads now.</summary>
     public void OnConnected() => _process.Tell(new ClientInput.Connected());
 
-    public void OnSessionLost(CentreSession session)
+    public void OnSessionLost(SiteSession session)
     {
         if (IsAlive && _dialler is { } dialler && dialler.Session == session)
         {
@@ -227,7 +227,7 @@ internal sealed class CentreProcess : IClientPort, ITrainingService
     }
 
     /// <summary>One training: the real job runs on real threads from now on; its result is taken when virtual time says it is done.</summary>
-    private sealed class Training(CentreProcess centre, TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) : LoopEvent
+    private sealed class Training(SiteClient centre, TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) : LoopEvent
     {
         private Func<CancellationToken, LocalUpdate>? _work;
         private TrainingTask? _asked;

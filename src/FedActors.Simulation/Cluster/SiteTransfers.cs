@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>Models and updates on their way between a centre's process and its seed, one at a time.</summary>
-internal sealed class CentreTransfers(SimulatedCluster cluster, CentreProcess centre, Device device)
+internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre, Device device)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
@@ -43,14 +43,14 @@ internal sealed class CentreTransfers(SimulatedCluster cluster, CentreProcess ce
     }
 
     /// <summary>Takes its time, fails if the way is cut at its end, and then is noticed only after a time-out.</summary>
-    private abstract class Transfer(CentreTransfers all, TaskKey key, LinkDirection direction, long bytes, IInbox<ClientInput> replyTo) : LoopEvent
+    private abstract class Transfer(SiteTransfers all, TaskKey key, LinkDirection direction, long bytes, IInbox<ClientInput> replyTo) : LoopEvent
     {
         private UpdateStore? _way;
         private TimeSpan _took;
 
         public TaskKey Key => key;
 
-        protected CentreTransfers All => all;
+        protected SiteTransfers All => all;
 
         protected double? Speed => LinkSpeed.Of(bytes, _took);
 
@@ -75,7 +75,7 @@ internal sealed class CentreTransfers(SimulatedCluster cluster, CentreProcess ce
         protected abstract ClientInput End(UpdateStore? way);
     }
 
-    private sealed class Download(CentreTransfers all, TaskKey key, long bytes, Sha256Digest model, IInbox<ClientInput> replyTo)
+    private sealed class Download(SiteTransfers all, TaskKey key, long bytes, Sha256Digest model, IInbox<ClientInput> replyTo)
         : Transfer(all, key, LinkDirection.Down, bytes, replyTo)
     {
         protected override ClientInput End(UpdateStore? way) => way is not null && All.Cluster.Store.Models.Find(model) is { } found
@@ -83,7 +83,7 @@ internal sealed class CentreTransfers(SimulatedCluster cluster, CentreProcess ce
             : new ClientInput.FetchFailed(Key, $"model {model.Short} could not be had", IsGone: way is not null);
     }
 
-    private sealed class Handover(CentreTransfers all, TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
+    private sealed class Handover(SiteTransfers all, TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
         : Transfer(all, key, LinkDirection.Up, update.BodyBytes, replyTo)
     {
         protected override ClientInput End(UpdateStore? way)
@@ -100,5 +100,5 @@ internal sealed class CentreTransfers(SimulatedCluster cluster, CentreProcess ce
 
     private SimulatedCluster Cluster => cluster;
 
-    private CentreProcess Centre => centre;
+    private SiteClient Centre => centre;
 }
