@@ -58,7 +58,7 @@ internal static class TestWorld
     {
         var cluster = new SimulatedCluster(Task(centres), options);
         var events = new List<RunEvent>();
-        cluster.Observed = (_, _, happened) => events.Add(happened);
+        cluster.FirstRun.Observed = (_, _, happened) => events.Add(happened);
         cluster.Start();
         cluster.Run(TimeSpan.FromSeconds(seconds));
         Assert.Null(cluster.Failure);

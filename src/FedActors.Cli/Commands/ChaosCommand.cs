@@ -11,10 +11,12 @@ internal static class ChaosCommand
     {
         Option<int?> seeds = Options.Count("--seeds", $"How many worlds; {SeedsDefault} unless given, or 1 where --seed is.");
         Option<ulong?> seed = Options.Seed("The first world; alone, it replays that world and prints its options and faults.");
+        Option<int?> runs = Options.Count(
+            "--runs", $"How many runs each world has at once, 1 to {ConcurrentWorlds.RunsMax}; unless given, half of the worlds have more than one.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
-            "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711")
+            "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, Options.Json,
+            seeds, seed, runs, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -25,16 +27,23 @@ internal static class ChaosCommand
                     "begin earlier or run fewer.");
             }
 
-            return Run(first, count, parsed.WantsJson);
+            if (parsed.GetValue(runs) > ConcurrentWorlds.RunsMax)
+            {
+                throw new UsageException($"--runs is {parsed.GetValue(runs)}; a world has 1 to {ConcurrentWorlds.RunsMax} runs.");
+            }
+
+            return Run(first, count, parsed.GetValue(runs), parsed.WantsJson);
         });
     }
 
-    private static int Run(ulong first, int count, bool wantsJson) => Session.Interruptible(stop =>
+    private static int Run(ulong first, int count, int? runs, bool wantsJson) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        stop.SayGoodbye = () => screen.SayAfterAll($"stopped; {done} of {count} seeds were run. Go on: {CommandText.Of(
-            "chaos", "--seed", $"{first + (ulong)done}", "--seeds", $"{count - done}")}");
+        string[] sameRuns = runs is null ? [] : ["--runs", $"{runs}"];
+        string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
+        stop.SayGoodbye = () => screen.SayAfterAll(
+            $"stopped; {done} of {count} seeds were run. Go on: {Replay(first + (ulong)done, "--seeds", $"{count - done}")}");
         long began = Stopwatch.GetTimestamp();
         double Wall() => Stopwatch.GetElapsedTime(began).TotalSeconds;
         int stride = Math.Max(1, count / 20);
@@ -48,14 +57,14 @@ internal static class ChaosCommand
         }
 
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
-        ChaosSummary summary = ChaosRunner.Run(first, count, Progress, describe, Wall, stop.Token);
+        ChaosSummary summary = ChaosRunner.Run(first, count, Progress, describe, Wall, stop.Token, runs: runs);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));
         }
         else
         {
-            Print(summary);
+            Print(summary, seed => Replay(seed));
         }
 
         if (stop.IsRequested && summary.Seeds < count)
@@ -67,14 +76,14 @@ internal static class ChaosCommand
         if (summary.Failures.Count > 0)
         {
             ErrorLine.Print($"{summary.Failures.Count} of {summary.Seeds} seeds broke an invariant; the first: {summary.Failures[0].Invariant}. " +
-                $"Replay it: {CommandText.Of("chaos", "--seed", $"{summary.Failures[0].Seed}")}");
+                $"Replay it: {Replay(summary.Failures[0].Seed)}");
             return ExitCode.Failed;
         }
 
         return ExitCode.Done;
     });
 
-    private static void Print(ChaosSummary summary)
+    private static void Print(ChaosSummary summary, Func<ulong, string> replay)
     {
         foreach (ChaosFailure failure in summary.Failures)
         {
@@ -85,7 +94,7 @@ internal static class ChaosCommand
                 Console.Out.WriteLine($"    {Screen.Printable(fault)}");
             }
 
-            Console.Out.WriteLine($"  replay: {CommandText.Of("chaos", "--seed", $"{failure.Seed}")}");
+            Console.Out.WriteLine($"  replay: {replay(failure.Seed)}");
         }
 
         string faults = Faults(summary.FaultCounts);

@@ -16,8 +16,10 @@ internal static class ChaosRunner
     /// <param name="narrate">Told each world's options, faults and events as text; may be null.</param>
     /// <param name="wallSeconds">Real seconds since some fixed moment.</param>
     /// <param name="threads">How many worlds run at a time, which changes no result; 0 for one a core. Told worlds run one after the other.</param>
+    /// <param name="runs">How many runs each world has; null lets its seed decide.</param>
     public static ChaosSummary Run(
-        ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds, CancellationToken stop, int threads = 0)
+        ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
+        CancellationToken stop, int threads = 0, int? runs = null)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -35,7 +37,7 @@ internal static class ChaosRunner
             for (; begun < seeds && ahead.Count < AheadPerThread * width; begun++)
             {
                 ulong seed = firstSeed + (ulong)begun;
-                ahead.Enqueue(jobs.Start(_ => Of(seed, narrate)));
+                ahead.Enqueue(jobs.Start(_ => Of(ConcurrentWorlds.Draw(seed, runs), narrate)));
             }
 
             (ChaosVerdict verdict, bool isRepeated, ChaosFailure? failure) = ahead.Dequeue().Wait();
@@ -54,12 +56,11 @@ internal static class ChaosRunner
         return new ChaosSummary(firstSeed, done, repeated, events, rounds, virtualSeconds, wallSeconds() - begin, faultCounts, failures);
     }
 
-    private static Outcome Of(ulong seed, Action<string>? narrate)
+    private static Outcome Of(ChaosWorld world, Action<string>? narrate)
     {
-        var world = ChaosWorld.Draw(seed);
         narrate?.Invoke(world.Describe());
         ChaosVerdict verdict = ChaosRun.Of(world, narrate);
-        bool isRepeated = verdict.Violation is null && seed % RepeatEvery == 0;
+        bool isRepeated = verdict.Violation is null && world.Seed % RepeatEvery == 0;
         return new Outcome(
             verdict, isRepeated, verdict.Violation is { } violation ? FailureOf(world, violation) : isRepeated ? CheckRepeatable(world, verdict) : null);
     }

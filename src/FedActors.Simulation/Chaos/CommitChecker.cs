@@ -12,27 +12,27 @@ internal sealed class CommitChecker : WorldChecker
     private long _lastEpoch;
     private int _newestAcknowledged;
 
-    public CommitChecker(SimulatedCluster cluster, Action<Violation> report)
-        : base(cluster, report)
+    public CommitChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report)
     {
-        cluster.Journal.Answered += (process, record, hash, outcome) =>
+        run.Journal.Answered += (process, record, hash, outcome) =>
         {
-            _leaseWhenFirstAsked.TryAdd(hash, cluster.Store.Lease.Epoch.Value);
+            _leaseWhenFirstAsked.TryAdd(hash, Cluster.Store.Lease.Epoch.Value);
             if (outcome == CommitOutcome.Committed)
             {
                 OnCommitted(process, record, hash);
             }
 
             Require(
-                "fenced-changes-nothing", outcome != CommitOutcome.Fenced || !cluster.Journal.Holds(record),
+                "fenced-changes-nothing", outcome != CommitOutcome.Fenced || !run.Journal.Holds(record),
                 $"round {record.Round} of epoch {record.Epoch} was refused and is in the journal all the same");
         };
-        cluster.Observed += (process, _, happened) =>
+        run.Observed += (process, _, happened) =>
         {
             if (happened is RunEvent.RoundCommitted { Record: var record })
             {
                 Require(
-                    "reported-means-committed", cluster.Journal.Holds(record),
+                    "reported-means-committed", run.Journal.Holds(record),
                     $"aggregator {process.Number} reports round {record.Round} as {record.Hash.Short}; the journal does not hold it");
             }
         };
@@ -41,13 +41,13 @@ internal sealed class CommitChecker : WorldChecker
     public override void Finish()
     {
         // Centres that exist only for a task remember nothing.
-        for (int centre = 0; centre < Cluster.Task.Centres && !Cluster.Options.OnDemand; centre++)
+        for (int centre = 0; centre < Run.Task.Centres && !Cluster.Options.OnDemand; centre++)
         {
-            string? flaw = Cluster.DiskOf(new ClientId(centre)).Seen.Find(Run.RunId)?.Flaw;
+            string? flaw = Run.DiskOf(new ClientId(centre)).Seen.Find(Options.RunId)?.Flaw;
             Require("one-story", flaw is null, $"centre {centre} was told two: {flaw}");
         }
 
-        IReadOnlyList<RoundRecord> disk = Cluster.Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> disk = Run.Journal.ReadDisk();
         Sha256Digest previous = default;
         long epoch = 0;
         for (int i = 0; i < disk.Count; i++)

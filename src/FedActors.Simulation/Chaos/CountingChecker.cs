@@ -5,14 +5,14 @@ namespace FedActors.Simulation.Chaos;
 /// bound; every counted client was asked; the quorum was met; nobody weighs more than it announced, and without rounds exactly what its
 /// staleness says.
 /// </summary>
-internal sealed class CountingChecker(SimulatedCluster cluster, Action<Violation> report) : WorldChecker(cluster, report)
+internal sealed class CountingChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {
     private readonly Dictionary<(int Round, int Attempt), IReadOnlyList<ClientId>> _cohorts = [];
 
     public override void Finish()
     {
         var counted = new Dictionary<(int Round, int Client), int>();
-        foreach (RoundRecord record in Cluster.Journal.ReadDisk())
+        foreach (RoundRecord record in Run.Journal.ReadDisk())
         {
             _cohorts[(record.Round.Value, record.Attempt)] = record.Cohort;
             foreach (AcceptedUpdate update in record.Accepted)
@@ -37,22 +37,22 @@ internal sealed class CountingChecker(SimulatedCluster cluster, Action<Violation
 
     private void CheckQuorum(RoundRecord record)
     {
-        int quorum = Run.Privacy is null ? Run.UploadsMin : Math.Min(Run.UploadsMin, record.Cohort.Count);
-        int found = Run.Versions is null ? record.Accepted.Count(update => IsOwn(record, update)) : record.Accepted.Count;
+        int quorum = Options.Privacy is null ? Options.UploadsMin : Math.Min(Options.UploadsMin, record.Cohort.Count);
+        int found = Options.Versions is null ? record.Accepted.Count(update => IsOwn(record, update)) : record.Accepted.Count;
         Require("quorum", found >= quorum, $"round {record.Round} was committed with {found} updates of its own; the quorum is {quorum}");
         Require(
-            "buffer", Run.Versions is not { } versions || found <= versions.BufferSize,
-            $"version {record.Round} was made of {found} updates; its buffer has room for {Run.Versions!.BufferSize}");
+            "buffer", Options.Versions is not { } versions || found <= versions.BufferSize,
+            $"version {record.Round} was made of {found} updates; its buffer has room for {Options.Versions!.BufferSize}");
     }
 
     /// <summary>Nobody claims more examples than it announced; an update of this round weighs what they say, a carried one not more.</summary>
     private void CheckWeight(RoundRecord record, AcceptedUpdate update)
     {
-        long announced = Cluster.Task.ExamplesOf(update.Client), whole = record.Privacy is null && Run.Rule is null ? Cluster.Task.Strategy.WeightOf(Math.Min(update.Examples, Run.Encryption?.WeightMax ?? long.MaxValue)) : 1;
+        long announced = Run.Task.ExamplesOf(update.Client), whole = record.Privacy is null && Options.Rule is null ? Run.Task.Strategy.WeightOf(Math.Min(update.Examples, Options.Encryption?.WeightMax ?? long.MaxValue)) : 1;
         bool isWhole = IsOwn(record, update);
-        if (Run.Versions is { } versions)
+        if (Options.Versions is { } versions)
         {
-            (whole, isWhole) = (versions.WeightOf(record.Round.Value - update.TrainedFor.Value, Run.Encryption?.WeightMax ?? VersionOptions.FullWeight), true);
+            (whole, isWhole) = (versions.WeightOf(record.Round.Value - update.TrainedFor.Value, Options.Encryption?.WeightMax ?? VersionOptions.FullWeight), true);
         }
 
         bool isAsAnnounced = update.Examples <= announced && update.Examples >= 1;
@@ -72,7 +72,7 @@ internal sealed class CountingChecker(SimulatedCluster cluster, Action<Violation
             !_cohorts.TryGetValue((update.Key.Round.Value, update.Key.Attempt), out IReadOnlyList<ClientId>? cohort)
                 || (update.Key.Slot < cohort.Count && cohort[update.Key.Slot] == update.Client),
             $"round {record.Round} counts {update.Client} for {update.Key}, which it was not asked");
-        int staleness = record.Round.Value - update.TrainedFor.Value, most = update.HandedIn is null ? Run.LatenessMax : Run.Versions!.StalenessMax;
+        int staleness = record.Round.Value - update.TrainedFor.Value, most = update.HandedIn is null ? Options.LatenessMax : Options.Versions!.StalenessMax;
         bool isPlain = IsOwn(record, update) && update.HandedIn is null;
         Require(
             "in-its-own-round", isPlain || (most > 0 && staleness >= 0 && staleness <= most),

@@ -10,10 +10,10 @@ internal sealed class LateUpdateChecker : WorldChecker
     private readonly Dictionary<TaskKey, Incarnation> _asked = [];
     private int _committed;
 
-    public LateUpdateChecker(SimulatedCluster cluster, Action<Violation> report)
-        : base(cluster, report)
+    public LateUpdateChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report)
     {
-        cluster.Observed += (aggregator, _, happened) =>
+        run.Observed += (aggregator, _, happened) =>
         {
             Note((happened as RunEvent.RoundStarted)?.Plan ?? (happened as RunEvent.ClientsInvited)?.Plan);
 
@@ -26,8 +26,14 @@ internal sealed class LateUpdateChecker : WorldChecker
                 _promises[(late.Key, late.Client)] = new Promise(centre, centre.Machine.LentGivenUp, _committed);
             }
         };
-        cluster.Speaks += (aggregator, message) =>
+        run.Speaks += (aggregator, message) =>
         {
+            // A run that is stopped beside others has no later record, and its sites drop what they kept.
+            if (message is ClientMessage.RunEnded && Cluster.HasConcurrentRuns)
+            {
+                _promises.Clear();
+            }
+
             if (message is ClientMessage.Answer { Outcome: UpdateAnswer.RefusedLate or UpdateAnswer.RefusedUnknownTask, Key: var key })
             {
                 _refused[key] = aggregator.Epoch;
@@ -41,7 +47,7 @@ internal sealed class LateUpdateChecker : WorldChecker
 
     public override void Finish()
     {
-        HashSet<(int Round, ClientId Client)> counted = [.. Cluster.Journal.ReadDisk().SelectMany(record => record.Accepted).Select(update => (update.TrainedFor.Value, update.Client))];
+        HashSet<(int Round, ClientId Client)> counted = [.. Run.Journal.ReadDisk().SelectMany(record => record.Accepted).Select(update => (update.TrainedFor.Value, update.Client))];
         foreach (((TaskKey key, ClientId client), Promise promise) in _promises)
         {
             // Messages that overtake each other are no session's: there, a commit may be heard that was before the count.
@@ -65,7 +71,7 @@ internal sealed class LateUpdateChecker : WorldChecker
     /// <summary>Whose update it is: that of the process that keeps it, else of the one that was asked; nobody's, where that process is gone and a newer one never had it.</summary>
     private SiteClient? ProcessOf(RunEvent.UpdateLate late)
     {
-        SiteClient[] living = [.. Cluster.Living.Where(process => process.Client == late.Client)];
+        SiteClient[] living = [.. Run.Clients.Where(process => process.Client == late.Client)];
         return Array.Find(living, process => process.Machine.Keeps(late.Key))
             ?? Array.Find(living, process => _asked.TryGetValue(late.Key, out Incarnation asked) && process.Incarnation == asked);
     }

@@ -8,10 +8,10 @@ internal sealed class LeaderChecker : WorldChecker
 {
     private readonly Dictionary<long, SeedIncarnation> _leaderOfEpoch = [];
 
-    public LeaderChecker(SimulatedCluster cluster, Action<Violation> report)
-        : base(cluster, report)
+    public LeaderChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report)
     {
-        cluster.SeedObserved += (seed, happened) =>
+        Cluster.SeedObserved += (seed, happened) =>
         {
             if (happened is LeadershipEvent.Led { Epoch: var epoch })
             {
@@ -20,8 +20,8 @@ internal sealed class LeaderChecker : WorldChecker
                     $"epoch {epoch} is led by {seed.Self}; it was led by {_leaderOfEpoch[epoch.Value]} before");
             }
         };
-        cluster.Speaks += (process, message) => RequireNotStale(process, "sends", message.GetType().Name);
-        cluster.Observed += (process, _, happened) =>
+        run.Speaks += (process, message) => RequireNotStale(process, "sends", message.GetType().Name);
+        run.Observed += (process, _, happened) =>
         {
             switch (happened)
             {
@@ -38,7 +38,7 @@ internal sealed class LeaderChecker : WorldChecker
 
     private void OnStarted(AggregatorProcess process, RoundPlan plan)
     {
-        int last = Cluster.Journal.LastRound;
+        int last = Run.Journal.LastRound;
         Require(
             "goes-on-after-the-last-round", process.Epoch != Cluster.Store.Lease.Epoch || plan.Round.Value == last + 1,
             $"aggregator {process.Number} leads in epoch {process.Epoch} and starts round {plan.Round}; the journal ends with round {last}");

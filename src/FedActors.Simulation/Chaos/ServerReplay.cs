@@ -4,11 +4,11 @@ namespace FedActors.Simulation.Chaos;
 /// The server's half of a strategy, taken for one committed record after the other by someone who never dies: what several aggregators made of it together
 /// must be the same, to the bit. Sums are those of plain integers; the strategy's step is its own, which is the matter of its tests.
 /// </summary>
-internal sealed class ServerReplay(SimulatedCluster cluster)
+internal sealed class ServerReplay(SimulatedRun run)
 {
-    private readonly Strategy _strategy = cluster.Task.Strategy;
-    private readonly RunOptions _options = cluster.Options.Run;
-    private readonly ModelVector? _own = SharedLayout.InitialServer(SharedLayout.ModelLength(cluster.Task.InitialModel.Dimension, cluster.Task.Strategy), cluster.Task.Strategy);
+    private readonly Strategy _strategy = run.Task.Strategy;
+    private readonly RunOptions _options = run.Options;
+    private readonly ModelVector? _own = SharedLayout.InitialServer(SharedLayout.ModelLength(run.Task.InitialModel.Dimension, run.Task.Strategy), run.Task.Strategy);
 
     /// <summary>Digest of what the server would keep after the last record; null where it keeps nothing.</summary>
     public Sha256Digest? Own => _own is null ? null : ModelFile.Digest(_own);
@@ -56,7 +56,7 @@ internal sealed class ServerReplay(SimulatedCluster cluster)
 /// The centres' half of a run by centres that never die and remember exactly the updates that committed rounds have counted. What real ones sent must be the
 /// same, to the bit: then no control variate and nothing that compression left over was lost or used twice.
 /// </summary>
-internal sealed class CentreReplay(SimulatedCluster cluster)
+internal sealed class CentreReplay(SimulatedRun run)
 {
     // Far above the rounding of any number of rounds, and far below one variate.
     private const double MeanErrorMax = 1e-3;
@@ -69,8 +69,8 @@ internal sealed class CentreReplay(SimulatedCluster cluster)
         foreach (AcceptedUpdate update in record.Accepted)
         {
             VolatileMemory memory = _memories.TryGetValue(update.Client, out VolatileMemory? there) ? there : _memories[update.Client] = new VolatileMemory();
-            var task = new TrainingTask(cluster.Options.Run.Seed, record.Round, update.Client, cluster.Options.Run.Local);
-            LocalUpdate made = LocalRound.Run(new LocalCentre(cluster.Task.TrainerOf(update.Client)) { Memory = memory }, task, model, CancellationToken.None);
+            var task = new TrainingTask(run.Options.Seed, record.Round, update.Client, run.Options.Local);
+            LocalUpdate made = LocalRound.Run(new LocalCentre(run.Task.TrainerOf(update.Client)) { Memory = memory }, task, model, CancellationToken.None);
             memory.Settle(record.Round);
             if (made is not LocalUpdate.Ready ready || ready.Note.Body != update.Body)
             {
@@ -84,7 +84,7 @@ internal sealed class CentreReplay(SimulatedCluster cluster)
     /// <summary>Whether SCAFFOLD's c is the mean of all c_i, as a sentence where it is not; null too where updates or models are rounded.</summary>
     public string? FlawOfControl(ModelVector model)
     {
-        if (cluster.Task.Strategy is not Scaffold || cluster.Options.Run.Local.Compression != UpdateCompression.None || !cluster.Options.Run.Download.IsPlain)
+        if (run.Task.Strategy is not Scaffold || run.Options.Local.Compression != UpdateCompression.None || !run.Options.Download.IsPlain)
         {
             return null;
         }
@@ -92,7 +92,7 @@ internal sealed class CentreReplay(SimulatedCluster cluster)
         int length = model.Dimension / 2;
         for (int i = 0; i < length; i++)
         {
-            double mean = _memories.Values.Sum(memory => memory.Find("control", new RoundNumber(int.MaxValue))?[i] ?? 0.0) / cluster.Task.Centres;
+            double mean = _memories.Values.Sum(memory => memory.Find("control", new RoundNumber(int.MaxValue))?[i] ?? 0.0) / run.Task.Centres;
             if (!(Math.Abs(mean - model.Values[length + i]) <= MeanErrorMax))
             {
                 return $"c[{i}] is {model.Values[length + i]:R}; the mean of the centres' own is {mean:R}";

@@ -21,14 +21,14 @@ internal sealed class SumChecker : WorldChecker
     private readonly int _cohort;
     private readonly bool _isMasked;
 
-    public SumChecker(SimulatedCluster cluster, Action<Violation> report)
-        : base(cluster, report)
+    public SumChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report)
     {
-        (_cohort, _versions, _isMasked) = (Run.CohortSize, Run.Versions, Run.Encryption is not null);
-        _server = cluster.Task.Strategy is FedAvg ? null : new ServerReplay(cluster);
-        _centres = Run.TellsLastCounted ? new CentreReplay(cluster) : null;
-        _fullWeight = Run.Encryption?.WeightMax ?? 1L << 28;
-        cluster.Trained += (client, task, model, update) =>
+        (_cohort, _versions, _isMasked) = (Options.CohortSize, Options.Versions, Options.Encryption is not null);
+        _server = run.Task.Strategy is FedAvg ? null : new ServerReplay(run);
+        _centres = Options.TellsLastCounted ? new CentreReplay(run) : null;
+        _fullWeight = Options.Encryption?.WeightMax ?? 1L << 28;
+        run.Trained += (client, task, model, update) =>
         {
             // A centre that was made to send nonsense refuses to mask it.
             if (_isMasked && Array.TrueForAll(update.Values, float.IsFinite))
@@ -36,14 +36,14 @@ internal sealed class SumChecker : WorldChecker
                 _trained.TryAdd((client, task.Round, ModelFile.Digest(model)), update.Values);
             }
         };
-        cluster.Journal.Answered += (_, record, _, outcome) =>
+        run.Journal.Answered += (_, record, _, outcome) =>
         {
-            if (outcome == CommitOutcome.Committed && record.Privacy is not null && cluster.Store.Models.Find(record.NextModel) is { } model)
+            if (outcome == CommitOutcome.Committed && record.Privacy is not null && run.Models.Find(record.NextModel) is { } model)
             {
                 _released.TryAdd(record.NextModel, SeedStore.CopyOf(model));
             }
         };
-        cluster.Folded += (_, order, body) =>
+        run.Folded += (_, order, body) =>
         {
             float[] values = new float[body.Length];
             body.Read(0, values);
@@ -54,8 +54,8 @@ internal sealed class SumChecker : WorldChecker
 
     public override void Finish()
     {
-        ModelVector model = Cluster.Task.InitialModel, before = model;
-        foreach (RoundRecord record in Cluster.Journal.ReadDisk())
+        ModelVector model = Run.Task.InitialModel, before = model;
+        foreach (RoundRecord record in Run.Journal.ReadDisk())
         {
             ModelVector? next = Next(record, model, before);
             if (next is null)
@@ -90,13 +90,13 @@ internal sealed class SumChecker : WorldChecker
             return null;
         }
 
-        if (Run.Rule is not null && record.Accepted.Count == 0)
+        if (Options.Rule is not null && record.Accepted.Count == 0)
         {
             // No rule combines nothing; that the quorum was missed is told elsewhere.
             return null;
         }
 
-        ModelVector next = Run.Rule is { } rule ? Recombine(rule, record, model, before)
+        ModelVector next = Options.Rule is { } rule ? Recombine(rule, record, model, before)
             : _server is not null ? _server.Next(model, record, _versions is null ? null : WholeOf(record), update => _bodies[update.Body])
             : Recompute(model, record);
         if (record.Privacy is not null)
@@ -110,9 +110,9 @@ internal sealed class SumChecker : WorldChecker
             CheckNoise(next, noisy, record);
             next = noisy;
         }
-        else if (!Run.Download.IsPlain)
+        else if (!Options.Download.IsPlain)
         {
-            ModelStep.Round(Run.Download, model, next, Run.Seed, record.Round, out _);
+            ModelStep.Round(Options.Download, model, next, Options.Seed, record.Round, out _);
         }
 
         name = ModelFile.Digest(next);
@@ -121,7 +121,7 @@ internal sealed class SumChecker : WorldChecker
                 $"round {record.Round}: the record's {record.Accepted.Count} updates make {name.Short}; committed was {record.NextModel.Short}")
             && Require(
                 "server-remembers", _server is null || record.ServerVectors == _server.Own,
-                $"round {record.Round}: the server of {Cluster.Task.Strategy.Name} keeps {record.ServerVectors?.Short ?? "nothing"}; one that never died keeps {_server!.Own?.Short ?? "nothing"}")
+                $"round {record.Round}: the server of {Run.Task.Strategy.Name} keeps {record.ServerVectors?.Short ?? "nothing"}; one that never died keeps {_server!.Own?.Short ?? "nothing"}")
             ? next : null;
     }
 
@@ -133,9 +133,9 @@ internal sealed class SumChecker : WorldChecker
             stack.Fold(update.Key, new UpdateVector(_bodies[update.Body]), update.Weight, float.MaxValue);
         }
 
-        stack.Combine(rule, Run.Seed, record.Round, null, model.Values, before.Values);
+        stack.Combine(rule, Options.Seed, record.Round, null, model.Values, before.Values);
         var next = new ModelVector(model.Shape);
-        RoundClose.Run(Cluster.Task.Strategy, stack, model.Values, next.Values, _versions is null ? null : WholeOf(record), shape: model.Shape);
+        RoundClose.Run(Run.Task.Strategy, stack, model.Values, next.Values, _versions is null ? null : WholeOf(record), shape: model.Shape);
         return next;
     }
 

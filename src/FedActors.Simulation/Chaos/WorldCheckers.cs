@@ -1,17 +1,21 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Watches a world from outside and says which invariant it broke. It shares no state with what it checks.</summary>
-internal abstract class WorldChecker(SimulatedCluster cluster, Action<Violation> report)
+/// <summary>Watches a run, or all runs of its cluster, from outside and reports the invariants that it breaks.</summary>
+internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
 {
-    protected SimulatedCluster Cluster => cluster;
+    protected SimulatedRun Run => run;
 
-    protected RunOptions Run => cluster.Options.Run;
+    protected SimulatedCluster Cluster => run.Cluster;
 
-    public static IReadOnlyList<WorldChecker> All(SimulatedCluster cluster, Action<Violation> report) =>
-    [
-        new CommitChecker(cluster, report), new LeaderChecker(cluster, report), new CountingChecker(cluster, report), new SumChecker(cluster, report),
-        new ModelChecker(cluster, report), new BoundsChecker(cluster, report), new ChargeChecker(cluster, report), new LateUpdateChecker(cluster, report),
-    ];
+    protected RunOptions Options => run.Options;
+
+    public static IReadOnlyList<WorldChecker> All(SimulatedCluster cluster, Action<Violation> report) => !cluster.HasConcurrentRuns
+        ? OfRun(cluster.FirstRun, report)
+        :
+        [
+            new IsolationChecker(cluster, report), new SlotChecker(cluster, report), new SharedBudgetChecker(cluster, report),
+            .. cluster.Runs.SelectMany(run => OfRun(run, found => report(found with { Detail = $"run {run.Name}: {found.Detail}" }))),
+        ];
 
     /// <summary>Looks at the world after its end.</summary>
     public virtual void Finish()
@@ -30,6 +34,12 @@ internal abstract class WorldChecker(SimulatedCluster cluster, Action<Violation>
 
         return holds;
     }
+
+    private static WorldChecker[] OfRun(SimulatedRun run, Action<Violation> report) =>
+    [
+        new CommitChecker(run, report), new LeaderChecker(run, report), new CountingChecker(run, report), new SumChecker(run, report),
+        new ModelChecker(run, report), new BoundsChecker(run, report), new ChargeChecker(run, report), new LateUpdateChecker(run, report),
+    ];
 }
 
 internal sealed record Violation(string Invariant, string Detail);
@@ -37,16 +47,16 @@ internal sealed record Violation(string Invariant, string Detail);
 /// <summary>No inbox overflowed, no process failed, update bodies did not pile up, and no process outlives its client.</summary>
 internal sealed class BoundsChecker : WorldChecker
 {
-    public BoundsChecker(SimulatedCluster cluster, Action<Violation> report)
-        : base(cluster, report) => cluster.Observed += (process, _, _) => Require(
-            "bounded-queues", process.UpdateStore.Count <= UpdateStore.BodiesPerClientMax * cluster.Task.Centres,
-            $"{process.UpdateStore.Count} update bodies wait for {cluster.Task.Centres} centres");
+    public BoundsChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report) => run.Observed += (process, _, _) => Require(
+            "bounded-queues", process.UpdateStore.Count <= UpdateStore.BodiesPerClientMax * run.Task.Centres,
+            $"{process.UpdateStore.Count} update bodies wait for {run.Task.Centres} centres");
 
     public override void Finish()
     {
         Require("no-actor-fails", Cluster.Failure is null, $"{Cluster.Failure!.GetType().Name}: {Cluster.Failure.Message}");
         Require("bounded-queues", Cluster.Loop.Overflows == 0, $"{Cluster.Loop.Overflows} inputs found an inbox full");
-        foreach (SiteClient process in Cluster.Living)
+        foreach (SiteClient process in Run.Clients)
         {
             Require("stopped-means-gone", process.Machine.Phase != ClientPhase.Stopped, $"{process.Client} {process.Incarnation} has stopped and is still there");
         }
@@ -56,11 +66,11 @@ internal sealed class BoundsChecker : WorldChecker
 /// <summary>The model of a committed round is in the store for as long as the store promises to keep it.</summary>
 internal sealed class ModelChecker : WorldChecker
 {
-    public ModelChecker(SimulatedCluster cluster, Action<Violation> report)
-        : base(cluster, report) => cluster.Journal.Answered += (_, record, _, outcome) =>
+    public ModelChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report) => run.Journal.Answered += (_, record, _, outcome) =>
         {
             // An older one that is asked about again, late, may have made room for younger ones.
-            if (outcome == CommitOutcome.Committed && record.Round.Value == cluster.Journal.LastRound)
+            if (outcome == CommitOutcome.Committed && record.Round.Value == run.Journal.LastRound)
             {
                 RequireModel(record);
             }
@@ -69,15 +79,15 @@ internal sealed class ModelChecker : WorldChecker
     public override void Finish()
     {
         // A rule that starts from the last change has the initial model kept too, which takes a place.
-        int kept = Cluster.Options.ModelsKept - (Run.Rule is { StartsFromLastChange: true } ? 1 : 0);
-        foreach (RoundRecord record in Cluster.Journal.ReadDisk().TakeLast(kept))
+        int kept = Run.ModelsKept - (Options.Rule is { StartsFromLastChange: true } ? 1 : 0);
+        foreach (RoundRecord record in Run.Journal.ReadDisk().TakeLast(kept))
         {
             RequireModel(record);
         }
     }
 
     private void RequireModel(RoundRecord record) => Require(
-        "committed-model-is-there", Cluster.Store.Models.Find(record.NextModel) is not null,
+        "committed-model-is-there", Run.Models.Find(record.NextModel) is not null,
         $"round {record.Round} is committed; its model {record.NextModel.Short} is not in the store");
 }
 
@@ -85,20 +95,20 @@ internal sealed class ModelChecker : WorldChecker
 /// No model is released without its charge: every committed private round names a ledger entry of its own, later than those of the rounds
 /// before, and says what all entries up to it cost together.
 /// </summary>
-internal sealed class ChargeChecker(SimulatedCluster cluster, Action<Violation> report) : WorldChecker(cluster, report)
+internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) : WorldChecker(run, report)
 {
     private const double Tolerance = 1e-9;
 
     public override void Finish()
     {
-        if (Run.Privacy is not { } privacy)
+        if (Options.Privacy is not { } privacy)
         {
             return;
         }
 
         IReadOnlyList<PrivacyDraw> draws = Cluster.Store.Ledger.Of(privacy.Population);
         long last = 0;
-        foreach (RoundRecord record in Cluster.Journal.ReadDisk())
+        foreach (RoundRecord record in Run.Journal.ReadDisk())
         {
             PrivacyCharge? charge = record.Privacy;
             if (!Require("release-is-charged", charge is not null, $"round {record.Round} is committed and says nothing of its cost")
@@ -110,7 +120,7 @@ internal sealed class ChargeChecker(SimulatedCluster cluster, Action<Violation> 
             }
 
             last = charge.LedgerVersion;
-            double epsilon = new PrivacyLedger(privacy, Run.CohortSize, record.RunId, [.. draws.Take((int)last)]).Standing.Epsilon;
+            double epsilon = new PrivacyLedger(privacy, Options.CohortSize, record.RunId, [.. draws.Take((int)last)]).Standing.Epsilon;
             Require(
                 "charge-is-right", Math.Abs(epsilon - charge.Epsilon) <= Tolerance && charge.Epsilon <= privacy.EpsilonMax,
                 $"round {record.Round} says epsilon {charge.Epsilon}; the {last} entries up to it cost {epsilon}, allowed are {privacy.EpsilonMax}");

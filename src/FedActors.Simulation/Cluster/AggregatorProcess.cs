@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// The aggregator of one epoch: a process of its own within its seed's, so that it can die or stand still with it, and end while the seed lives on.
+/// The aggregator of one run and epoch. It is a process within its seed's: it dies or is paused with the seed, and can end alone.
 /// </summary>
 internal sealed class AggregatorProcess : IClientLinks
 {
@@ -11,25 +11,30 @@ internal sealed class AggregatorProcess : IClientLinks
     private readonly SimulatedCluster _cluster;
     private readonly SimulatedProcess<RunInput> _process;
     private readonly SeededSecrets _secrets;
+    private RunWish? _desiredState;
 
-    public AggregatorProcess(SimulatedCluster cluster, SeedProcess seed, Epoch epoch, int number)
+    public AggregatorProcess(SeedLane lane, Epoch epoch, int number)
     {
-        _cluster = cluster;
-        Seed = seed;
+        SimulatedCluster cluster = _cluster = lane.Run.Cluster;
+        (Lane, Run, Seed) = (lane, lane.Run, lane.Seed);
         Epoch = epoch;
         Number = number;
-        _secrets = new SeededSecrets(cluster.Options.Run.Seed, number, slot: 0);
-        RunOptions run = cluster.Options.DescribesMachines ? cluster.Options.Run with { Demand = cluster.Task.Demand } : cluster.Options.Run;
+        _secrets = new SeededSecrets(Run.Options.Seed, number, slot: 0);
+        RunOptions run = Run.DescribesMachines ? Run.Options with { Demand = Run.Task.Demand } : Run.Options;
         Bridge = run.IsRegion ? new RegionBridge() : null;
-        Machine = new RunMachine(run, cluster.Task.Strategy, CohortSamplers.For(run, _secrets), cluster.Task.Configuration);
-        var executor = new RoundExecutor(Machine, cluster.Options.Run, Ports());
-        _process = new SimulatedProcess<RunInput>(seed.Time, executor.Take, OnFatal) { InboxMax = InboxMax, WorkTime = cluster.Options.WorkTime };
+        Machine = new RunMachine(run, Run.Task.Strategy, CohortSamplers.For(run, _secrets), Run.Task.Configuration);
+        var executor = new RoundExecutor(Machine, Run.Options, Ports());
+        _process = new SimulatedProcess<RunInput>(Seed.Time, executor.Take, OnFatal) { InboxMax = InboxMax, WorkTime = cluster.Options.WorkTime };
         executor.Begin(_process);
         if (cluster.Options.OnDemand)
         {
-            Inbox.Tell(new RunInput.Population(cluster.Task.Centres, cluster.Task.ExamplesOf));
+            Inbox.Tell(new RunInput.Population(Run.Task.Centres, Run.Task.ExamplesOf));
         }
     }
+
+    public SeedLane Lane { get; }
+
+    public SimulatedRun Run { get; }
 
     public SeedProcess Seed { get; }
 
@@ -44,7 +49,7 @@ internal sealed class AggregatorProcess : IClientLinks
 
     public IInbox<RunInput> Inbox => _process;
 
-    public UpdateStore UpdateStore => Seed.Host.UpdateStore;
+    public UpdateStore UpdateStore => Lane.UpdateStore;
 
     public bool HasSteppedDown => SteppedDownAt != long.MaxValue;
 
@@ -62,6 +67,16 @@ internal sealed class AggregatorProcess : IClientLinks
 
     public void Resume() => _process.Resume();
 
+    /// <summary>Passes on what the operator wants. Before the run is open there is no need: opening reads it.</summary>
+    public void Request(RunWish state)
+    {
+        if (_desiredState is { } known && known != state)
+        {
+            _desiredState = state;
+            Inbox.Tell(new RunInput.SetWish(state));
+        }
+    }
+
     /// <summary>Its seed leads no more: it decides nothing from now on, but what it has begun to write may still be under way.</summary>
     public void StepDown(string reason)
     {
@@ -72,13 +87,13 @@ internal sealed class AggregatorProcess : IClientLinks
 
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
     {
-        _cluster.Speaks?.Invoke(this, message);
+        Run.Speaks?.Invoke(this, message);
         _cluster.SendDown(this, client, incarnation, message);
     }
 
     public void SendToAll(ClientMessage message)
     {
-        _cluster.Speaks?.Invoke(this, message);
+        Run.Speaks?.Invoke(this, message);
         _cluster.SendDownToAll(this, message);
     }
 
@@ -90,7 +105,7 @@ internal sealed class AggregatorProcess : IClientLinks
         if (cause is StoreTroubleException || (cause is MalformedInputException && _cluster.Store.Lease.Epoch != Epoch))
         {
             // The seed gives the lease up and tries again later: an aggregator that cannot read its journal leads nothing.
-            Seed.OnAggregatorGone(this, cause.Message);
+            Lane.OnAggregatorGone(this, cause.Message);
         }
         else
         {
@@ -100,10 +115,11 @@ internal sealed class AggregatorProcess : IClientLinks
 
     private AggregatorPorts Ports()
     {
-        var store = new SeedStore(Seed, Number);
+        var store = new SeedStore(Seed, Run, Number);
         return new AggregatorPorts
         {
             Lead = () => Epoch,
+            Wish = () => _desiredState ??= Run.DesiredState,
             Journal = store,
             Models = store,
             ServerVectors = store,
@@ -114,17 +130,17 @@ internal sealed class AggregatorProcess : IClientLinks
             Links = this,
             Above = Bridge,
             Closed = store,
-            Strategy = _cluster.Task.Strategy,
-            InitialModel = () => _cluster.Options.ClosesInPlace ? SeedStore.CopyOf(_cluster.Task.InitialModel) : _cluster.Task.InitialModel,
+            Strategy = Run.Task.Strategy,
+            InitialModel = () => _cluster.Options.ClosesInPlace ? SeedStore.CopyOf(Run.Task.InitialModel) : Run.Task.InitialModel,
             ClosesInPlace = _cluster.Options.ClosesInPlace,
-            Stepped = (before, next, step) => _cluster.Network.Steps.Offer(before, next, step.Plan.Bytes),
-            Evaluator = _cluster.Task.Evaluator,
+            Stepped = (before, next, step) => Run.Steps.Offer(before, next, step.Plan.Bytes),
+            Evaluator = Run.Task.Evaluator,
             Clock = () => Seed.Time.Now,
-            Observe = (now, happened) => _cluster.Observe(this, now, happened),
-            Ended = end => _cluster.OnEnded(this, end),
-            MayPerform = _cluster.MayPerform is { } may ? effect => may(this, effect) : null,
-            MayGoOn = _cluster.MayGoOn is { } goesOn ? effect => goesOn(this, effect) : null,
-            Folded = _cluster.Folded is { } folded ? (order, body) => folded(this, order, body) : null,
+            Observe = (now, happened) => Run.Observed?.Invoke(this, now, happened),
+            Ended = end => Run.OnEnded(this, end),
+            MayPerform = Run.MayPerform is { } may ? effect => may(this, effect) : null,
+            MayGoOn = Run.MayGoOn is { } goesOn ? effect => goesOn(this, effect) : null,
+            Folded = Run.Folded is { } folded ? (order, body) => folded(this, order, body) : null,
         };
     }
 }

@@ -24,7 +24,7 @@ internal sealed class Attendance(SimulatedCluster cluster)
     private void ScheduleMembership(MembershipOptions membership)
     {
         TimeSpan span = membership.JoinsUntil - membership.JoinsFrom;
-        int joiners = cluster.Task.Centres - membership.Initial;
+        int joiners = cluster.Centres - membership.Initial;
         for (int i = 0; i < joiners; i++)
         {
             var client = new ClientId(membership.Initial + i);
@@ -33,7 +33,7 @@ internal sealed class Attendance(SimulatedCluster cluster)
         }
 
         var random = new SeededRandom(cluster.Options.Run.Seed, 0, 0, RandomPurpose.Membership);
-        for (int centre = 0; centre < cluster.Task.Centres; centre++)
+        for (int centre = 0; centre < cluster.Centres; centre++)
         {
             if (random.NextBool(membership.LeaveShare))
             {
@@ -68,7 +68,7 @@ internal sealed class Attendance(SimulatedCluster cluster)
         else if (devices.Availability == AvailabilityKind.DayNight && devices.AwakeShare < 1)
         {
             var random = new SeededRandom(cluster.Options.Run.Seed, 1, 0, RandomPurpose.Membership);
-            for (int centre = 0; centre < cluster.Task.Centres; centre++)
+            for (int centre = 0; centre < cluster.Centres; centre++)
             {
                 BeginDay(new ClientId(centre), random.NextDouble(), devices);
             }

@@ -3,10 +3,8 @@ namespace FedActors.Simulation.Cluster;
 /// <summary>A simulated world: seed, run, machines, network, who comes and goes, and what goes wrong.</summary>
 internal sealed record ClusterOptions
 {
-    /// <summary>The run's options; its seed is the world's seed.</summary>
+    /// <summary>The first run's options; its seed is the world's seed.</summary>
     public required RunOptions Run { get; init; }
-
-    internal bool DescribesMachines => Run.TaskSizing.Enabled || Run.Selection.NeedsTimes;
 
     public ClientOptions Client { get; init; } = new();
 
@@ -37,6 +35,9 @@ internal sealed record ClusterOptions
 
     /// <summary>Real threads for training and evaluation; changes nothing but the wall clock.</summary>
     public int Threads { get; init; } = 1;
+
+    /// <summary>How many tasks of concurrent runs a site trains at once.</summary>
+    public int TrainingSlots { get; init; } = 1;
 
     public int Seeds { get; init; } = 1;
 

@@ -16,6 +16,10 @@ internal static class FaultScript
         {
             StrikeCentre(cluster, fault);
         }
+        else if (fault.Kind.StrikesRun())
+        {
+            StrikeRun(cluster.Runs[fault.Target], fault);
+        }
         else if (fault.Kind is FaultKind.Storm or FaultKind.SessionsCut or FaultKind.JournalDoubt or >= FaultKind.StoreOutage)
         {
             StrikeAll(cluster, fault);
@@ -29,7 +33,7 @@ internal static class FaultScript
     private static void StrikeCentre(SimulatedCluster cluster, Fault fault)
     {
         var client = new ClientId(fault.Target);
-        SiteClient? process = cluster.YoungestOf(client);
+        SiteProcess? process = cluster.YoungestOf(client);
         switch (fault.Kind)
         {
             case FaultKind.CentreCrash:
@@ -50,6 +54,27 @@ internal static class FaultScript
         }
     }
 
+    private static void StrikeRun(SimulatedRun run, Fault fault)
+    {
+        switch (fault.Kind)
+        {
+            case FaultKind.RunStop: run.Request(RunWish.Stop); break;
+            case FaultKind.RunFailure: run.IsTrainerBroken = true; break;
+            case FaultKind.RunPause:
+                run.Pauses++;
+                run.Request(RunWish.Pause);
+                run.Cluster.Loop.After(fault.Duration, () =>
+                {
+                    // After healing, chaos decides when paused runs resume.
+                    if (--run.Pauses == 0 && !run.Cluster.FaultsAreOver)
+                    {
+                        run.Request(RunWish.Run);
+                    }
+                });
+                break;
+        }
+    }
+
     private static void StrikeAll(SimulatedCluster cluster, Fault fault)
     {
         SimulatedStore store = cluster.Store;
@@ -57,9 +82,9 @@ internal static class FaultScript
         switch (fault.Kind)
         {
             case FaultKind.SessionsCut:
-                foreach (SeedComputer seed in cluster.Seeds)
+                foreach (SeedLane lane in cluster.Seeds.SelectMany(seed => seed.Process?.Lanes ?? []))
                 {
-                    seed.Process?.Hub.BreakAll();
+                    lane.Hub.BreakAll();
                 }
 
                 break;
@@ -106,13 +131,13 @@ internal static class FaultScript
     private static void Doubt(SimulatedCluster cluster, TimeSpan duration)
     {
         JournalFaultOptions calm = cluster.Options.Journal;
-        cluster.Journal.Faults = calm with { UnknownShare = 0.7 };
+        cluster.Store.Journals.ForEach(journal => journal.Faults = calm with { UnknownShare = 0.7 });
         cluster.Doubts++;
         cluster.Loop.After(duration, () =>
         {
             if (--cluster.Doubts == 0 && !cluster.FaultsAreOver)
             {
-                cluster.Journal.Faults = calm;
+                cluster.Store.Journals.ForEach(journal => journal.Faults = calm);
             }
         });
     }

@@ -71,7 +71,7 @@ internal sealed record RegionPlace(SimulatedCluster Above, int Number, int First
     /// <summary>The process that led the region has gone, or leads no more.</summary>
     public void Leave(AggregatorProcess aggregator)
     {
-        if (Above.YoungestOf(Client) is { } process && process.Region == aggregator)
+        if (Above.YoungestOf(Client) is { } process && process.ClientOf(Above.FirstRun)?.Region == aggregator)
         {
             process.Crash(silently: false);
         }

@@ -15,6 +15,7 @@ internal sealed class SeedComputer
         _rate = 1 + (clock.DriftMax * ((2 * random.NextDouble()) - 1));
         Time = new DriftingTime(cluster.Loop, clock.OffsetMax * random.NextDouble(), _rate);
         Random = random;
+        UpdateStores = [.. cluster.Runs.Select(_ => new UpdateStore())];
     }
 
     public int Index { get; }
@@ -26,8 +27,8 @@ internal sealed class SeedComputer
     /// <summary>Random bits of this machine: process ids.</summary>
     public SeededRandom Random { get; }
 
-    /// <summary>Update bodies that have arrived here. On disk: a process that is killed leaves them.</summary>
-    public UpdateStore UpdateStore { get; } = new();
+    /// <summary>Update bodies that have arrived here, by run. They are on disk, so they outlive a killed process.</summary>
+    public UpdateStore[] UpdateStores { get; }
 
     /// <summary>The process that runs here, alive or dead; null before the first.</summary>
     public SeedProcess? Process { get; private set; }
@@ -37,7 +38,7 @@ internal sealed class SeedComputer
     /// <summary>Starts a process unless one runs.</summary>
     public void BootIfNone()
     {
-        if (!IsUp && _cluster.End is null)
+        if (!IsUp && !_cluster.HasEnded)
         {
             Process = new SeedProcess(_cluster, this, ++_boots);
             Process.Start();

@@ -17,7 +17,7 @@ internal sealed class SeedDialler
     {
         _cluster = cluster;
         _centre = centre;
-        _random = new SeededRandom(cluster.Options.Run.Seed, (int)centre.Incarnation.Value, centre.Client.Value, RandomPurpose.Jitter);
+        _random = new SeededRandom(centre.Run.Options.Seed, (int)centre.Incarnation.Value, centre.Client.Value, RandomPurpose.Jitter);
         _next = _random.NextInt(cluster.Seeds.Count);
     }
 
@@ -78,9 +78,13 @@ internal sealed class SeedDialler
         {
             After(_cluster.Options.Sessions.DialTimeout, CallLater);
         }
-        else if (host.Process.Aggregator is not null)
+        else if (host.Process.Epoch is not null && _centre.Run.IsClosed)
         {
-            SiteSession session = host.Process.Hub.Open(_centre);
+            After(_cluster.Network.Delay(), () => _centre.Process.Remove(_centre));
+        }
+        else if (host.Process.LaneOf(_centre.Run) is { Aggregator: not null } lane)
+        {
+            SiteSession session = lane.Hub.Open(_centre);
             After(_cluster.Network.Delay(), session.Greet, () => session.CloseAtCentre(silently: false));
             int call = _call;
             session.Welcome = () => Welcome(session, call);

@@ -57,24 +57,31 @@ internal static class SeedFaults
         switch (fault.Kind)
         {
             case FaultKind.AggregatorCrash: cluster.CrashSeed(host, fault.Duration); break;
-            case FaultKind.AggregatorCrashInCommit:
-                cluster.Journal.DiesInNextAppend = () =>
-                {
-                    host.UpdateStore.Clear();
-                    cluster.Store.Crash();
-                    cluster.CrashSeed(host, fault.Duration);
-                };
-                break;
+            case FaultKind.AggregatorCrashInCommit: CrashInNextCommit(cluster, host, fault.Duration); break;
             case FaultKind.AggregatorPause: Pause(cluster, leader, fault.Duration); break;
             case FaultKind.AggregatorCut: CutFromCentres(cluster, host, _ => true, LinkDirection.Both, fault.Duration); break;
             case FaultKind.AggregatorWithoutStore: CutFromStore(cluster, host, both: fault.IsEven, fault.Duration); break;
             case FaultKind.FalseAlarm:
                 foreach (SeedComputer other in cluster.Seeds.Where(other => other != host))
                 {
-                    other.Process?.Post(new LeadershipInput.LeaderGone(cluster.Leader!.Epoch));
+                    other.Process?.Post(new LeadershipInput.LeaderGone(leader.Epoch!.Value));
                 }
 
                 break;
+        }
+    }
+
+    /// <summary>The seed dies in the next commit of whichever run commits first.</summary>
+    private static void CrashInNextCommit(SimulatedCluster cluster, SeedComputer host, TimeSpan duration)
+    {
+        cluster.Store.Journals.ForEach(journal => journal.DiesInNextAppend = Die);
+
+        void Die()
+        {
+            cluster.Store.Journals.ForEach(journal => journal.DiesInNextAppend = null);
+            Array.ForEach(host.UpdateStores, updates => updates.Clear());
+            cluster.Store.Crash();
+            cluster.CrashSeed(host, duration);
         }
     }
 
@@ -99,7 +106,7 @@ internal static class SeedFaults
     {
         var random = new SeededRandom(cluster.Options.Run.Seed, fault.Target, (int)fault.At.TotalMilliseconds, RandomPurpose.Faults);
         bool[] seeds = [.. cluster.Seeds.Select(_ => random.NextBool(0.5))];
-        bool[] centres = [.. Enumerable.Range(0, cluster.Task.Centres).Select(_ => random.NextBool(0.5))];
+        bool[] centres = [.. Enumerable.Range(0, cluster.Centres).Select(_ => random.NextBool(0.5))];
         foreach (SeedComputer seed in cluster.Seeds)
         {
             bool isAway = seeds[seed.Index];
@@ -142,7 +149,7 @@ internal static class SeedFaults
 
     private static void CutFromCentres(SimulatedCluster cluster, SeedComputer seed, Func<int, bool> isCut, LinkDirection direction, TimeSpan duration)
     {
-        int[] centres = [.. Enumerable.Range(0, cluster.Task.Centres).Where(isCut)];
+        int[] centres = [.. Enumerable.Range(0, cluster.Centres).Where(isCut)];
         foreach (int centre in centres)
         {
             cluster.Network.Cut(centre, direction, seed.Index);

@@ -1,16 +1,15 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>One life of a seed: its leadership, the aggregator it hosts while it leads, and its sessions. It dies or stands still as a whole.</summary>
+/// <summary>One incarnation of a seed: its leadership and a lane for each run. It dies or is paused as a whole.</summary>
 internal sealed class SeedProcess
 {
-    /// <summary>Aggregators of earlier epochs have nothing left to do; the last ones may still have something under way.</summary>
-    private const int AggregatorsMax = 3;
+    private static readonly TimeSpan RefreshRetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly SimulatedProcess<LeadershipInput> _process;
     private readonly LeadershipMachine _leadership;
     private readonly LeaseConnection _lease;
     private readonly List<LeadershipEffect> _effects = [];
-    private readonly List<AggregatorProcess> _aggregators = [];
+    private readonly SeedLane[] _lanes;
     private TimeSpan _restartAfter;
 
     public SeedProcess(SimulatedCluster cluster, SeedComputer host, int boot)
@@ -18,7 +17,7 @@ internal sealed class SeedProcess
         Cluster = cluster;
         Host = host;
         Self = new SeedIncarnation(host.Name, new Guid(host.Index, (short)boot, 0, new byte[8]));
-        Hub = new SessionHub(cluster, this);
+        _lanes = [.. cluster.Runs.Select(run => new SeedLane(this, run))];
         _process = new SimulatedProcess<LeadershipInput>(host.Time, Step, cluster.Fail);
         _lease = new LeaseConnection(this);
         _leadership = new LeadershipMachine(Self, cluster.Options.Leadership with { JitterSeed = host.Random.NextUInt64() });
@@ -32,10 +31,10 @@ internal sealed class SeedProcess
 
     public DriftingTime Time => Host.Time;
 
-    public SessionHub Hub { get; }
+    public IReadOnlyList<SeedLane> Lanes => _lanes;
 
-    /// <summary>The aggregator of the epoch this seed leads in; null where it does not lead.</summary>
-    public AggregatorProcess? Aggregator { get; private set; }
+    /// <summary>The epoch in which this seed leads all runs; null if it does not lead.</summary>
+    public Epoch? Epoch { get; private set; }
 
     /// <summary>Whom this seed would send nodes to; null where it knows of nobody else who leads.</summary>
     public SeedComputer? Leader { get; private set; }
@@ -53,6 +52,25 @@ internal sealed class SeedProcess
 
     public bool HearsStore => Cluster.Store.Outages == 0 && !Cluster.Links.IsCut(SeedLinks.Store, Host.Index);
 
+    public SeedLane LaneOf(SimulatedRun run) => _lanes[run.Index];
+
+    /// <summary>A run was started or ended, or its desired state changed. A leader that cannot read the store tries later.</summary>
+    public void Refresh()
+    {
+        if (!IsAlive || Epoch is not { } epoch)
+        {
+            return;
+        }
+
+        if (IsPaused || !ReachesStore || !HearsStore)
+        {
+            Cluster.Loop.After(RefreshRetryDelay, Refresh);
+            return;
+        }
+
+        Array.ForEach(_lanes, lane => lane.Refresh(epoch));
+    }
+
     public void Start() => Post(new LeadershipInput.Start());
 
     /// <summary>Something happened to its leadership; it is taken note of when the process next runs.</summary>
@@ -65,11 +83,9 @@ internal sealed class SeedProcess
             return;
         }
 
-        Epoch? led = Aggregator?.Epoch;
         _process.Kill();
-        _aggregators.ForEach(aggregator => aggregator.Kill());
-        Hub.Close();
-        if (led is { } epoch)
+        Array.ForEach(_lanes, lane => lane.Kill());
+        if (Epoch is { } epoch)
         {
             Cluster.Peers.OnGone(this, epoch);
         }
@@ -86,24 +102,14 @@ internal sealed class SeedProcess
     {
         IsPaused = true;
         _process.Pause();
-        _aggregators.ForEach(aggregator => aggregator.Pause());
+        Array.ForEach(_lanes, lane => lane.Pause());
     }
 
     public void Resume()
     {
         IsPaused = false;
         _process.Resume();
-        _aggregators.ForEach(aggregator => aggregator.Resume());
-    }
-
-    /// <summary>Its aggregator of that epoch has ended by itself.</summary>
-    public void OnAggregatorGone(AggregatorProcess aggregator, string reason)
-    {
-        _aggregators.Remove(aggregator);
-        if (IsAlive)
-        {
-            Post(new LeadershipInput.Resigned(aggregator.Epoch, reason));
-        }
+        Array.ForEach(_lanes, lane => lane.Resume());
     }
 
     private void Step(LeadershipInput input, IExecutorHost<LeadershipInput> host)
@@ -128,8 +134,8 @@ internal sealed class SeedProcess
         switch (effect)
         {
             case LeadershipEffect.Claim claim:
-                var wish = new LeaseClaim(Self, $"https://{Host.Name}", Cluster.Options.Leadership.TimeToLive, claim.Over);
-                _lease.Ask(lease => lease.Claim(wish));
+                var request = new LeaseClaim(Self, $"https://{Host.Name}", Cluster.Options.Leadership.TimeToLive, claim.Over);
+                _lease.Ask(lease => lease.Claim(request));
                 break;
             case LeadershipEffect.Look: _lease.Ask(lease => lease.Look()); break;
             case LeadershipEffect.Release release: _lease.Release(release.Epoch); break;
@@ -149,21 +155,15 @@ internal sealed class SeedProcess
 
     private void Lead(Epoch epoch)
     {
-        Leader = null;
-        Aggregator = Cluster.StartAggregator(this, epoch);
-        _aggregators.Add(Aggregator);
-        if (_aggregators.Count > AggregatorsMax)
-        {
-            _aggregators.RemoveAt(0);
-        }
+        (Leader, Epoch) = (null, epoch);
+        Cluster.OnLeads(this);
+        Array.ForEach(_lanes, lane => lane.Refresh(epoch));
     }
 
     private void StepDown(LeadershipEffect.StepDown down)
     {
-        AggregatorProcess? stale = Aggregator;
-        Aggregator = null;
-        stale?.StepDown(down.Reason);
-        Hub.Close();
+        Epoch = null;
+        Array.ForEach(_lanes, lane => lane.StepDown(down.Reason));
         Cluster.Peers.OnResigned(this, down.Epoch);
     }
 }

@@ -4,11 +4,12 @@ namespace FedActors.Simulation.Cluster;
 /// The store as one aggregator reaches it: calls of the work pool that answer, fail, or fail although they were carried out, then or later.
 /// </summary>
 /// <param name="process">The aggregator's number.</param>
-internal sealed class SeedStore(SeedProcess seed, int process) : IRoundJournal, IModelStore, IPrivacyLedgerStore, IClosedRounds
+internal sealed class SeedStore(SeedProcess seed, SimulatedRun run, int process)
+    : IRoundJournal, IModelStore, IPrivacyLedgerStore, IClosedRounds
 {
     private readonly SimulatedStore _store = seed.Cluster.Store;
     private readonly bool _copies = seed.Cluster.Options.ClosesInPlace;
-    private readonly IRoundJournal _journal = seed.Cluster.Store.Journal.OpenedBy(process, seed.Self);
+    private readonly IRoundJournal _journal = run.Journal.OpenedBy(process, seed.Self);
     private readonly IPrivacyLedgerStore _ledger = seed.Cluster.Store.Ledger.OpenedBy(seed.Self);
 
     public CommitOutcome Append(PrivacyDraw draw) => Write($"ledger entry {draw.Version}", () => _ledger.Append(draw));
@@ -24,11 +25,11 @@ internal sealed class SeedStore(SeedProcess seed, int process) : IRoundJournal, 
             return CommitOutcome.Fenced;
         }
 
-        _store.Closed = closed;
+        run.Closed = closed;
         return CommitOutcome.Committed;
     }, isCarriedOutLate: false);
 
-    public RoundRecord? Find(string runId) => Ask("the closed round", () => _store.Closed);
+    public RoundRecord? Find(string runId) => Ask("the closed round", () => run.Closed);
 
     public bool IsLedIn(string runId, Epoch epoch) => Ask("the lease", () => _journal.IsLedIn(runId, epoch));
 
@@ -40,25 +41,25 @@ internal sealed class SeedStore(SeedProcess seed, int process) : IRoundJournal, 
     {
         // What is on its way is the model of now, whenever it arrives.
         ModelVector sent = _copies ? CopyOf(model) : model;
-        return Write("a model", () => _store.Models.Put(sent), isCarriedOutLate: false);
+        return Write("a model", () => run.Models.Put(sent), isCarriedOutLate: false);
     }
 
     // Which models are kept is known to the aggregator's process; what it asks of the store is to delete others. What nobody waits for any more can
     // only delete too late, or leave a model that no other gives way for; neither does harm.
     public void Keep(Sha256Digest digest) => Ask("a model's mark", () =>
     {
-        _store.Models.Keep(digest);
+        run.Models.Keep(digest);
         return true;
     }, isCarriedOutLate: false);
 
     public void KeepBest(Sha256Digest digest) => Ask("a model's mark", () =>
     {
-        _store.Models.KeepBest(digest);
+        run.Models.KeepBest(digest);
         return true;
     }, isCarriedOutLate: false);
 
     public ModelVector? Find(Sha256Digest digest) => Ask(
-        "a model", () => _store.Models.Find(digest) is { } found ? _copies ? CopyOf(found) : found : null);
+        "a model", () => run.Models.Find(digest) is { } found ? _copies ? CopyOf(found) : found : null);
 
     public static ModelVector CopyOf(ModelVector model) => new(model.Shape, model.Values.ToArray());
 

@@ -1,14 +1,14 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>The sessions of one seed's process, in the order in which they were opened.</summary>
-internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
+/// <summary>The sessions of one run in one seed process, in the order in which they were opened.</summary>
+internal sealed class SessionHub(SeedLane lane)
 {
     private readonly Dictionary<int, List<SiteSession>> _sessions = [];
 
     /// <summary>A centre called and this seed leads.</summary>
     public SiteSession Open(SiteClient centre)
     {
-        var session = new SiteSession(cluster, centre, seed);
+        var session = new SiteSession(lane.Run.Cluster, centre, lane);
         if (!_sessions.TryGetValue(centre.Client.Value, out List<SiteSession>? sessions))
         {
             _sessions[centre.Client.Value] = sessions = [];
@@ -56,9 +56,9 @@ internal sealed class SessionHub(SimulatedCluster cluster, SeedProcess seed)
             _sessions.Remove(lost.Centre.Client.Value);
         }
 
-        if (seed.IsAlive && !sessions.Exists(session => session.Centre.Incarnation == lost.Centre.Incarnation))
+        if (lane.Seed.IsAlive && !sessions.Exists(session => session.Centre.Incarnation == lost.Centre.Incarnation))
         {
-            seed.Aggregator?.Inbox.Tell(new RunInput.SessionLost(lost.Centre.Client, lost.Centre.Incarnation));
+            lane.Aggregator?.Inbox.Tell(new RunInput.SessionLost(lost.Centre.Client, lost.Centre.Incarnation));
         }
     }
 

@@ -1,49 +1,62 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>A whole federation in one process and in virtual time: seeds, centres, network, store, clocks and faults.</summary>
+/// <summary>A whole federation in one process and in virtual time: seeds, sites, runs, network, store, clocks and faults.</summary>
 internal sealed class SimulatedCluster : IDisposable
 {
     private static readonly TimeSpan RegionsEndMax = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<int, List<SiteClient>> _processes = [];
+    private readonly Dictionary<int, List<SiteProcess>> _processes = [];
     private readonly Dictionary<int, long> _incarnations = [];
-    private readonly Dictionary<int, SiteDisk> _disks = [];
     private readonly HashSet<int> _vanished = [];
     private readonly Attendance _attendance;
     private readonly SortedDictionary<FaultKind, long> _faultCounts = [];
-    private int _aggregators;
+    private SeedProcess? _newestLeader;
     private long _endedAt;
 
-    public SimulatedCluster(ClusterTask task, ClusterOptions options)
-        : this(RegionSplit.TaskAbove(task, options), RegionSplit.Above(options), null)
+    /// <param name="task">What the first run trains; that run is led from the beginning.</param>
+    /// <param name="concurrent">The runs that start beside it, in the order of their starts.</param>
+    public SimulatedCluster(ClusterTask task, ClusterOptions options, params IReadOnlyList<RunSetup> concurrent)
+        : this(RegionSplit.TaskAbove(task, options), RegionSplit.Above(options), concurrent, null)
     {
+        Invariant.Require(concurrent.Count == 0 || options is { Regions: 0, OnDemand: false });
         Regions = [.. Enumerable.Range(0, options.Regions).Select(number =>
         {
             var place = new RegionPlace(this, number, RegionSplit.End(task.Centres, number - 1, options.Regions), RegionSplit.End(task.Centres, number, options.Regions));
-            return new SimulatedCluster(RegionSplit.TaskBelow(task), RegionSplit.Below(options, place), place);
+            return new SimulatedCluster(RegionSplit.TaskBelow(task), RegionSplit.Below(options, place), [], place);
         })];
     }
 
-    private SimulatedCluster(ClusterTask task, ClusterOptions options, RegionPlace? place)
+    private SimulatedCluster(ClusterTask task, ClusterOptions options, IReadOnlyList<RunSetup> concurrent, RegionPlace? place)
     {
-        Place = place;
-        // Signatures are drawn anew each time, and a simulation repeats bit for bit.
-        options = options with { Run = options.Run.ForModel(task.InitialModel.Dimension) with { Receipts = ReceiptDemand.Off } };
-        Task = task;
-        Options = options;
+        (Place, Options, Centres, HasConcurrentRuns) = (place, options, task.Centres, concurrent.Count > 0);
         ulong seed = options.Run.Seed;
         Loop = place?.Above.Loop ?? new EventLoop(seed, options.ShuffleTies);
         Network = new SimulatedNetwork(Loop, options.Network, task.Centres, seed, options.Seeds);
         Links = new SeedLinks(options.Seeds);
-        Store = new SimulatedStore(Loop, seed, options.Store, options.Journal, options.ModelsKept * task.BlobsPerRound);
+        Store = new SimulatedStore(Loop, seed, options.Store);
+        RunSetup[] runs = [new(task, options.Run, options.Client, options.ModelsKept), .. concurrent];
+        Runs = [.. runs.Select((setup, index) => new SimulatedRun(this, index, setup))];
+        FirstRun = Runs[0];
         Peers = new PeerWatch(this);
         Seeds = [.. Enumerable.Range(0, options.Seeds).Select(index => new SeedComputer(this, index, options.Clocks))];
         Jobs = place?.Above.Jobs ?? new ParallelJobs(options.Threads);
-        Malicious = options.Attack.Kind == AttackKind.None ? null : new MaliciousCentres(options.Attack, task, seed);
         _attendance = new Attendance(this);
     }
 
-    public ClusterTask Task { get; }
+    public int Centres { get; }
+
+    /// <summary>All runs, in the order of their starts.</summary>
+    public IReadOnlyList<SimulatedRun> Runs { get; }
+
+    /// <summary>The seeds' own run; the only one of a cluster with regions or on-demand sites.</summary>
+    public SimulatedRun FirstRun { get; }
+
+    public IEnumerable<SimulatedRun> RunsUnderWay => Runs.Where(run => run is { IsSubmitted: true, End: null });
+
+    public bool HasConcurrentRuns { get; }
+
+    /// <summary>Whether every run has ended.</summary>
+    public bool HasEnded { get; private set; }
 
     public ClusterOptions Options { get; }
 
@@ -64,51 +77,30 @@ internal sealed class SimulatedCluster : IDisposable
 
     public SimulatedStore Store { get; }
 
-    public SimulatedJournal Journal => Store.Journal;
-
     public IReadOnlyList<SeedComputer> Seeds { get; }
 
     public PeerWatch Peers { get; }
 
     public ParallelJobs Jobs { get; }
 
-    /// <summary>Centres that mean harm; null where there are none.</summary>
-    public MaliciousCentres? Malicious { get; }
+    /// <summary>The seed that last began to lead; null if it is dead or has stepped down.</summary>
+    public SeedProcess? LeadingSeed => _newestLeader is { IsAlive: true, Epoch: not null } ? _newestLeader : null;
 
-    /// <summary>The youngest aggregator, alive or dead.</summary>
-    public AggregatorProcess? Leader { get; private set; }
-
-    /// <summary>The seed that leads as far as the youngest aggregator tells; null where that is dead or has stepped down.</summary>
-    public SeedProcess? LeadingSeed => Leader is { IsAlive: true, HasSteppedDown: false } leader ? leader.Seed : null;
-
-    public Action<AggregatorProcess, Instant, RunEvent>? Observed { get; set; }
+    /// <summary>Called when a training at any site enters a phase.</summary>
+    public Action<SiteTraining>? TrainingChanged { get; set; }
 
     public Action<SeedProcess, LeadershipEvent>? SeedObserved { get; set; }
 
     public Action<Fault>? FaultStruck { get; set; }
 
-    public Action<AggregatorProcess, ClientMessage>? Speaks { get; set; }
-
     /// <summary>Told each question of an aggregator that the store has carried out, before the answer is on its way.</summary>
     public Action<SeedProcess, string>? StoreAnswers { get; set; }
-
-    /// <summary>Asked before each effect of an aggregator whether it lives; it may be killed there.</summary>
-    public Func<AggregatorProcess, RoundEffect, bool>? MayPerform { get; set; }
-
-    /// <summary>Asked after each effect of an aggregator whether it lives; it may be killed there.</summary>
-    public Func<AggregatorProcess, RoundEffect, bool>? MayGoOn { get; set; }
-
-    public Action<AggregatorProcess, FoldOrder, IUpdateSource>? Folded { get; set; }
-
-    public Action<ClientId, TrainingTask, ModelVector, LocalUpdate.Ready>? Trained { get; set; }
-
-    public RunEnd? End { get; private set; }
 
     /// <summary>The first failure of a process: a bug.</summary>
     public Exception? Failure { get; private set; }
 
     /// <summary>The processes of centres that exist now.</summary>
-    public IEnumerable<SiteClient> Living => _processes.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value);
+    public IEnumerable<SiteProcess> Living => _processes.OrderBy(pair => pair.Key).SelectMany(pair => pair.Value);
 
     /// <summary>Starts the seeds, the centres and the clocks of everything that is to happen.</summary>
     public void Start()
@@ -121,7 +113,7 @@ internal sealed class SimulatedCluster : IDisposable
         if (Options.Store.Latency == TimeSpan.Zero)
         {
             // Whoever leads from the beginning does so before anything else happens.
-            Loop.Run(0, () => Leader is not null);
+            Loop.Run(0, () => _newestLeader is not null);
         }
 
         foreach (SimulatedCluster region in Regions)
@@ -132,10 +124,15 @@ internal sealed class SimulatedCluster : IDisposable
         if (!Options.OnDemand && Regions.Count == 0)
         {
             _attendance.Begin();
-            for (int centre = 0; centre < Task.Centres; centre++)
+            for (int centre = 0; centre < Centres; centre++)
             {
                 Greet(new ClientId(centre));
             }
+        }
+
+        foreach (SimulatedRun run in Runs.Skip(1))
+        {
+            Loop.After(run.StartsAt, run.Submit);
         }
 
         foreach (Fault fault in Options.Faults)
@@ -164,9 +161,10 @@ internal sealed class SimulatedCluster : IDisposable
             return;
         }
 
-        SiteClient process = Create(client);
-        process.Connect(LeadingSeed?.Hub.Open(process));
-        Leader?.Inbox.Tell(new RunInput.FromClient(client, process.Incarnation, new AggregatorMessage.Hello(Task.ExamplesOf(client), null)));
+        SiteClient first = Create(client).Add(FirstRun);
+        first.Connect(LeadingSeed?.LaneOf(FirstRun).Hub.Open(first));
+        var hello = new AggregatorMessage.Hello(FirstRun.Task.ExamplesOf(client), null);
+        FirstRun.Leader?.Inbox.Tell(new RunInput.FromClient(client, first.Incarnation, hello));
     }
 
     /// <summary>Whether the world has been healed: no fault strikes any more.</summary>
@@ -194,7 +192,7 @@ internal sealed class SimulatedCluster : IDisposable
         Network.MendAll();
         Links.MendAll();
         Store.Heal();
-        for (int centre = 0; centre < Task.Centres; centre++)
+        for (int centre = 0; centre < Centres; centre++)
         {
             BootIfNone(new ClientId(centre));
         }
@@ -205,18 +203,18 @@ internal sealed class SimulatedCluster : IDisposable
         }
     }
 
-    /// <summary>Runs until the run has ended, a process has failed, nothing is pending, or the limit is reached.</summary>
+    /// <summary>Runs until all runs have ended, a process has failed, nothing is pending, or the limit is reached.</summary>
     public void Run(TimeSpan limit, Func<bool>? until = null) =>
-        Loop.Run(limit.Ticks / TimeSpan.TicksPerMicrosecond, () => (End is not null && HaveRegionsEnded) || Failure is not null || (until?.Invoke() ?? false));
+        Loop.Run(limit.Ticks / TimeSpan.TicksPerMicrosecond, () => (HasEnded && HaveRegionsEnded) || Failure is not null || (until?.Invoke() ?? false));
 
     /// <summary>Regions end a little later than the run, with its last model; one that is away is not waited for.</summary>
-    private bool HaveRegionsEnded => Regions.All(region => region.End is not null || region.LeadingSeed is null) || Loop.Microseconds - _endedAt > RegionsEndMax.TotalMicroseconds;
+    private bool HaveRegionsEnded => Regions.All(region => region.HasEnded || region.LeadingSeed is null) || Loop.Microseconds - _endedAt > RegionsEndMax.TotalMicroseconds;
 
     /// <summary>Who was asked and counted, centre by centre, as the regions' journals have it.</summary>
     public ParticipationBook ParticipationInRegions()
     {
         var book = new ParticipationBook();
-        foreach (RoundRecord record in Regions.SelectMany(region => region.Journal.ReadDisk()))
+        foreach (RoundRecord record in Regions.SelectMany(region => region.FirstRun.Journal.ReadDisk()))
         {
             book.Enter(record);
         }
@@ -224,12 +222,16 @@ internal sealed class SimulatedCluster : IDisposable
         return book;
     }
 
-    public AggregatorProcess StartAggregator(SeedProcess seed, Epoch epoch)
+    public void OnLeads(SeedProcess seed) => _newestLeader = seed;
+
+    /// <summary>The store's list of runs or a desired state has changed: every seed that believes it leads reads them.</summary>
+    public void NotifySeeds() => Loop.After(TimeSpan.Zero, () =>
     {
-        Leader = new AggregatorProcess(this, seed, epoch, ++_aggregators);
-        Place?.Lead();
-        return Leader;
-    }
+        foreach (SeedComputer seed in Seeds)
+        {
+            seed.Process?.Refresh();
+        }
+    });
 
     public SeedComputer HostOf(SeedIncarnation seed) => Seeds.First(host => host.Name == seed.Name);
 
@@ -249,28 +251,36 @@ internal sealed class SimulatedCluster : IDisposable
     }
 
     /// <summary>Starts a process of that centre, which then looks for the leader.</summary>
-    public void Boot(ClientId client) => Create(client).Connect(null);
+    public void Boot(ClientId client)
+    {
+        SiteProcess process = Create(client);
+        foreach (SimulatedRun run in Runs)
+        {
+            process.Join(run);
+        }
+    }
 
-    private SiteClient Create(ClientId client)
+    private SiteProcess Create(ClientId client)
     {
         long incarnation = _incarnations.GetValueOrDefault(client.Value) + 1;
         _incarnations[client.Value] = incarnation;
-        if (!_processes.TryGetValue(client.Value, out List<SiteClient>? processes))
+        if (!_processes.TryGetValue(client.Value, out List<SiteProcess>? processes))
         {
             _processes[client.Value] = processes = [];
         }
 
-        var process = new SiteClient(this, client, new Incarnation(incarnation), (int)incarnation);
+        var process = new SiteProcess(this, client, new Incarnation(incarnation), (int)incarnation);
         processes.Add(process);
         return process;
     }
 
-    public SiteDisk DiskOf(ClientId client) =>
-        _disks.TryGetValue(client.Value, out SiteDisk? disk) ? disk : _disks[client.Value] = new SiteDisk();
-
     /// <summary>Starts a process of a centre that exists only for this task, as the one incarnation it ever has.</summary>
-    private void BootFor(ClientId client, ClientMessage.TrainTask task) =>
-        _processes[client.Value] = [new SiteClient(this, client, new Incarnation(1), (task.Key.Round.Value * 31) + task.Key.Attempt)];
+    private void BootFor(ClientId client, ClientMessage.TrainTask task)
+    {
+        var process = new SiteProcess(this, client, new Incarnation(1), (task.Key.Round.Value * 31) + task.Key.Attempt);
+        _processes[client.Value] = [process];
+        process.Add(FirstRun);
+    }
 
     /// <summary>Starts a process of that centre after a while, unless one lives by then.</summary>
     public void BootLater(ClientId client, TimeSpan delay) => Loop.After(delay, () => BootIfNone(client));
@@ -297,14 +307,14 @@ internal sealed class SimulatedCluster : IDisposable
         Loop.After(duration, () => _vanished.Remove(client.Value));
     }
 
-    public SiteClient? YoungestOf(ClientId client) =>
-        _processes.TryGetValue(client.Value, out List<SiteClient>? processes) && processes.Count > 0 ? processes[^1] : null;
+    public SiteProcess? YoungestOf(ClientId client) =>
+        _processes.TryGetValue(client.Value, out List<SiteProcess>? processes) && processes.Count > 0 ? processes[^1] : null;
 
-    private SiteClient? Find(ClientId client, Incarnation incarnation)
+    private SiteProcess? Find(ClientId client, Incarnation incarnation)
     {
-        if (_processes.TryGetValue(client.Value, out List<SiteClient>? processes))
+        if (_processes.TryGetValue(client.Value, out List<SiteProcess>? processes))
         {
-            foreach (SiteClient process in processes)
+            foreach (SiteProcess process in processes)
             {
                 if (process.Incarnation == incarnation)
                 {
@@ -316,9 +326,9 @@ internal sealed class SimulatedCluster : IDisposable
         return null;
     }
 
-    public void OnGone(SiteClient process)
+    public void OnGone(SiteProcess process)
     {
-        if (_processes.TryGetValue(process.Client.Value, out List<SiteClient>? processes))
+        if (_processes.TryGetValue(process.Client.Value, out List<SiteProcess>? processes))
         {
             processes.Remove(process);
             if (processes.Count == 0)
@@ -330,7 +340,7 @@ internal sealed class SimulatedCluster : IDisposable
 
     /// <summary>Whether bulk data can move between a centre that exists only for its task and the leader.</summary>
     public bool IsReachable(ClientId client, LinkDirection direction) =>
-        Leader is { IsAlive: true } && !Network.IsCut(client.Value, direction);
+        FirstRun.Leader is { IsAlive: true } && !Network.IsCut(client.Value, direction);
 
     public void SendUp(SiteClient from, AggregatorMessage message)
     {
@@ -352,7 +362,7 @@ internal sealed class SimulatedCluster : IDisposable
         }
         else
         {
-            from.Seed.Hub.Send(client, incarnation, message);
+            from.Lane.Hub.Send(client, incarnation, message);
         }
     }
 
@@ -360,33 +370,30 @@ internal sealed class SimulatedCluster : IDisposable
     {
         if (!Options.OnDemand)
         {
-            from.Seed.Hub.SendToAll(message);
+            from.Lane.Hub.SendToAll(message);
             return;
         }
 
-        foreach (SiteClient process in Living)
+        foreach (SiteProcess process in Living)
         {
             SendDown(from, process.Client, process.Incarnation, message);
         }
     }
 
-    public void Observe(AggregatorProcess from, Instant now, RunEvent happened) => Observed?.Invoke(from, now, happened);
-
-    public void OnEnded(AggregatorProcess process, RunEnd end)
+    public void OnRunEnded(SimulatedRun run, RunEnd end)
     {
-        if (end.Reason == RunEndReason.SteppedDown)
+        (HasEnded, _endedAt) = (Runs.All(each => each.End is not null), Loop.Microseconds);
+        if (HasConcurrentRuns)
         {
-            process.Seed.OnAggregatorGone(process, end.Detail);
+            NotifySeeds();
         }
-        else
+
+        IReadOnlyList<RoundRecord> records = Regions.Count == 0 ? [] : run.Journal.ReadDisk();
+        foreach (SimulatedCluster region in Regions)
         {
-            (End, _endedAt) = (end, Loop.Microseconds);
-            IReadOnlyList<RoundRecord> records = Regions.Count == 0 ? [] : Store.Journal.ReadDisk();
-            foreach (SimulatedCluster region in Regions)
-            {
-                RoundRecord? counted = records.LastOrDefault(record => record.Accepted.Any(update => update.Client == region.Place!.Client));
-                region.LeadingSeed?.Aggregator?.Bridge!.End(new RoundNumber(end.CommittedRounds), end.Model, Store.Models.Find(end.Model)!, counted?.Round ?? RoundNumber.Initial, end.Detail);
-            }
+            RoundRecord? counted = records.LastOrDefault(record => record.Accepted.Any(update => update.Client == region.Place!.Client));
+            region.LeadingSeed?.LaneOf(region.FirstRun).Aggregator?.Bridge!.End(
+                new RoundNumber(end.CommittedRounds), end.Model, run.Models.Find(end.Model)!, counted?.Round ?? RoundNumber.Initial, end.Detail);
         }
     }
 
@@ -416,7 +423,7 @@ internal sealed class SimulatedCluster : IDisposable
     {
         public override void Occur()
         {
-            if (cluster.Leader is { IsAlive: true } leader)
+            if (cluster.FirstRun.Leader is { IsAlive: true } leader)
             {
                 leader.Inbox.Tell(input);
             }
@@ -433,7 +440,7 @@ internal sealed class SimulatedCluster : IDisposable
                 cluster.BootFor(client, task);
             }
 
-            cluster.Find(client, incarnation)?.Receive(message);
+            cluster.Find(client, incarnation)?.ClientOf(cluster.FirstRun)?.Receive(message);
         }
     }
 }

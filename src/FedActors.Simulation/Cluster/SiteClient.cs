@@ -1,40 +1,33 @@
 namespace FedActors.Simulation.Cluster;
 
-/// <summary>One life of a centre's node: its executor, its machine's speed, and its training in virtual time.</summary>
+/// <summary>The client of one run in one site process: the product's machine and executor, with their ports in virtual time.</summary>
 internal sealed class SiteClient : IClientPort, ITrainingService
 {
-    /// <summary>A node that stopped itself is started again by its operator, if no other of its site runs by then.</summary>
-    private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(5);
-
     private readonly SimulatedCluster _cluster;
     private readonly ClientMachine _machine;
     private readonly SimulatedProcess<ClientInput> _process;
-    private readonly Device _device;
     private readonly SeededRandom _random;
     private readonly SiteTransfers _transfers;
     private readonly SeedDialler? _dialler;
-    private Training? _training;
-    private bool _leaving;
+    private SiteTraining? _training;
 
-    /// <param name="life">Tells the random numbers of this life from those of the centre's other lives.</param>
-    public SiteClient(SimulatedCluster cluster, ClientId client, Incarnation incarnation, int life)
+    public SiteClient(SiteProcess process, SimulatedRun run)
     {
-        _cluster = cluster;
-        Client = client;
-        Incarnation = incarnation;
-        Region = cluster.Regions.Count == 0 ? null : cluster.Regions[client.Value].Leader;
-        _device = Device.Draw(cluster.Options.Devices, cluster.Options.Run.Seed, client.Value);
-        _transfers = new SiteTransfers(cluster, this, _device);
-        _random = new SeededRandom(cluster.Options.Run.Seed, life, client.Value, RandomPurpose.Schedule);
-        _machine = new ClientMachine(client, cluster.Task.ExamplesOf(client), cluster.Options.Client, Claims(cluster))
+        SimulatedCluster cluster = _cluster = run.Cluster;
+        ClientId client = Client = process.Client;
+        (Process, Run, Incarnation) = (process, run, process.Incarnation);
+        Region = cluster.Regions.Count == 0 ? null : cluster.Regions[client.Value].FirstRun.Leader;
+        _transfers = new SiteTransfers(cluster, this, process.Device);
+        _random = new SeededRandom(run.Options.Seed, process.Stream, client.Value, RandomPurpose.Schedule);
+        _machine = new ClientMachine(client, run.Task.ExamplesOf(client), run.Client, Claims(run))
         {
             IsRegion = Region is not null,
-            Secrets = new SeededSecrets(cluster.Options.Run.Seed, life, client.Value, RandomPurpose.Keys) { Agreements = cluster.Agreements },
+            Secrets = new SeededSecrets(run.Options.Seed, process.Stream, client.Value, RandomPurpose.Keys) { Agreements = cluster.Agreements },
             Trust = cluster.Sites.Of(client),
-            Memory = cluster.Options.OnDemand ? null : cluster.DiskOf(client).Seen,
+            Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
         };
         // What a region had finished, its centres still have.
-        IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null ? null : cluster.DiskOf(client);
+        IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
         if (!cluster.Options.OnDemand)
         {
@@ -44,6 +37,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
         Region?.Bridge!.Connect(Region.Inbox, _process);
     }
+
+    public SiteProcess Process { get; }
+
+    public SimulatedRun Run { get; }
 
     public ClientId Client { get; }
 
@@ -56,16 +53,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public ClientMachine Machine => _machine;
 
+    public IInbox<ClientInput> Inbox => _process;
+
     /// <summary>Its connection to the seed it took for the leader; null while there is none, and for centres that exist only for a task.</summary>
     public SiteSession? Session => _dialler?.Session;
 
-    /// <summary>Whether the next update is to be full of NaN.</summary>
-    public bool PoisonNext { get; set; }
-
-    /// <summary>Whether the next update is to claim a thousand times its examples.</summary>
-    public bool ForgeNext { get; set; }
-
-    private bool Remembers => _cluster.Task.Strategy.NeedsMemory(_cluster.Options.Run.Local) || _cluster.Options.Run.SitesKeepState;
+    public bool KeepsState => Run.Task.Strategy.NeedsMemory(Run.Options.Local) || Run.Options.SitesKeepState;
 
     /// <summary>Looks for the leader, or has found it from the beginning.</summary>
     public void Connect(SiteSession? session)
@@ -104,8 +97,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
-    /// <summary>The process dies without a word; its machine closes its connections, unless that is gone too.</summary>
-    public void Crash(bool silently = true)
+    /// <param name="silently">Whether the seed is left to find out by its keep-alive.</param>
+    public void Kill(bool silently)
     {
         if (IsAlive)
         {
@@ -113,15 +106,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             _training?.Cancel();
             _process.Kill();
             _dialler?.End(silently);
-            _cluster.OnGone(this);
         }
     }
 
-    public void Leave()
-    {
-        _leaving = true;
-        _process.Tell(new ClientInput.Leave());
-    }
+    public void Leave() => _process.Tell(new ClientInput.Leave());
 
     public void Send(AggregatorMessage message) => _cluster.SendUp(this, message);
 
@@ -134,8 +122,8 @@ internal sealed class SiteClient : IClientPort, ITrainingService
     public void Start(TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo)
     {
         _training?.Cancel();
-        _training = new Training(this, key, task, model, replyTo);
-        _training.Begin(_device.DurationOf(task.Local, _cluster.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random));
+        _training = new SiteTraining(this, key, task, model, DrawDuration(task.Local), replyTo);
+        _training.Enqueue();
     }
 
     public void Finish(TaskKey key)
@@ -148,9 +136,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
 
     public void Settle(ClientId client, RoundNumber round)
     {
-        if (Remembers)
+        if (KeepsState)
         {
-            _cluster.DiskOf(client).Memory.Settle(round);
+            Run.DiskOf(client).Memory.Settle(round);
         }
     }
 
@@ -162,6 +150,9 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         }
     }
 
+    private TimeSpan DrawDuration(LocalTraining local) =>
+        Process.Device.DurationOf(local, Run.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random);
+
     /// <summary>The centre may vanish at any point from here to a little after its expected end.</summary>
     private void MayVanish(ClientMessage.TrainTask task)
     {
@@ -171,40 +162,16 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             return;
         }
 
-        TimeSpan expected = _device.DurationOf(task.Local, _cluster.Task.ExpectedExamplesOf(Client), _cluster.Options.Devices, _random)
-            + _device.DownloadOf(_cluster.Task.ModelBytes) + _device.UploadOf((long)(_cluster.Task.ModelBytes * task.Local.Compression.BitsPerValue / 32));
+        TimeSpan expected = DrawDuration(task.Local) + Process.Device.DownloadOf(Run.Task.ModelBytes)
+            + Process.Device.UploadOf((long)(Run.Task.ModelBytes * task.Local.Compression.BitsPerValue / 32));
         _cluster.Loop.After(expected * (1.2 * _random.NextDouble()), () =>
         {
             if (IsAlive)
             {
-                Crash();
+                Process.Crash();
                 _cluster.StayAway(Client, vanish.ReturnsAfter);
             }
         });
-    }
-
-    private LocalUpdate Tamper(LocalUpdate result)
-    {
-        if (result is not LocalUpdate.Ready ready)
-        {
-            return result;
-        }
-
-        if (PoisonNext)
-        {
-            PoisonNext = false;
-            float[] values = [.. ready.Values];
-            values[^1] = float.NaN;
-            return new LocalUpdate.Ready(values, ready.Note with { Body = Sha256Digest.Of(values) });
-        }
-
-        if (ForgeNext)
-        {
-            ForgeNext = false;
-            return ready with { Note = ready.Note with { Examples = ready.Note.Examples * 1000 } };
-        }
-
-        return result;
     }
 
     private void Observe(ClientEffect effect)
@@ -214,113 +181,15 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             IsAlive = false;
             _training?.Cancel();
             _dialler?.End(silently: false);
-            _cluster.OnGone(this);
-            if (!_leaving)
-            {
-                _cluster.BootLater(Client, OperatorDelay);
-            }
+            Process.OnStopped(this);
         }
         else if (effect is ClientEffect.TaskEnded && _cluster.Options.OnDemand && IsAlive)
         {
-            Crash();
+            Process.Crash();
         }
     }
 
-    /// <summary>One training: the real job runs on real threads from now on; its result is taken when virtual time says it is done.</summary>
-    private sealed class Training(SiteClient centre, TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) : LoopEvent
-    {
-        private Func<CancellationToken, LocalUpdate>? _work;
-        private TrainingTask? _asked;
-        private ParallelJobs.Job<LocalUpdate>? _job;
-        private StagedMemory? _staged;
-        private TimeSpan _duration;
-        private long _beganAt;
-        private bool _isOver;
-
-        public TaskKey Key => key;
-
-        public void Begin(TimeSpan duration)
-        {
-            (_duration, _beganAt) = (duration, centre._cluster.Loop.Microseconds);
-            Work(task);
-            centre._cluster.Loop.After(duration, this);
-        }
-
-        /// <summary>In the place of all steps those are trained that would be done by now, and one in any case.</summary>
-        public void Finish()
-        {
-            if (_isOver)
-            {
-                return;
-            }
-
-            int steps = task.Local.StepsOn(centre._cluster.Task.ExpectedExamplesOf(centre.Client));
-            double now = centre._cluster.Loop.Microseconds - _beganAt, perStep = _duration.TotalMicroseconds / steps;
-            int done = (int)Math.Clamp(now / perStep, 1, steps);
-            _job?.Cancel();
-            Work(task with { Local = task.Local with { StepsMax = done } });
-            centre._cluster.Loop.After(TimeSpan.FromMicroseconds(Math.Max(0, (done * perStep) - now)), this);
-        }
-
-        public void Cancel()
-        {
-            _isOver = true;
-            _job?.Cancel();
-        }
-
-        public override void Occur()
-        {
-            if (_isOver || !centre.IsAlive)
-            {
-                return;
-            }
-
-            _isOver = true;
-            LocalUpdate result = centre.Tamper(_job is not null ? _job.Wait() : (_work ?? WorkOf(_asked!))(CancellationToken.None));
-            _staged?.Write();
-            if (result is LocalUpdate.Ready trained)
-            {
-                centre._cluster.Trained?.Invoke(centre.Client, task, model, trained);
-            }
-
-            replyTo.Tell(result switch
-            {
-                LocalUpdate.Ready ready => new ClientInput.Trained(key, ready),
-                LocalUpdate.None none => new ClientInput.TrainingFailed(key, none.Reason),
-                _ => throw new Core.InvariantBrokenException($"Training gave {result.GetType().Name}."),
-            });
-        }
-
-        private void Work(TrainingTask asked)
-        {
-            _asked = asked;
-            if (!centre._cluster.Task.IsSynthetic)
-            {
-                _job = centre._cluster.Jobs.Start(WorkOf(asked));
-            }
-            else if (centre._cluster.Malicious is not null)
-            {
-                // Made now, because it knows the round that is open now; any other is made when it is done.
-                _work = WorkOf(asked);
-            }
-        }
-
-        private Func<CancellationToken, LocalUpdate> WorkOf(TrainingTask asked)
-        {
-            ClusterTask cluster = centre._cluster.Task;
-            var local = new LocalCentre(cluster.TrainerOf(centre.Client)) { Strategies = cluster.Strategies };
-            if (centre.Remembers)
-            {
-                _staged = new StagedMemory(centre._cluster.DiskOf(centre.Client).Memory);
-                local = local with { Memory = _staged };
-            }
-
-            return centre._cluster.Malicious?.WorkOf(local, asked, model, centre._cluster.Leader?.Machine.Round?.Plan)
-                ?? (cancellation => LocalRound.Run(local, asked, model, cancellation));
-        }
-    }
-
-    private static Capabilities? Claims(SimulatedCluster cluster) => cluster.Options.DescribesMachines
-        ? new Capabilities(1, cluster.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind]) { MasksMetrics = true }
+    private static Capabilities? Claims(SimulatedRun run) => run.DescribesMachines
+        ? new Capabilities(1, run.Task.Demand.MemoryBytesMin, [ClusterTask.TrainerKind]) { MasksMetrics = true }
         : null;
 }

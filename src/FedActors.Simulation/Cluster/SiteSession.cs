@@ -1,16 +1,16 @@
 namespace FedActors.Simulation.Cluster;
 
 /// <summary>
-/// One connection between a centre's process and a seed's. Either side may have closed it without the other knowing: a cut link says nothing,
-/// and only the keep-alive finds out.
+/// The connection of one run between a site's process and a seed's. Either side may have closed it without the other knowing:
+/// a cut link reports nothing, and only the keep-alive finds out.
 /// </summary>
-internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedProcess seed)
+internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, SeedLane lane)
 {
     private long _blockedSince = -1;
 
     public SiteClient Centre => centre;
 
-    public SeedProcess Seed => seed;
+    public SeedLane Lane => lane;
 
     public bool IsOpenAtSeed { get; private set; } = true;
 
@@ -19,11 +19,12 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
     /// <summary>Tells the centre's process that it has a session; null once it knows.</summary>
     public Action? Welcome { private get; set; }
 
-    private int Host => seed.Host.Index;
+    private int Host => lane.Seed.Host.Index;
 
     /// <summary>Whether bulk data can move between the two.</summary>
     public bool IsReachable(LinkDirection direction) =>
-        IsOpenAtCentre && IsOpenAtSeed && seed is { IsAlive: true, IsPaused: false } && !cluster.Network.IsCut(centre.Client.Value, direction, Host);
+        IsOpenAtCentre && IsOpenAtSeed && lane.Seed is { IsAlive: true, IsPaused: false }
+        && !cluster.Network.IsCut(centre.Client.Value, direction, Host);
 
     /// <summary>The welcome is the first thing that the centre hears over a session, whatever the network's delays.</summary>
     public void Greet()
@@ -39,7 +40,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         if (IsOpenAtCentre)
         {
             var input = new RunInput.FromClient(centre.Client, centre.Incarnation, message);
-            cluster.Network.Send(centre.Client.Value, LinkDirection.Up, new ArrivalUp(seed, input), Host);
+            cluster.Network.Send(centre.Client.Value, LinkDirection.Up, new ArrivalUp(lane, input), Host);
         }
     }
 
@@ -74,7 +75,7 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
     private void KeepAlive()
     {
         bool isWayOpen = !cluster.Network.IsCut(centre.Client.Value, LinkDirection.Both, Host);
-        if (isWayOpen && !seed.IsPaused)
+        if (isWayOpen && !lane.Seed.IsPaused)
         {
             _blockedSince = -1;
             if (!IsOpenAtSeed)
@@ -108,17 +109,17 @@ internal sealed class SiteSession(SimulatedCluster cluster, SiteClient centre, S
         if (IsOpenAtSeed)
         {
             IsOpenAtSeed = false;
-            seed.Hub.OnLost(this);
+            lane.Hub.OnLost(this);
         }
     }
 
-    private sealed class ArrivalUp(SeedProcess seed, RunInput input) : LoopEvent
+    private sealed class ArrivalUp(SeedLane lane, RunInput input) : LoopEvent
     {
         public override void Occur()
         {
-            if (seed.IsAlive)
+            if (lane.Seed.IsAlive)
             {
-                seed.Aggregator?.Inbox.Tell(input);
+                lane.Aggregator?.Inbox.Tell(input);
             }
         }
     }

@@ -9,7 +9,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
 
     public void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo)
     {
-        long bytes = cluster.Network.Steps.BytesOf(centre.Client, centre.Incarnation, model, cluster.Task.ModelBytes);
+        long bytes = centre.Run.Steps.BytesOf(centre.Client, centre.Incarnation, model, centre.Run.Task.ModelBytes);
         Begin(new Download(this, key, bytes, model, replyTo), device.DownloadOf(bytes));
     }
 
@@ -36,10 +36,10 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     {
         if (cluster.Options.OnDemand)
         {
-            return cluster.IsReachable(centre.Client, LinkDirection.Both) ? cluster.Leader!.UpdateStore : null;
+            return cluster.IsReachable(centre.Client, LinkDirection.Both) ? centre.Run.Leader!.UpdateStore : null;
         }
 
-        return centre.Session is { } session && session.IsReachable(LinkDirection.Both) ? session.Seed.Host.UpdateStore : null;
+        return centre.Session is { } session && session.IsReachable(LinkDirection.Both) ? session.Lane.UpdateStore : null;
     }
 
     /// <summary>Takes its time, fails if the way is cut at its end, and then is noticed only after a time-out.</summary>
@@ -66,7 +66,9 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
             if (all.Centre.IsAlive && all._present == this)
             {
                 all._present = null;
-                all.Cluster.Network.CountBulk(direction, _way is null ? 0 : bytes);
+                long moved = _way is null ? 0 : bytes;
+                all.Centre.Run.UploadedBytes += direction == LinkDirection.Up ? moved : 0;
+                all.Centre.Run.DownloadedBytes += direction == LinkDirection.Down ? moved : 0;
                 replyTo.Tell(End(_way is not null && all.FindWay() == _way ? _way : null));
             }
         }
@@ -78,7 +80,7 @@ internal sealed class SiteTransfers(SimulatedCluster cluster, SiteClient centre,
     private sealed class Download(SiteTransfers all, TaskKey key, long bytes, Sha256Digest model, IInbox<ClientInput> replyTo)
         : Transfer(all, key, LinkDirection.Down, bytes, replyTo)
     {
-        protected override ClientInput End(UpdateStore? way) => way is not null && All.Cluster.Store.Models.Find(model) is { } found
+        protected override ClientInput End(UpdateStore? way) => way is not null && All.Centre.Run.Models.Find(model) is { } found
             ? new ClientInput.Fetched(Key, model, found, Speed)
             : new ClientInput.FetchFailed(Key, $"model {model.Short} could not be had", IsGone: way is not null);
     }

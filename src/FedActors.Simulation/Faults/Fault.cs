@@ -1,6 +1,6 @@
 namespace FedActors.Simulation.Faults;
 
-/// <param name="Target">Which centre or seed it strikes; with other kinds it only tells one such fault from another.</param>
+/// <param name="Target">Which centre, seed or run it strikes; with other kinds it only tells one such fault from another.</param>
 /// <param name="Duration">How long it lasts, or how far a clock jumps.</param>
 internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan Duration)
 {
@@ -14,7 +14,10 @@ internal sealed record Fault(TimeSpan At, FaultKind Kind, int Target, TimeSpan D
     internal bool IsEven => (long)Duration.TotalMilliseconds % 2 == 0;
 
     public override string ToString() =>
-        $"{At.TotalSeconds,8:0.000} s  {Kind}{(Kind.StrikesCentre() ? $" of centre {Target}" : Kind.StrikesSeed() ? $" of seed {Target}" : "")} for {Duration.TotalSeconds:0.###} s";
+        $"{At.TotalSeconds,8:0.000} s  {Kind}{Whom}{(Kind.IsFinal() ? "" : $" for {Duration.TotalSeconds:0.###} s")}";
+
+    private string Whom =>
+        Kind.StrikesCentre() ? $" of centre {Target}" : Kind.StrikesSeed() ? $" of seed {Target}" : Kind.StrikesRun() ? $" of run {Target}" : "";
 }
 
 /// <summary>What can go wrong in a simulated world; the setting <c>faults.script</c> says what each kind does.</summary>
@@ -54,6 +57,9 @@ public enum FaultKind
     StoreRestart,
     StoreFull,
     StoreClockJump,
+    RunPause,
+    RunStop,
+    RunFailure,
 }
 
 internal static class FaultKinds
@@ -61,4 +67,9 @@ internal static class FaultKinds
     public static bool StrikesCentre(this FaultKind kind) => kind <= FaultKind.CentreForgery;
 
     public static bool StrikesSeed(this FaultKind kind) => kind is >= FaultKind.SeedCrash and <= FaultKind.SeedClockDrift;
+
+    public static bool StrikesRun(this FaultKind kind) => kind >= FaultKind.RunPause;
+
+    /// <summary>Whether it has no duration, because it ends its run.</summary>
+    public static bool IsFinal(this FaultKind kind) => kind is FaultKind.RunStop or FaultKind.RunFailure;
 }

@@ -35,20 +35,6 @@ internal sealed class SimulatedNetwork
     /// <summary>Messages that were allowed to overtake others.</summary>
     public long Reordered { get; private set; }
 
-    /// <summary>Bytes of updates that went up, as compressed as they travelled.</summary>
-    public long UploadedBytes { get; private set; }
-
-    public long DownloadedBytes { get; private set; }
-
-    public ModelSteps Steps { get; } = new();
-
-    /// <summary>A model or an update has gone its way.</summary>
-    public void CountBulk(LinkDirection direction, long bytes)
-    {
-        UploadedBytes += direction == LinkDirection.Up ? bytes : 0;
-        DownloadedBytes += direction == LinkDirection.Down ? bytes : 0;
-    }
-
     /// <summary>Changes the network's quality from now on.</summary>
     public void Become(NetworkOptions options) => _options = options;
 

@@ -76,10 +76,10 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackPictures> pictu
         };
         using var cluster = new SimulatedCluster(task, new ClusterOptions { Run = run.Validated(), Threads = Environment.ProcessorCount });
         RoundRecord? last = null;
-        cluster.Observed = (_, _, happened) => last = happened is RunEvent.RoundCommitted committed ? committed.Record : last;
+        cluster.FirstRun.Observed = (_, _, happened) => last = happened is RunEvent.RoundCommitted committed ? committed.Record : last;
         cluster.Start();
         cluster.Run(TimeSpan.FromDays(1));
-        Core.Invariant.Require(cluster.End?.Reason == RunEndReason.RoundsDone && last is not null);
-        return (cluster.Store.Models.Find(last.NextModel)!, last.Privacy?.Epsilon);
+        Core.Invariant.Require(cluster.FirstRun.End?.Reason == RunEndReason.RoundsDone && last is not null);
+        return (cluster.FirstRun.Models.Find(last.NextModel)!, last.Privacy?.Epsilon);
     }
 }

@@ -20,8 +20,8 @@ internal static class ScenarioRun
         MemoryModelStore? models = null;
         ContributionMeter? meter = wantsContributions ? ContributionMeter.For(scenario.Options, scenario.Federated, digest => models!.Find(digest)) : null;
         using var cluster = new SimulatedCluster(meter is null ? scenario.Task : scenario.Task with { Evaluator = meter }, scenario.Cluster);
-        models = cluster.Store.Models;
-        cluster.Folded = meter is null ? null : (_, order, update) => meter.Take(order, update);
+        models = cluster.FirstRun.Models;
+        cluster.FirstRun.Folded = meter is null ? null : (_, order, update) => meter.Take(order, update);
         log.SetOrigin(new Instant(0));
         if (scenario.Cluster.OnDemand)
         {
@@ -29,7 +29,7 @@ internal static class ScenarioRun
         }
 
         long progressAt = 0;
-        cluster.Observed = (process, now, happened) =>
+        cluster.FirstRun.Observed = (process, now, happened) =>
         {
             progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed ? now.Microseconds : progressAt;
             meter?.Observe(happened);
@@ -40,10 +40,10 @@ internal static class ScenarioRun
         cluster.Run(
             TimeSpan.MaxValue,
             () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall.Ticks / TimeSpan.TicksPerMicrosecond);
-        RunEnd end = cluster.End ?? EndEarly(cluster, scenario, stop.IsCancellationRequested, progressAt);
+        RunEnd end = cluster.FirstRun.End ?? EndEarly(cluster, scenario, stop.IsCancellationRequested, progressAt);
         RunSummary summary = log.Summarise(scenario.Name, scenario.Run, end, cluster.Loop.Events, scenario.Threads);
         ModelVector? model = stop.IsCancellationRequested ? null : models.Find(log.Best?.Model ?? end.Model);
-        summary = FinalMetrics.AddTo(log, summary, scenario.Federated, surveysCentres ? model : null) with { UploadedBytes = cluster.Network.UploadedBytes, DownloadedBytes = cluster.Network.DownloadedBytes };
+        summary = FinalMetrics.AddTo(log, summary, scenario.Federated, surveysCentres ? model : null) with { UploadedBytes = cluster.FirstRun.UploadedBytes, DownloadedBytes = cluster.FirstRun.DownloadedBytes };
 
         // Where there is no global model, nothing else says how good the run was.
         summary = !surveysCentres && scenario.Federated.Strategy.HasGlobalModel ? summary : summary.With(CentreSurvey.Take(
@@ -55,7 +55,7 @@ internal static class ScenarioRun
         {
             lock (cluster)
             {
-                return cluster.WorldOf(client).DiskOf(client).Memory;
+                return cluster.WorldOf(client).FirstRun.DiskOf(client).Memory;
             }
         }
     }
@@ -67,11 +67,11 @@ internal static class ScenarioRun
             throw new Core.InvariantBrokenException($"The simulated run failed: {failure.Message}");
         }
 
-        IReadOnlyList<RoundRecord> committed = cluster.Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> committed = cluster.FirstRun.Journal.ReadDisk();
         Sha256Digest model = committed.Count == 0 ? ModelFile.Digest(scenario.Task.InitialModel) : committed[^1].NextModel;
         return stopped
             ? new RunEnd(RunEndReason.Stopped, committed.Count, model, $"stopped on request after {committed.Count} committed rounds")
-            : new RunEnd(RunEndReason.Failed, committed.Count, model, $"stuck: no round was committed since second {progressAt / 1e6:0.#} of the run; {cluster.Leader?.Machine.Roster.Count ?? 0} members, {Math.Max(scenario.Run.MembersMin, scenario.Run.UploadsMin)} needed to start a round");
+            : new RunEnd(RunEndReason.Failed, committed.Count, model, $"stuck: no round was committed since second {progressAt / 1e6:0.#} of the run; {cluster.FirstRun.Leader?.Machine.Roster.Count ?? 0} members, {Math.Max(scenario.Run.MembersMin, scenario.Run.UploadsMin)} needed to start a round");
     }
 }
 

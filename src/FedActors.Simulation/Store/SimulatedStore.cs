@@ -1,7 +1,7 @@
 namespace FedActors.Simulation.Store;
 
 /// <summary>
-/// The virtual store: lease, journal and models, and the ways in which it can be away, slow, full, or answer into the void.
+/// The virtual store: lease, ledger and the runs' journals, and the ways in which it is unreachable, slow or full.
 /// </summary>
 internal sealed class SimulatedStore
 {
@@ -10,7 +10,7 @@ internal sealed class SimulatedStore
     private readonly SimulatedStoreOptions _options;
     private long _answersAt;
 
-    public SimulatedStore(EventLoop loop, ulong seed, SimulatedStoreOptions options, JournalFaultOptions journal, int modelsKept)
+    public SimulatedStore(EventLoop loop, ulong seed, SimulatedStoreOptions options)
     {
         _loop = loop;
         _options = options;
@@ -18,22 +18,16 @@ internal sealed class SimulatedStore
         Clock = new DriftingTime(loop, TimeSpan.Zero, options.ClockRate);
         Lease = new SimulatedLease(() => Clock.Microseconds);
         Ledger = new SimulatedLedger(Lease);
-        Journal = new SimulatedJournal(seed, journal, Lease, Ledger);
-        Models = new MemoryModelStore(modelsKept);
     }
 
     public DriftingTime Clock { get; }
 
     public SimulatedLease Lease { get; }
 
-    public SimulatedJournal Journal { get; }
+    /// <summary>One for each run.</summary>
+    public List<SimulatedJournal> Journals { get; } = [];
 
     public SimulatedLedger Ledger { get; }
-
-    public MemoryModelStore Models { get; }
-
-    /// <summary>What a region has handed up last.</summary>
-    public RoundRecord? Closed { get; set; }
 
     /// <summary>How many faults keep every seed from reaching it.</summary>
     public int Outages { get; set; }
@@ -53,6 +47,12 @@ internal sealed class SimulatedStore
 
     /// <summary>How long a seed waits for an answer.</summary>
     public TimeSpan Timeout => _options.Timeout;
+
+    public SimulatedJournal AddJournal(ulong seed, JournalFaultOptions faults)
+    {
+        Journals.Add(new SimulatedJournal(seed, faults, Lease, Ledger));
+        return Journals[^1];
+    }
 
     public void StallUntil(long microseconds) => _answersAt = Math.Max(_answersAt, microseconds);
 
@@ -87,12 +87,15 @@ internal sealed class SimulatedStore
     {
         (Outages, Fulls, IsLate, _answersAt) = (0, 0, false, 0);
         Clock.Rate = 1;
-        Journal.Faults = Journal.Faults with { UnknownShare = 0 };
-        Journal.DiesInNextAppend = null;
+        foreach (SimulatedJournal journal in Journals)
+        {
+            journal.Faults = journal.Faults with { UnknownShare = 0 };
+            journal.DiesInNextAppend = null;
+        }
     }
 
     /// <summary>The machine under the store restarts: what it had not acknowledged may be lost.</summary>
-    public void Crash() => Journal.Crash();
+    public void Crash() => Journals.ForEach(journal => journal.Crash());
 }
 
 /// <summary>The virtual store that all seeds share.</summary>

@@ -16,9 +16,9 @@ public sealed class MaliciousCentresTests
     public void Copycats_send_what_an_honest_centre_of_their_round_sends()
     {
         (SimulatedCluster cluster, _) = Played.Watched("byzantine", options => options, [.. Small, "faults.attack.kind=copycat"]);
-        ClientId[] attackers = [.. Enumerable.Range(0, 15).Select(centre => new ClientId(centre)).Where(cluster.Malicious!.Has)];
+        ClientId[] attackers = [.. Enumerable.Range(0, 15).Select(centre => new ClientId(centre)).Where(cluster.FirstRun.Malicious!.Has)];
         Assert.Equal(3, attackers.Length);
-        Assert.All(cluster.Journal.ReadDisk(), record =>
+        Assert.All(cluster.FirstRun.Journal.ReadDisk(), record =>
         {
             Sha256Digest[] copies = [.. record.Accepted.Where(update => attackers.Contains(update.Client)).Select(update => update.Body)];
             Assert.Single(copies.Distinct());
@@ -50,12 +50,12 @@ public sealed class MaliciousCentresTests
             Run = TestWorld.Run(5, 5, 1) with { Local = new() { ClipNorm = 0.001 } },
             Attack = new AttackOptions { Kind = AttackKind.SignFlip },
         });
-        cluster.Folded = (_, _, body) => longest = Math.Max(longest, Math.Sqrt(Core.Vectors.Reductions.NormSquared(body)));
+        cluster.FirstRun.Folded = (_, _, body) => longest = Math.Max(longest, Math.Sqrt(Core.Vectors.Reductions.NormSquared(body)));
         cluster.Start();
         cluster.Run(TimeSpan.FromMinutes(1));
         Assert.InRange(longest, 0.0099, 0.0101);
     }
 
     private static RoundRecord First(string kind, params string[] settings) =>
-        Played.Watched("byzantine", options => options, [.. Small, $"faults.attack.kind={kind}", .. settings]).Cluster.Journal.ReadDisk()[0];
+        Played.Watched("byzantine", options => options, [.. Small, $"faults.attack.kind={kind}", .. settings]).Cluster.FirstRun.Journal.ReadDisk()[0];
 }

@@ -121,7 +121,7 @@ public sealed class AttendanceTests
         {
             Vanish = new VanishOptions { Probability = 0.3, ReturnsAfter = TimeSpan.FromSeconds(5) },
         });
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         int asked = events.OfType<RunEvent.RoundStarted>().Sum(started => started.Plan.Slots.Count);
         int lost = events.OfType<RunEvent.SlotEnded>().Count(ended => ended.Outcome is SlotOutcome.DroppedOut or SlotOutcome.Straggler);
 
@@ -139,7 +139,7 @@ public sealed class AttendanceTests
             Client = new() { HeartbeatInterval = TimeSpan.Zero },
             Vanish = new VanishOptions { Probability = 0.2, ReturnsAfter = TimeSpan.FromSeconds(4) },
         });
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         RunEvent.SlotEnded[] ended = [.. events.OfType<RunEvent.SlotEnded>()];
         var everLost = ended.Where(end => end.Outcome == SlotOutcome.Straggler).Select(end => end.Client).ToHashSet();
         ClientId[] countedLate = [.. ended.Where(end => end.Key.Round.Value > 50 && end.Outcome == SlotOutcome.Counted).Select(end => end.Client)];

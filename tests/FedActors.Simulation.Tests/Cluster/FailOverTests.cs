@@ -38,10 +38,10 @@ public sealed class FailOverTests
         });
         var world = new World(cluster, [], []);
         cluster.SeedObserved += (_, happened) => world.Seeds.Add((cluster.Loop.Microseconds / 1e6, happened));
-        cluster.Observed += (_, _, happened) => world.Runs.Add((cluster.Loop.Microseconds / 1e6, happened));
+        cluster.FirstRun.Observed += (_, _, happened) => world.Runs.Add((cluster.Loop.Microseconds / 1e6, happened));
         Assert.Empty(TestWorld.Violations(cluster));
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End?.Reason);
-        Assert.Equal(Enumerable.Range(1, Rounds), cluster.Journal.ReadDisk().Select(record => record.Round.Value));
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End?.Reason);
+        Assert.Equal(Enumerable.Range(1, Rounds), cluster.FirstRun.Journal.ReadDisk().Select(record => record.Round.Value));
         return world;
     }
 
@@ -49,7 +49,7 @@ public sealed class FailOverTests
     private static World Struck(FaultKind kind, double lasts, int target = 0)
     {
         World world = Play([new Fault(TimeSpan.FromSeconds(Strikes), kind, target, TimeSpan.FromSeconds(lasts))]);
-        Assert.Equal(Undisturbed.Value.Cluster.End!.Model, world.Cluster.End!.Model);
+        Assert.Equal(Undisturbed.Value.Cluster.FirstRun.End!.Model, world.Cluster.FirstRun.End!.Model);
         return world;
     }
 
@@ -71,7 +71,7 @@ public sealed class FailOverTests
     [Fact]
     public void A_leader_that_is_stopped_hands_over_within_a_third_of_a_second()
     {
-        int leader = Undisturbed.Value.Cluster.Leader!.Seed.Host.Index;
+        int leader = Undisturbed.Value.Cluster.FirstRun.Leader!.Seed.Host.Index;
         World world = Struck(FaultKind.SeedStop, 20, leader);
         Assert.InRange(world.NextLeaderAfter, 0, 0.3);
         Assert.Equal(2, world.Leaders);
@@ -80,7 +80,7 @@ public sealed class FailOverTests
     [Fact]
     public void A_standby_that_dies_costs_nothing()
     {
-        int standby = (Undisturbed.Value.Cluster.Leader!.Seed.Host.Index + 1) % 3;
+        int standby = (Undisturbed.Value.Cluster.FirstRun.Leader!.Seed.Host.Index + 1) % 3;
         Assert.Equal(1, Struck(FaultKind.SeedCrash, 5, standby).Leaders);
     }
 
@@ -147,7 +147,7 @@ public sealed class FailOverTests
         Fault[] churn = [.. Enumerable.Range(0, 30).Select(second => new Fault(
             TimeSpan.FromSeconds(Strikes + second), second % 2 == 0 ? FaultKind.SeedCrash : FaultKind.SeedStop, second % 7, TimeSpan.FromSeconds(5)))];
         World world = Play(churn, seeds: 7);
-        Assert.Equal(Undisturbed.Value.Cluster.End!.Model, world.Cluster.End!.Model);
+        Assert.Equal(Undisturbed.Value.Cluster.FirstRun.End!.Model, world.Cluster.FirstRun.End!.Model);
         Assert.True(world.Leaders > 5, $"Only {world.Leaders} seeds have led: too few went while they did.");
         long[] epochs = [.. world.Seeds.Select(entry => entry.Event).OfType<LeadershipEvent.Led>().Select(led => led.Epoch.Value)];
         Assert.Equal(epochs.Distinct().Order(), epochs);

@@ -61,13 +61,13 @@ public sealed class NthEffectTests
         for (int n = 1; n < EffectsMax; n++)
         {
             SimulatedCluster cluster = Play(promise, seeds, moment, n, out died);
-            Assert.True(cluster.End?.Reason == RunEndReason.RoundsDone, $"death {n}: the run ended with {cluster.End?.Detail ?? "nothing"}");
-            IReadOnlyList<RoundRecord> disk = cluster.Journal.ReadDisk();
+            Assert.True(cluster.FirstRun.End?.Reason == RunEndReason.RoundsDone, $"death {n}: the run ended with {cluster.FirstRun.End?.Detail ?? "nothing"}");
+            IReadOnlyList<RoundRecord> disk = cluster.FirstRun.Journal.ReadDisk();
             Assert.Equal((n, "1 2 3"), (n, string.Join(' ', disk.Select(record => record.Round.Value))));
             if (promise != Promise.Noise)
             {
                 // Noise is never drawn twice alike.
-                Assert.Equal((n, undisturbed.End!.Model), (n, cluster.End!.Model));
+                Assert.Equal((n, undisturbed.FirstRun.End!.Model), (n, cluster.FirstRun.End!.Model));
             }
 
             if (!died)
@@ -77,7 +77,7 @@ public sealed class NthEffectTests
             }
 
             // A death after the last commit is found by the next leader, which ends the run; only the end itself needs none.
-            Assert.True(cluster.Leader!.Number >= 2 || cluster.Leader.Machine.End is not null, $"death {n}: nobody took over");
+            Assert.True(cluster.FirstRun.Leader!.Number >= 2 || cluster.FirstRun.Leader.Machine.End is not null, $"death {n}: nobody took over");
         }
 
         Assert.Fail($"the run still had effects after {EffectsMax}");
@@ -108,9 +108,9 @@ public sealed class NthEffectTests
             Leadership = new LeadershipOptions(),
         });
         int left = n;
-        cluster.MayPerform = (process, _) => Lives(process, Moment.BeforeEffect);
-        cluster.MayGoOn = (process, _) => Lives(process, Moment.AfterEffect);
-        cluster.StoreAnswers = (seed, _) => Lives(seed.Aggregator, Moment.AnswerLost);
+        cluster.FirstRun.MayPerform = (process, _) => Lives(process, Moment.BeforeEffect);
+        cluster.FirstRun.MayGoOn = (process, _) => Lives(process, Moment.AfterEffect);
+        cluster.StoreAnswers = (seed, _) => Lives(seed.Lanes[0].Aggregator, Moment.AnswerLost);
         List<Violation> found = TestWorld.Violations(cluster);
         Assert.True(found.Count == 0, $"death {n}: {string.Join("; ", found)}");
         died = left <= 0;

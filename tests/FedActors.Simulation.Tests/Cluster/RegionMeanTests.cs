@@ -30,7 +30,7 @@ public sealed class RegionMeanTests
         cluster.Run(TimeSpan.FromHours(1));
 
         Assert.Null(cluster.Failure);
-        Assert.Equal((RunEndReason.RoundsDone, Rounds), (cluster.End?.Reason, cluster.End?.CommittedRounds));
-        Assert.All(cluster.Journal.ReadDisk(), record => Assert.All(record.Accepted, update => Assert.Null(update.Centres)));
+        Assert.Equal((RunEndReason.RoundsDone, Rounds), (cluster.FirstRun.End?.Reason, cluster.FirstRun.End?.CommittedRounds));
+        Assert.All(cluster.FirstRun.Journal.ReadDisk(), record => Assert.All(record.Accepted, update => Assert.Null(update.Centres)));
     }
 }

@@ -20,7 +20,7 @@ public sealed class RegionWorldTests
 
         Assert.Equal((RunEndReason.RoundsDone, 4), (split.Reason, split.CommittedRounds));
         Assert.Equal(flat.Model, split.Model);
-        Assert.All(cluster.Journal.ReadDisk(), record => Assert.Equal(Centres, record.Accepted.Sum(update => update.Centres)));
+        Assert.All(cluster.FirstRun.Journal.ReadDisk(), record => Assert.Equal(Centres, record.Accepted.Sum(update => update.Centres)));
     }
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class RegionWorldTests
         (RunEnd split, SimulatedCluster cluster) = Play(Regions, faults: [TestWorld.At(at, FaultKind.AggregatorCrash, duration: 2) with { Region = 1 }]);
 
         Assert.Equal(flat.Model, split.Model);
-        Assert.Equal(2, cluster.Regions[1].Leader!.Number);
+        Assert.Equal(2, cluster.Regions[1].FirstRun.Leader!.Number);
     }
 
     /// <summary>The quorum is everybody, so that each round must have each centre once, whatever happens to regions, centres and run meanwhile.</summary>
@@ -60,7 +60,7 @@ public sealed class RegionWorldTests
             })];
             (RunEnd split, SimulatedCluster cluster) = Play(Regions, seeds: 2, faults: faults);
             Assert.True(split.Reason == RunEndReason.RoundsDone && split.Model == flat.Model, $"world {world}: {split}");
-            takenOver += cluster.Regions.Sum(region => region.Leader!.Number - 1);
+            takenOver += cluster.Regions.Sum(region => region.FirstRun.Leader!.Number - 1);
         }
 
         Assert.True(takenOver > 100);
@@ -70,7 +70,7 @@ public sealed class RegionWorldTests
     public void Region_that_is_away_costs_its_part_and_goes_on_with_the_present_model()
     {
         (RunEnd end, SimulatedCluster cluster) = Play(Regions, rounds: 12, quorum: 8, faults: [TestWorld.At(4, FaultKind.AggregatorCrash, duration: 14) with { Region = 1 }]);
-        IReadOnlyList<RoundRecord> above = cluster.Journal.ReadDisk(), below = cluster.Regions[1].Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> above = cluster.FirstRun.Journal.ReadDisk(), below = cluster.Regions[1].FirstRun.Journal.ReadDisk();
         int[] centres = [.. above.Select(record => record.Accepted.Sum(update => update.Centres!.Value))];
 
         Assert.Equal(RunEndReason.RoundsDone, end.Reason);
@@ -97,12 +97,12 @@ public sealed class RegionWorldTests
         [
             TestWorld.At(muted, FaultKind.CentreMute) with { Region = 2 }, TestWorld.At(muted + 2, FaultKind.AggregatorCrash, duration: 2) with { Region = 1 },
         ]);
-        SimulatedJournal region = cluster.Regions[1].Journal;
-        RoundRecord above = cluster.Journal.ReadDisk()[round - 1], below = region.ReadDisk()[round - 1];
+        SimulatedJournal region = cluster.Regions[1].FirstRun.Journal;
+        RoundRecord above = cluster.FirstRun.Journal.ReadDisk()[round - 1], below = region.ReadDisk()[round - 1];
 
         Assert.Equal(new Incarnation(1), above.Accepted.Single(update => update.Client.Value == 1).Incarnation);
         Assert.Equal((new Epoch(2), 4, above.Model, above.NextModel), (below.Epoch, below.Accepted.Count, below.Model, below.NextModel));
-        Assert.Equal(RoundsWith(cluster.Journal, update => update.Client.Value == 1), RoundsWith(region, _ => true));
+        Assert.Equal(RoundsWith(cluster.FirstRun.Journal, update => update.Client.Value == 1), RoundsWith(region, _ => true));
     }
 
     /// <summary>Region 1's sum is in, and the run above waits for that of region 2, when its aggregator dies; the next one does without region 1.</summary>
@@ -114,7 +114,7 @@ public sealed class RegionWorldTests
             TestWorld.At(5, FaultKind.CentreCut, duration: 6) with { Region = 1 }) with { Regions = Regions };
         using var cluster = new SimulatedCluster(TestWorld.Task(Centres), options);
         var counted = new HashSet<RoundNumber>();
-        cluster.Observed = (_, _, happened) =>
+        cluster.FirstRun.Observed = (_, _, happened) =>
         {
             if (happened is RunEvent.SlotEnded { Client.Value: 1, Outcome: SlotOutcome.Counted } ended)
             {
@@ -123,11 +123,11 @@ public sealed class RegionWorldTests
         };
         cluster.Start();
         cluster.Run(TimeSpan.FromHours(1));
-        RoundNumber[] above = RoundsWith(cluster.Journal, update => update.Client.Value == 1);
+        RoundNumber[] above = RoundsWith(cluster.FirstRun.Journal, update => update.Client.Value == 1);
 
         Assert.Null(cluster.Failure);
         Assert.Equal([new RoundNumber(2)], counted.Except(above));
-        Assert.Equal(above, RoundsWith(cluster.Regions[1].Journal, _ => true));
+        Assert.Equal(above, RoundsWith(cluster.Regions[1].FirstRun.Journal, _ => true));
     }
 
     /// <summary>Its seeds are well and greet, so that only its own word tells the run above that there will be no sum.</summary>
@@ -136,7 +136,7 @@ public sealed class RegionWorldTests
     {
         Fault[] gone = [.. Enumerable.Range(4, 3).Select(centre => TestWorld.At(3.5, FaultKind.CentreCrash, centre, duration: 25))];
         (RunEnd end, SimulatedCluster cluster) = Play(Regions, rounds: 25, quorum: 8, faults: gone);
-        IReadOnlyList<RoundRecord> above = cluster.Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> above = cluster.FirstRun.Journal.ReadDisk();
 
         Assert.Equal(RunEndReason.RoundsDone, end.Reason);
         Assert.Contains(above, record => record.Accepted.Count == 2);
@@ -156,7 +156,7 @@ public sealed class RegionWorldTests
         cluster.Start();
         cluster.Run(TimeSpan.FromHours(1));
         Assert.Null(cluster.Failure);
-        Assert.NotNull(cluster.End);
-        return (cluster.End, cluster);
+        Assert.NotNull(cluster.FirstRun.End);
+        return (cluster.FirstRun.End, cluster);
     }
 }

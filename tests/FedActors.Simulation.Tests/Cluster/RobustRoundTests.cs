@@ -53,8 +53,8 @@ public sealed class RobustRoundTests
         ClusterOptions options = TestWorld.Options(Centres, Centres, Rounds, faults);
         using var cluster = new SimulatedCluster(TestWorld.Task(Centres), options with { Run = options.Run with { Rule = rule }, Seeds = 2, Leadership = new LeadershipOptions(), ClosesInPlace = isInPlace });
         Assert.Empty(TestWorld.Violations(cluster));
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End?.Reason);
-        Assert.All(cluster.Journal.ReadDisk(), record => Assert.Equal(rule is null ? "fedavg" : $"fedavg, {rule.Name}", record.Strategy));
-        return $"{cluster.End!.Model}";
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End?.Reason);
+        Assert.All(cluster.FirstRun.Journal.ReadDisk(), record => Assert.Equal(rule is null ? "fedavg" : $"fedavg, {rule.Name}", record.Strategy));
+        return $"{cluster.FirstRun.End!.Model}";
     }
 }

@@ -14,11 +14,11 @@ public sealed class SeenRunTests
     {
         (SimulatedCluster cluster, _) = TestWorld.Play(5, TestWorld.Options(
             5, 3, 30, TestWorld.At(3, FaultKind.AggregatorCrash), TestWorld.At(9, FaultKind.AggregatorCrash), TestWorld.At(14, FaultKind.CentreCrash, centre: 2)));
-        IReadOnlyList<RoundRecord> records = cluster.Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> records = cluster.FirstRun.Journal.ReadDisk();
         Assert.Equal(30, records.Count);
         for (int centre = 0; centre < 5; centre++)
         {
-            SeenRun seen = cluster.DiskOf(new ClientId(centre)).Seen.Find("test")!;
+            SeenRun seen = cluster.FirstRun.DiskOf(new ClientId(centre)).Seen.Find("test")!;
             Assert.Null(seen.Flaw);
             Assert.InRange(seen.Committed.Value, 20, 30);
             Assert.Equal(records[seen.Committed.Value - 1].Hash, seen.Record);

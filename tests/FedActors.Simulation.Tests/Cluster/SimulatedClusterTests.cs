@@ -19,9 +19,9 @@ public sealed class SimulatedClusterTests
     public void Without_faults_everybody_counts_in_every_round()
     {
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(3, TestWorld.Options(3, 3, 5));
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         Assert.All(TestWorld.Committed(events), record => Assert.Equal(3, record.Accepted.Count));
-        Assert.Equal(5, cluster.Journal.Disk.Count);
+        Assert.Equal(5, cluster.FirstRun.Journal.Disk.Count);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class SimulatedClusterTests
         Assert.Equal((1, 2L), (back.Client.Value, back.Incarnation.Value));
         RoundRecord last = TestWorld.Committed(events)[^1];
         Assert.Contains(last.Accepted, update => update.Client.Value == 1 && update.Incarnation.Value == 2);
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
     }
 
     [Fact]
@@ -56,7 +56,7 @@ public sealed class SimulatedClusterTests
     {
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(
             3, TestWorld.Options(3, 2, 10, TestWorld.At(1.5, FaultKind.CentreTwin, centre: 2)));
-        CentreProcess only = Assert.Single(cluster.Living, process => process.Client.Value == 2);
+        SiteProcess only = Assert.Single(cluster.Living, process => process.Client.Value == 2);
         Assert.Equal(2, only.Incarnation.Value);
         Assert.All(TestWorld.Committed(events), record =>
             Assert.Equal(record.Accepted.Count, record.Accepted.Select(update => update.Client).Distinct().Count()));
@@ -68,10 +68,10 @@ public sealed class SimulatedClusterTests
         using var cluster = new SimulatedCluster(TestWorld.Task(3), TestWorld.Options(3, 3, 20));
         cluster.Start();
         cluster.Run(TimeSpan.FromSeconds(1));
-        CentreProcess centre = cluster.YoungestOf(new ClientId(1))!;
+        SiteClient centre = cluster.YoungestOf(new ClientId(1))!.ClientOf(cluster.FirstRun)!;
         CentreSession before = centre.Session!;
         before.SendDown(new ClientMessage.Superseded(new Incarnation(2)));
-        cluster.LeadingSeed!.Hub.BreakAll();
+        cluster.LeadingSeed!.Lanes[0].Hub.BreakAll();
         cluster.Run(TimeSpan.FromSeconds(10));
         Assert.NotSame(before, centre.Session);
         Assert.True(centre.IsAlive);
@@ -106,7 +106,7 @@ public sealed class SimulatedClusterTests
     {
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(
             3, TestWorld.Options(3, 2, 15, TestWorld.At(1.2, kind, centre: 0, duration: 12)));
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         Assert.Contains(TestWorld.Committed(events), record => record.Accepted.Count == 2);
         Assert.Equal(3, TestWorld.Committed(events)[^1].Accepted.Count);
     }
@@ -116,14 +116,14 @@ public sealed class SimulatedClusterTests
     {
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(
             3, TestWorld.Options(3, 3, 12, TestWorld.At(5, FaultKind.AggregatorCrash), TestWorld.At(17, FaultKind.AggregatorCrash)));
-        IReadOnlyList<RoundRecord> disk = cluster.Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> disk = cluster.FirstRun.Journal.ReadDisk();
         Assert.Equal([1L, 2L, 3L], disk.Select(record => record.Epoch.Value).Distinct());
         Assert.Equal(Enumerable.Range(1, 12), disk.Select(record => record.Round.Value));
         Assert.All(Enumerable.Range(1, 11), i => Assert.Equal((disk[i - 1].Hash, disk[i - 1].NextModel), (disk[i].Previous, disk[i].Model)));
-        Assert.Equal(disk[^1].NextModel, cluster.End!.Model);
+        Assert.Equal(disk[^1].NextModel, cluster.FirstRun.End!.Model);
 
         // The model is that of a run in which nothing failed: which updates there are does not depend on who adds them up.
-        Assert.Equal(TestWorld.Play(3, TestWorld.Options(3, 3, 12)).Cluster.End!.Model, cluster.End.Model);
+        Assert.Equal(TestWorld.Play(3, TestWorld.Options(3, 3, 12)).Cluster.FirstRun.End!.Model, cluster.FirstRun.End.Model);
         Assert.Equal(12, TestWorld.Committed(events).Count);
     }
 
@@ -137,13 +137,13 @@ public sealed class SimulatedClusterTests
         {
             Journal = new JournalFaultOptions { LostShare = lostShare, TornShare = tornShare },
         });
-        Assert.Equal(((long)lostShare, (long)tornShare), (cluster.Journal.Lost, cluster.Journal.Torn));
-        Assert.Equal(Enumerable.Range(1, 8), cluster.Journal.ReadDisk().Select(record => record.Round.Value));
-        Assert.Equal([1L, 2L], cluster.Journal.ReadDisk().Select(record => record.Epoch.Value).Distinct());
+        Assert.Equal(((long)lostShare, (long)tornShare), (cluster.FirstRun.Journal.Lost, cluster.FirstRun.Journal.Torn));
+        Assert.Equal(Enumerable.Range(1, 8), cluster.FirstRun.Journal.ReadDisk().Select(record => record.Round.Value));
+        Assert.Equal([1L, 2L], cluster.FirstRun.Journal.ReadDisk().Select(record => record.Epoch.Value).Distinct());
 
         // A record that reached the disk is not reported by the one that died, and not made again by the one that resumes.
         Assert.Equal(lostShare + tornShare == 0 ? 7 : 8, TestWorld.Committed(events).Count);
-        Assert.Equal(TestWorld.Play(3, TestWorld.Options(3, 3, 8)).Cluster.End!.Model, cluster.End!.Model);
+        Assert.Equal(TestWorld.Play(3, TestWorld.Options(3, 3, 8)).Cluster.FirstRun.End!.Model, cluster.FirstRun.End!.Model);
     }
 
     [Fact]
@@ -152,23 +152,23 @@ public sealed class SimulatedClusterTests
         using var cluster = new SimulatedCluster(
             TestWorld.Task(3), TestWorld.Options(3, 3, 12) with { WorkTime = TimeSpan.FromMilliseconds(200), Seeds = 2 });
         var answers = new List<(int Process, CommitOutcome Outcome)>();
-        cluster.Journal.Answered = (process, _, _, outcome) => answers.Add((process, outcome));
+        cluster.FirstRun.Journal.Answered = (process, _, _, outcome) => answers.Add((process, outcome));
         cluster.Start();
-        cluster.Run(TimeSpan.FromHours(1), () => cluster.Leader!.Machine.Committed.Value == 3 && cluster.Leader.Machine.Round?.Phase == RoundPhase.Committing);
-        AggregatorProcess old = cluster.Leader!;
+        cluster.Run(TimeSpan.FromHours(1), () => cluster.FirstRun.Leader!.Machine.Committed.Value == 3 && cluster.FirstRun.Leader.Machine.Round?.Phase == RoundPhase.Committing);
+        AggregatorProcess old = cluster.FirstRun.Leader!;
         old.Seed.Pause();
-        cluster.Run(TimeSpan.FromHours(1), () => cluster.Leader!.Machine.Committed.Value == 6);
-        Assert.NotEqual(old, cluster.Leader);
+        cluster.Run(TimeSpan.FromHours(1), () => cluster.FirstRun.Leader!.Machine.Committed.Value == 6);
+        Assert.NotEqual(old, cluster.FirstRun.Leader);
         Assert.Equal(3, old.Machine.Committed.Value);
         old.Seed.Resume();
         cluster.Run(TimeSpan.FromHours(1));
         Assert.Null(cluster.Failure);
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         Assert.Contains((1, CommitOutcome.Fenced), answers);
         Assert.True(old.HasSteppedDown);
         Assert.Equal(LeadershipState.Follower, old.Seed.State);
         Assert.DoesNotContain((2, CommitOutcome.Fenced), answers);
-        Assert.Equal([1L, 2L], cluster.Journal.ReadDisk().Select(record => record.Epoch.Value).Distinct());
+        Assert.Equal([1L, 2L], cluster.FirstRun.Journal.ReadDisk().Select(record => record.Epoch.Value).Distinct());
     }
 
     [Fact]
@@ -176,9 +176,9 @@ public sealed class SimulatedClusterTests
     {
         ClusterOptions options = TestWorld.Options(3, 3, 15) with { Journal = new JournalFaultOptions { UnknownShare = 0.6 } };
         (SimulatedCluster cluster, List<RunEvent> events) = TestWorld.Play(3, options);
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End!.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End!.Reason);
         Assert.Equal(Enumerable.Range(1, 15), TestWorld.Committed(events).Select(record => record.Round.Value));
-        Assert.Equal(15, cluster.Journal.Disk.Count);
+        Assert.Equal(15, cluster.FirstRun.Journal.Disk.Count);
     }
 
     [Fact]
@@ -192,15 +192,15 @@ public sealed class SimulatedClusterTests
             TestWorld.At(12, FaultKind.JournalDoubt, duration: 5)));
         cluster.Start();
         cluster.Run(TimeSpan.FromSeconds(9));
-        Assert.Equal((0, 0, 0.0), (cluster.Network.Lost, cluster.Storms, cluster.Journal.Faults.UnknownShare));
+        Assert.Equal((0, 0, 0.0), (cluster.Network.Lost, cluster.Storms, cluster.FirstRun.Journal.Faults.UnknownShare));
         cluster.Run(TimeSpan.FromSeconds(20));
         long lost = cluster.Network.Lost;
         Assert.True(lost > 0);
-        Assert.Equal((1, 0.7), (cluster.Storms, cluster.Journal.Faults.UnknownShare));
+        Assert.Equal((1, 0.7), (cluster.Storms, cluster.FirstRun.Journal.Faults.UnknownShare));
         cluster.Run(TimeSpan.FromSeconds(29));
         Assert.True(cluster.Network.Lost > lost);
         cluster.Run(TimeSpan.FromSeconds(40));
-        Assert.Equal((0, 0.0), (cluster.Storms, cluster.Journal.Faults.UnknownShare));
+        Assert.Equal((0, 0.0), (cluster.Storms, cluster.FirstRun.Journal.Faults.UnknownShare));
     }
 
     [Fact]
@@ -228,11 +228,11 @@ public sealed class SimulatedClusterTests
             TestWorld.At(1, FaultKind.Storm, 0, 500), TestWorld.At(2, FaultKind.AggregatorCrash, 0, 500), TestWorld.At(100, FaultKind.AggregatorCrash, 0, 500)));
         cluster.Start();
         cluster.Run(TimeSpan.FromSeconds(10));
-        Assert.False(cluster.Leader!.IsAlive);
+        Assert.False(cluster.FirstRun.Leader!.IsAlive);
         cluster.Heal();
         long lost = cluster.Network.Lost;
         cluster.Run(TimeSpan.FromSeconds(110));
-        Assert.True(cluster.Leader!.IsAlive);
+        Assert.True(cluster.FirstRun.Leader!.IsAlive);
         Assert.Equal(lost, cluster.Network.Lost);
         Assert.Equal(4, cluster.Living.Count());
         Assert.Equal(1, cluster.FaultCounts[FaultKind.AggregatorCrash]);

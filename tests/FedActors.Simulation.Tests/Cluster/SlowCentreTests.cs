@@ -67,7 +67,7 @@ public sealed class SlowCentreTests
         };
         var cluster = new SimulatedCluster(TestWorld.Task(4, dimension, client => new CountingTrainer(new SyntheticTrainer(TestWorld.Examples + client.Value))), options);
         var events = new List<RunEvent>();
-        cluster.Observed = (_, _, happened) => events.Add(happened);
+        cluster.FirstRun.Observed = (_, _, happened) => events.Add(happened);
         cluster.Start();
         cluster.Run(TimeSpan.FromHours(1));
         Assert.Null(cluster.Failure);

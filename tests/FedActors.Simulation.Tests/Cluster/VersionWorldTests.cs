@@ -26,8 +26,8 @@ public sealed class VersionWorldTests
     {
         using var cluster = new SimulatedCluster(TestWorld.Task(6), options);
         Assert.Empty(TestWorld.Violations(cluster));
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End?.Reason);
-        return cluster.Journal.ReadDisk();
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End?.Reason);
+        return cluster.FirstRun.Journal.ReadDisk();
     }
 
     private static int Staleness(RoundRecord record, AcceptedUpdate update) => record.Round.Value - update.TrainedFor.Value;

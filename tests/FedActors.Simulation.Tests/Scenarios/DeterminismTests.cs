@@ -31,7 +31,7 @@ public sealed class DeterminismTests
         (SimulatedCluster first, List<int> order) = Played.Watched(scenario, options => options, "run.rounds=6");
         (SimulatedCluster second, List<int> again) = Played.Watched(scenario, options => options, "run.rounds=6");
         Assert.Equal((first.Loop.Trace, first.Loop.Events, first.Loop.Microseconds), (second.Loop.Trace, second.Loop.Events, second.Loop.Microseconds));
-        Assert.Equal(first.Journal.ReadDisk().Select(record => record.Hash), second.Journal.ReadDisk().Select(record => record.Hash));
+        Assert.Equal(first.FirstRun.Journal.ReadDisk().Select(record => record.Hash), second.FirstRun.Journal.ReadDisk().Select(record => record.Hash));
         Assert.Equal(order, again);
         Assert.NotEqual(first.Loop.Trace, Played.Watched(scenario, options => options, "run.rounds=6", "seed=2").Cluster.Loop.Trace);
     }
@@ -61,9 +61,9 @@ public sealed class DeterminismTests
             Assert.Equal(Rounds(order), Rounds(otherOrder));
             Assert.True(orders.Add(string.Join(' ', otherOrder)), "the order of arrival was to differ");
             Assert.Equal(
-                plain.Journal.ReadDisk().Select(record => (record.NextModel, record.SumDigest)),
-                other.Journal.ReadDisk().Select(record => (record.NextModel, record.SumDigest)));
-            Assert.Equal(plain.End!.Model, other.End!.Model);
+                plain.FirstRun.Journal.ReadDisk().Select(record => (record.NextModel, record.SumDigest)),
+                other.FirstRun.Journal.ReadDisk().Select(record => (record.NextModel, record.SumDigest)));
+            Assert.Equal(plain.FirstRun.End!.Model, other.FirstRun.End!.Model);
         }
     }
 

@@ -28,10 +28,10 @@ internal sealed record Played(SimulationResult Result, RunLog Log)
         var loaded = Scenario.Load(PathOf(scenario), new ScenarioOverrides { Settings = settings });
         using var cluster = new SimulatedCluster(loaded.Task, change(loaded.Cluster));
         var order = new List<int>();
-        cluster.Folded = (_, fold, _) => order.Add(fold.Client.Value);
+        cluster.FirstRun.Folded = (_, fold, _) => order.Add(fold.Client.Value);
         cluster.Start();
         cluster.Run(TimeSpan.FromDays(10));
-        Assert.Equal(RunEndReason.RoundsDone, cluster.End?.Reason);
+        Assert.Equal(RunEndReason.RoundsDone, cluster.FirstRun.End?.Reason);
         return (cluster, order);
     }
 }

@@ -167,11 +167,11 @@ public sealed class ScenarioFilesTests
         using var cluster = new SimulatedCluster(loaded.Task, loaded.Cluster);
         var log = new RunLog(() => 0);
         var steppedDown = new List<long>();
-        cluster.Observed = (_, now, happened) => log.Observe(now, happened);
+        cluster.FirstRun.Observed = (_, now, happened) => log.Observe(now, happened);
         cluster.SeedObserved = (_, happened) => steppedDown.AddRange(happened is LeadershipEvent.SteppedDown down ? [down.Epoch.Value] : []);
         cluster.Start();
         cluster.Run(TimeSpan.FromDays(1));
-        IReadOnlyList<RoundRecord> disk = cluster.Journal.ReadDisk();
+        IReadOnlyList<RoundRecord> disk = cluster.FirstRun.Journal.ReadDisk();
         Assert.Equal(30, disk.Count);
         Assert.True(disk.Select(record => record.Epoch).Distinct().Count() >= 4, "each life of the aggregator has an epoch of its own");
         Assert.True(steppedDown.Count == 1, $"the one that stood still stepped down, and no other: {string.Join(' ', steppedDown)}");

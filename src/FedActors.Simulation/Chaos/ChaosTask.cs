@@ -1,0 +1,39 @@
+namespace FedActors.Simulation.Chaos;
+
+/// <summary>What the runs of chaos worlds train: a tiny model, with updates that are drawn instead of learned.</summary>
+internal static class ChaosTask
+{
+    public const int ExamplesMax = 150, Dimension = 3;
+
+    public static ClusterTask Create(int centres, Strategy strategy, int dimension = Dimension) => new()
+    {
+        Centres = centres,
+        ExamplesOf = ExamplesOf,
+        TrainerOf = client => new Trainer(ExamplesOf(client)),
+        InitialModel = SharedLayout.Extended(new ModelVector(ModelShape.Flat(dimension)), strategy),
+        Strategy = strategy,
+        IsSynthetic = true,
+    };
+
+    private static long ExamplesOf(ClientId centre) => 50 + (centre.Value * 7 % (ExamplesMax - 50));
+
+    /// <summary>Updates without learning: small numbers keyed by run, round and client.</summary>
+    private sealed class Trainer(long examples) : ITrainer
+    {
+        private const int StepsMax = 5;
+
+        public long Examples => examples;
+
+        public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+        {
+            var random = new SeededRandom(task.RunSeed, task.Round.Value, task.Client.Value, RandomPurpose.SyntheticUpdate);
+            for (int i = 0; i < update.Length; i++)
+            {
+                update[i] = (float)((random.NextDouble() * 2) - 1);
+            }
+
+            return new TrainingOutcome.Trained(
+                examples, 1 + (int)(examples % StepsMax), null, task.Local.EvaluateFirst ? new Evaluation(examples, 0.1 + random.NextDouble(), null) : null);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+namespace FedActors.Simulation.Chaos;
+
+/// <summary>Draws worlds with several runs at once. They are smaller and shorter than the others, because each run adds events.</summary>
+internal static class ConcurrentWorlds
+{
+    public const int RunsMax = 4;
+
+    // Spreads the runs' random seeds, so that no run repeats the draws of a neighbouring world.
+    private const ulong SeedStride = 0x9E37_79B9_7F4A_7C15;
+
+    private const int AttemptsOfFailingRun = 3;
+
+    private static readonly WorldSize Small = new(CentresMax: 6, CentresMaxRarely: 6, SpanSeconds: 15, SpanSecondsMore: 45, FaultsMax: 10);
+
+    /// <summary>The world of a seed.</summary>
+    /// <param name="runs">How many runs it has; null lets the seed decide, which gives half of the worlds more than one.</param>
+    public static ChaosWorld Draw(ulong seed, int? runs = null)
+    {
+        var random = new SeededRandom(seed, 0, 8, RandomPurpose.World);
+        int drawn = random.NextBool(0.5) ? 1 : 2 + random.NextInt(RunsMax - 1), count = runs ?? drawn;
+        if (count == 1)
+        {
+            return ChaosWorld.Draw(seed);
+        }
+
+        var world = ChaosWorld.Draw(seed, Small);
+        ClusterOptions cluster = world.Cluster;
+        RunSetup[] setups =
+        [
+            new(ChaosTask.Create(world.Centres, world.Strategy), cluster.Run, cluster.Client, cluster.ModelsKept),
+            .. Enumerable.Range(1, count - 1).Select(index => DrawRun(world, seed + (SeedStride * (ulong)index), random))
+                .OrderBy(setup => setup.StartsAt),
+        ];
+        var faults = new List<Fault>(cluster.Faults);
+        for (int index = 0; index < count; index++)
+        {
+            RunOptions run = Named(setups[index].Run, $"run-{index}");
+            setups[index] = setups[index] with { Run = DrawEnd(run, index, setups[index].StartsAt, world.FaultSpan, random, faults) };
+        }
+
+        if (random.NextBool(0.2))
+        {
+            ShareBudget(setups, random);
+        }
+
+        // Machines are fast enough for every run to meet its deadline although its tasks wait for those of the others.
+        int slots = 1 + random.NextInt(random.NextBool(0.5) ? 1 : count);
+        SpeedOptions compute = cluster.Devices.Compute with { Median = cluster.Devices.Compute.Median * count / slots };
+        return world with
+        {
+            Strategy = setups[0].Task.Strategy,
+            Concurrent = setups[1..],
+            Cluster = cluster with
+            {
+                Run = setups[0].Run,
+                TrainingSlots = slots,
+                Devices = cluster.Devices with { Compute = compute },
+                Faults = [.. faults.OrderBy(fault => fault.At)],
+            },
+        };
+    }
+
+    /// <summary>Most runs have the first run's model shape, so that a misrouted update would pass admission.</summary>
+    private static RunSetup DrawRun(ChaosWorld world, ulong runSeed, SeededRandom random)
+    {
+        ClusterOptions cluster = world.Cluster;
+        RunOptions basic = RunDraws.Basic(random, runSeed, 1 + random.NextInt(world.Centres), world.HasSlowTail, cluster.Run.Deadline);
+        (RunOptions run, Strategy strategy) = RunDraws.WithFeatures(basic, world.Centres, world.HasSlowTail);
+        ClusterTask task = ChaosTask.Create(world.Centres, strategy, ChaosTask.Dimension + (random.NextBool(0.2) ? 2 : 0));
+        return new RunSetup(task, run with { HeartbeatInterval = cluster.Client.HeartbeatInterval }, cluster.Client, cluster.ModelsKept)
+        {
+            // Runs that start together have the same round numbers at the same time.
+            StartsAt = random.NextBool(0.4) ? TimeSpan.Zero : world.FaultSpan * (0.7 * random.NextDouble()),
+        };
+    }
+
+    /// <summary>Each run has a privacy population of its own, unless <see cref="ShareBudget"/> changes that.</summary>
+    private static RunOptions Named(RunOptions run, string name) =>
+        run with { RunId = name, Privacy = run.Privacy is { } privacy ? privacy with { Population = name } : null };
+
+    /// <summary>A run may be paused, briefly or beyond healing; and it may finish its rounds, be stopped, or fail.</summary>
+    private static RunOptions DrawEnd(RunOptions run, int index, TimeSpan start, TimeSpan span, SeededRandom random, List<Fault> faults)
+    {
+        if (random.NextBool(0.3))
+        {
+            Add(FaultKind.RunPause, random.NextBool(0.5) ? span : TimeSpan.FromMilliseconds((long)(100 + random.NextExponential(5000))));
+        }
+
+        switch (random.NextInt(8))
+        {
+            case 0: return run with { RoundsMax = 1 + random.NextInt(10) };
+            case 1:
+                Add(FaultKind.RunStop, TimeSpan.Zero);
+                return run;
+            case 2:
+                Add(FaultKind.RunFailure, TimeSpan.Zero);
+                return run with { AttemptsMax = AttemptsOfFailingRun };
+            default: return run;
+        }
+
+        void Add(FaultKind kind, TimeSpan duration) => faults.Add(new Fault(start + ((span - start) * random.NextDouble()), kind, index, duration));
+    }
+
+    /// <summary>Two or more runs become private runs of one population, with a budget for a few rounds in all.</summary>
+    private static void ShareBudget(RunSetup[] setups, SeededRandom random)
+    {
+        double? budget = null;
+        foreach (int index in random.Sample(setups.Length, 2 + random.NextInt(setups.Length - 1)).Order())
+        {
+            RunSetup setup = setups[index];
+            int centres = setup.Task.Centres;
+            RunOptions plain = setup.Run with { Rule = null, Versions = null, Population = 0, Local = new LocalTraining() };
+            RunOptions run = RunDraws.WithPrivacy(plain, random, centres);
+            ClientPrivacy privacy = run.Privacy! with
+            {
+                Population = "shared",
+                Mechanism = run.Encryption is null ? PrivacyMechanism.Central : PrivacyMechanism.Distributed,
+            };
+            budget ??= privacy.CreateAccountant().Epsilon([privacy.Releases(run.CohortSize, 3 + random.NextInt(8))], privacy.Delta) + 0.01;
+            setups[index] = setup with
+            {
+                Task = ChaosTask.Create(centres, new FedAvg()),
+                Run = run with { Privacy = privacy with { EpsilonMax = budget.Value }, RoundsMax = 1 + random.NextInt(6) },
+            };
+        }
+    }
+}

@@ -1,0 +1,74 @@
+namespace FedActors.Simulation.Chaos;
+
+/// <summary>
+/// After healing a run commits rounds by itself, whatever has become of the other runs. It may rest only if it is paused or waits
+/// for its privacy population, and end only for a reason of its own.
+/// </summary>
+internal sealed class LivenessChecker : WorldChecker
+{
+    private const string Independent = "runs-are-independent";
+
+    private RoundPlan? _plan;
+    private int _from;
+    private int _goal;
+
+    public LivenessChecker(SimulatedRun run, Action<Violation> report)
+        : base(run, report)
+    {
+        run.Observed += (_, _, happened) =>
+        {
+            Committed += happened is RunEvent.RoundCommitted ? 1 : 0;
+            _plan = happened is RunEvent.RoundStarted started ? started.Plan : _plan;
+        };
+        run.Ended += end => Require(
+            Independent, !Cluster.HasConcurrentRuns || IsOwnReason(end.Reason), $"run {run.Name} ended without a reason of its own: {end.Detail}");
+    }
+
+    public int Committed { get; private set; }
+
+    /// <summary>Whether the run stood still at the end because of the sites' limit on unmasking.</summary>
+    public bool IsSpent { get; private set; }
+
+    public bool IsPaused => Run is { DesiredState: RunWish.Pause, End: null };
+
+    public bool IsSatisfied => Committed >= _goal || Run.IsClosed || IsPaused || (!Run.HasBegun && Run.WaitsFor is not null);
+
+    public void Resume() => Run.Request(RunWish.Run);
+
+    public void Expect(int rounds) => (_from, _goal) = (Committed, Committed + rounds);
+
+    public void RequireProgress(TimeSpan limit)
+    {
+        IsSpent = !IsSatisfied && HasReachedRevealLimit();
+        SimulatedRun? resting = Cluster.Runs.FirstOrDefault(other => other != Run && (other.IsClosed || other.DesiredState != RunWish.Run));
+        string name = Cluster.HasConcurrentRuns ? $"run {Run.Name}: " : "";
+        string beside = resting is null ? "" : $"; run {resting.Name} is paused or has ended";
+        Require(
+            resting is null ? "liveness" : Independent, IsSatisfied || IsSpent,
+            $"{name}{Committed - _from} of {_goal - _from} rounds within {limit.TotalSeconds:0} s after everything was healed; end: {Run.End?.Detail ?? "none"}{beside}");
+    }
+
+    private bool IsOwnReason(RunEndReason reason) => reason switch
+    {
+        RunEndReason.Stopped => Run.DesiredState == RunWish.Stop,
+        RunEndReason.Failed => Options.AttemptsMax != int.MaxValue,
+        RunEndReason.BudgetSpent => Options.Privacy?.EpsilonMax < double.MaxValue,
+        _ => Run.Journal.LastRound == Options.RoundsMax,
+    };
+
+    /// <summary>
+    /// Whether too few sites are left that would unmask a sum of the open round. Leaders that died between the sum and its commit
+    /// have used up what privacy allows.
+    /// </summary>
+    private bool HasReachedRevealLimit()
+    {
+        if (_plan is not { Masked.Setting: var setting } || Cluster.Options.OnDemand)
+        {
+            return false;
+        }
+
+        int left = Enumerable.Range(0, Cluster.Centres)
+            .Count(centre => Run.DiskOf(new ClientId(centre)).Seen.RevealFlaw(setting.RunId, _plan.Round, setting.Model) is null);
+        return left < Math.Max(setting.ParticipantsMin, _plan.UploadsMin);
+    }
+}

@@ -1,0 +1,90 @@
+namespace FedActors.Simulation.Chaos;
+
+/// <summary>
+/// A site never trains more tasks at once than it has slots, and no run starves. While a task waits, another run starts tasks
+/// only until it has had as much time as the waiting run's last task took, and a slot stays unused for a second at most.
+/// </summary>
+internal sealed class SlotChecker : WorldChecker
+{
+    /// <summary>The longest time for which a node reserves a slot, and then charges the run that it was reserved for.</summary>
+    private static readonly TimeSpan ReservationMax = TimeSpan.FromMilliseconds(1001);
+
+    private readonly Dictionary<SiteProcess, Site> _sites = [];
+
+    public SlotChecker(SimulatedCluster cluster, Action<Violation> report)
+        : base(cluster.FirstRun, report) => cluster.TrainingChanged += OnChanged;
+
+    private TimeSpan Now => TimeSpan.FromMicroseconds(Cluster.Loop.Microseconds);
+
+    public override void Finish()
+    {
+        foreach (SiteProcess process in Cluster.Living)
+        {
+            RequireSlotsUsed(SiteOf(process));
+        }
+    }
+
+    private void OnChanged(SiteTraining training)
+    {
+        Site site = SiteOf(training.Client.Process);
+        int run = training.Client.Run.Index;
+        RequireSlotsUsed(site);
+        site.ChangedAt = Now;
+        site.Waiting.RemoveAll(wait => wait.Run == run);
+        if (training.Phase == TrainingPhase.Waiting)
+        {
+            site.Waiting.Add(new Wait(run, Now, new TimeSpan[Cluster.Runs.Count]));
+        }
+        else if (training.Phase == TrainingPhase.Running)
+        {
+            OnStarted(site, run);
+        }
+        else if (site.Running.Remove(run, out TimeSpan began))
+        {
+            site.LastTask[run] = Now - began;
+            foreach (Wait wait in site.Waiting)
+            {
+                wait.Overtaken[run] += began > wait.Since ? Now - began : TimeSpan.Zero;
+            }
+        }
+    }
+
+    private void OnStarted(Site site, int run)
+    {
+        site.Running.Add(run, Now);
+        Require(
+            "slots-not-exceeded", site.Running.Count <= Cluster.Options.TrainingSlots,
+            $"{site.Id} trains {site.Running.Count} tasks at once; it has {Cluster.Options.TrainingSlots} slots");
+        foreach (Wait wait in site.Waiting)
+        {
+            Require(
+                "no-run-starves", wait.Overtaken[run] <= site.LastTask[wait.Run] + ReservationMax,
+                $"{site.Id} starts another task of run {Cluster.Runs[run].Name}, which has trained for {wait.Overtaken[run].TotalSeconds:0.###} s while run {Cluster.Runs[wait.Run].Name} waited");
+        }
+    }
+
+    private void RequireSlotsUsed(Site site) => Require(
+        "no-run-starves",
+        site.Waiting.Count == 0 || site.Running.Count >= Cluster.Options.TrainingSlots || Now - site.ChangedAt <= ReservationMax,
+        $"{site.Id} left a slot unused for {(Now - site.ChangedAt).TotalSeconds:0.###} s while run {Cluster.Runs[site.Waiting[0].Run].Name} waited");
+
+    private Site SiteOf(SiteProcess process) =>
+        _sites.TryGetValue(process, out Site? site) ? site : _sites[process] = new Site(process.Client, Cluster.Runs.Count);
+
+    /// <param name="Overtaken">For each run, the time of the tasks that began after this one was queued.</param>
+    private sealed record Wait(int Run, TimeSpan Since, TimeSpan[] Overtaken);
+
+    private sealed class Site(ClientId id, int runs)
+    {
+        public ClientId Id => id;
+
+        public List<Wait> Waiting { get; } = [];
+
+        /// <summary>When each run that trains now began its task.</summary>
+        public Dictionary<int, TimeSpan> Running { get; } = [];
+
+        public TimeSpan[] LastTask { get; } = new TimeSpan[runs];
+
+        public TimeSpan ChangedAt { get; set; }
+    }
+}

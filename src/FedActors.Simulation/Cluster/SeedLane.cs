@@ -1,0 +1,77 @@
+namespace FedActors.Simulation.Cluster;
+
+/// <summary>What one seed process has for one run: the sessions and, while the seed leads, the aggregator.</summary>
+internal sealed class SeedLane
+{
+    /// <summary>Aggregators of earlier epochs have nothing left to do; the last ones may still have work in progress.</summary>
+    private const int AggregatorsMax = 3;
+
+    private readonly List<AggregatorProcess> _aggregators = [];
+
+    public SeedLane(SeedProcess seed, SimulatedRun run)
+    {
+        (Seed, Run) = (seed, run);
+        Hub = new SessionHub(this);
+    }
+
+    public SeedProcess Seed { get; }
+
+    public SimulatedRun Run { get; }
+
+    public SessionHub Hub { get; }
+
+    public UpdateStore UpdateStore => Seed.Host.UpdateStores[Run.Index];
+
+    /// <summary>The aggregator of the seed's present epoch; null if the seed does not lead this run.</summary>
+    public AggregatorProcess? Aggregator { get; private set; }
+
+    /// <summary>Starts, directs or closes the run as the store says.</summary>
+    public void Refresh(Epoch epoch)
+    {
+        if (Aggregator is null && Run.NeedsAggregator)
+        {
+            Aggregator = Run.StartAggregator(this, epoch);
+            _aggregators.Add(Aggregator);
+            if (_aggregators.Count > AggregatorsMax)
+            {
+                _aggregators.RemoveAt(0);
+            }
+        }
+        else if (Run.IsClosed)
+        {
+            StepDown("the run has ended");
+        }
+        else
+        {
+            Aggregator?.Request(Run.DesiredState);
+        }
+    }
+
+    public void StepDown(string reason)
+    {
+        AggregatorProcess? stale = Aggregator;
+        Aggregator = null;
+        stale?.StepDown(reason);
+        Hub.Close();
+    }
+
+    public void Kill()
+    {
+        _aggregators.ForEach(aggregator => aggregator.Kill());
+        Hub.Close();
+    }
+
+    public void Pause() => _aggregators.ForEach(aggregator => aggregator.Pause());
+
+    public void Resume() => _aggregators.ForEach(aggregator => aggregator.Resume());
+
+    /// <summary>An aggregator was fenced or cannot use the store, so the seed gives up the lease for all runs.</summary>
+    public void OnAggregatorGone(AggregatorProcess aggregator, string reason)
+    {
+        _aggregators.Remove(aggregator);
+        if (Seed.IsAlive && !Run.IsClosed)
+        {
+            Seed.Post(new LeadershipInput.Resigned(aggregator.Epoch, reason));
+        }
+    }
+}

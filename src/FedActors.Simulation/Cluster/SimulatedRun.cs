@@ -1,0 +1,159 @@
+namespace FedActors.Simulation.Cluster;
+
+/// <summary>What a simulated run trains, with which options, and when an operator starts it.</summary>
+internal sealed record RunSetup(ClusterTask Task, RunOptions Run, ClientOptions Client, int ModelsKept)
+{
+    public TimeSpan StartsAt { get; init; }
+}
+
+/// <summary>One run of a simulated cluster: its part of the store and of the sites' disks, its state, and the hooks that watch it.</summary>
+internal sealed class SimulatedRun
+{
+    private readonly Dictionary<int, SiteDisk> _disks = [];
+    private int _aggregators;
+
+    public SimulatedRun(SimulatedCluster cluster, int index, RunSetup setup)
+    {
+        (Cluster, Index, Task, Client) = (cluster, index, setup.Task, setup.Client);
+        (StartsAt, ModelsKept) = (setup.StartsAt, setup.ModelsKept);
+        // Signatures differ each time, and a simulation must repeat bit for bit.
+        Options = setup.Run.ForModel(Task.InitialModel.Dimension) with { Receipts = ReceiptDemand.Off };
+        Journal = cluster.Store.AddJournal(Options.Seed, cluster.Options.Journal);
+        Models = new MemoryModelStore(ModelsKept * Task.BlobsPerRound);
+        AttackOptions attack = cluster.Options.Attack;
+        Malicious = attack.Kind == AttackKind.None ? null : new MaliciousCentres(attack, Task, Options.Seed);
+        IsSubmitted = HasBegun = index == 0;
+    }
+
+    public SimulatedCluster Cluster { get; }
+
+    /// <summary>Its place among the cluster's runs, which are in the order of their starts.</summary>
+    public int Index { get; }
+
+    public string Name => Options.RunId;
+
+    public ClusterTask Task { get; }
+
+    public RunOptions Options { get; }
+
+    public ClientOptions Client { get; }
+
+    public TimeSpan StartsAt { get; }
+
+    public int ModelsKept { get; }
+
+    public bool DescribesMachines => Options.TaskSizing.Enabled || Options.Selection.NeedsTimes;
+
+    public SimulatedJournal Journal { get; }
+
+    public MemoryModelStore Models { get; }
+
+    /// <summary>The round that a region last sent to its parent run.</summary>
+    public RoundRecord? Closed { get; set; }
+
+    public ModelSteps Steps { get; } = new();
+
+    /// <summary>Bytes of updates, after compression.</summary>
+    public long UploadedBytes { get; set; }
+
+    public long DownloadedBytes { get; set; }
+
+    /// <summary>The attackers; null if there are none.</summary>
+    public MaliciousCentres? Malicious { get; }
+
+    /// <summary>Whether the operator has started it.</summary>
+    public bool IsSubmitted { get; private set; }
+
+    /// <summary>Whether a seed has led it, so that the sites know of it.</summary>
+    public bool HasBegun { get; private set; }
+
+    /// <summary>The state that the operator wants, as the store has it.</summary>
+    public RunWish DesiredState { get; private set; }
+
+    /// <summary>How many scripted pauses last now; the run resumes when the last one ends.</summary>
+    public int Pauses { get; set; }
+
+    /// <summary>Whether every training of this run fails.</summary>
+    public bool IsTrainerBroken { get; set; }
+
+    public RunEnd? End { get; private set; }
+
+    /// <summary>Whether it has ended on a cluster that leads other runs too: seeds refuse its sessions.</summary>
+    public bool IsClosed => End is not null && Cluster.HasConcurrentRuns;
+
+    /// <summary>The earlier run of the same privacy population that must end before this one begins; null if there is none.</summary>
+    public RunOptions? WaitsFor => PrivacyTurns.WaitsFor(Options, Cluster.RunsUnderWay.Select(run => run.Options));
+
+    /// <summary>Whether the leading seed should have an aggregator for it.</summary>
+    public bool NeedsAggregator => IsSubmitted && !IsClosed && (HasBegun || DesiredState == RunWish.Stop || WaitsFor is null);
+
+    /// <summary>The newest aggregator, alive or dead.</summary>
+    public AggregatorProcess? Leader { get; private set; }
+
+    /// <summary>Its clients in the site processes that exist now.</summary>
+    public IEnumerable<SiteClient> Clients => Cluster.Living.Select(process => process.ClientOf(this)).OfType<SiteClient>();
+
+    public Action<AggregatorProcess, Instant, RunEvent>? Observed { get; set; }
+
+    public Action<AggregatorProcess, ClientMessage>? Speaks { get; set; }
+
+    /// <summary>Asked before each effect of an aggregator whether it lives; it may be killed there.</summary>
+    public Func<AggregatorProcess, RoundEffect, bool>? MayPerform { get; set; }
+
+    /// <summary>Asked after each effect of an aggregator whether it lives; it may be killed there.</summary>
+    public Func<AggregatorProcess, RoundEffect, bool>? MayGoOn { get; set; }
+
+    public Action<AggregatorProcess, FoldOrder, IUpdateSource>? Folded { get; set; }
+
+    public Action<ClientId, TrainingTask, ModelVector, LocalUpdate.Ready>? Trained { get; set; }
+
+    public Action<RunEnd>? Ended { get; set; }
+
+    public SiteDisk DiskOf(ClientId site) =>
+        _disks.TryGetValue(site.Value, out SiteDisk? disk) ? disk : _disks[site.Value] = new SiteDisk();
+
+    /// <summary>The operator starts it beside the other runs.</summary>
+    public void Submit()
+    {
+        IsSubmitted = true;
+        Cluster.NotifySeeds();
+    }
+
+    /// <summary>The operator pauses, resumes or stops it. A stop is final.</summary>
+    public void Request(RunWish state)
+    {
+        DesiredState = DesiredState == RunWish.Stop ? RunWish.Stop : state;
+        Cluster.NotifySeeds();
+    }
+
+    public AggregatorProcess StartAggregator(SeedLane lane, Epoch epoch)
+    {
+        Leader = new AggregatorProcess(lane, epoch, ++_aggregators);
+        Cluster.Place?.Lead();
+        if (!HasBegun)
+        {
+            HasBegun = true;
+            foreach (SiteProcess process in Cluster.Living)
+            {
+                Cluster.Loop.After(Cluster.Network.Delay(), () => process.Join(this));
+            }
+        }
+
+        return Leader;
+    }
+
+    public void OnEnded(AggregatorProcess aggregator, RunEnd end)
+    {
+        // The end of a concurrent run is a fenced write: a replaced leader must not pass a privacy population's turn on.
+        bool isFenced = Cluster.HasConcurrentRuns && !Cluster.Store.Lease.IsFenceOf(aggregator.Seed.Self, aggregator.Epoch);
+        if (end.Reason == RunEndReason.SteppedDown || isFenced)
+        {
+            aggregator.Lane.OnAggregatorGone(aggregator, end.Detail);
+            return;
+        }
+
+        End = end;
+        Ended?.Invoke(end);
+        Cluster.OnRunEnded(this, end);
+    }
+}

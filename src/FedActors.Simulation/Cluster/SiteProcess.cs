@@ -1,0 +1,106 @@
+namespace FedActors.Simulation.Cluster;
+
+/// <summary>One incarnation of a site's node: a client for each run, which share the machine and its training slots.</summary>
+internal sealed class SiteProcess
+{
+    /// <summary>An operator restarts a node that stopped itself, unless another process of its site runs by then.</summary>
+    private static readonly TimeSpan OperatorDelay = TimeSpan.FromSeconds(5);
+
+    private readonly SimulatedCluster _cluster;
+    private readonly SiteClient?[] _clients;
+    private bool _isLeaving;
+
+    /// <param name="stream">Separates this incarnation's random numbers from those of the site's other incarnations.</param>
+    public SiteProcess(SimulatedCluster cluster, ClientId client, Incarnation incarnation, int stream)
+    {
+        (_cluster, Client, Incarnation, Stream) = (cluster, client, incarnation, stream);
+        Device = Device.Draw(cluster.Options.Devices, cluster.Options.Run.Seed, client.Value);
+        Slots = cluster.HasConcurrentRuns ? new TrainingSlots(this, cluster.Loop, cluster.Options.TrainingSlots) : null;
+        _clients = new SiteClient?[cluster.Runs.Count];
+    }
+
+    public ClientId Client { get; }
+
+    public Incarnation Incarnation { get; }
+
+    public int Stream { get; }
+
+    public Device Device { get; }
+
+    /// <summary>Null on a cluster with one run, where a training never waits.</summary>
+    public TrainingSlots? Slots { get; }
+
+    public bool IsAlive { get; private set; } = true;
+
+    /// <summary>Whether the next update, of any run, is to contain NaN.</summary>
+    public bool PoisonNext { get; set; }
+
+    /// <summary>Whether the next update, of any run, is to claim a thousand times its examples.</summary>
+    public bool ForgeNext { get; set; }
+
+    public SiteClient? ClientOf(SimulatedRun run) => _clients[run.Index];
+
+    /// <summary>Creates the client of a run, without a session.</summary>
+    public SiteClient Add(SimulatedRun run) => _clients[run.Index] = new SiteClient(this, run);
+
+    /// <summary>Takes part in a run that is under way: its client looks for the leader.</summary>
+    public void Join(SimulatedRun run)
+    {
+        if (IsAlive && !_isLeaving && run is { HasBegun: true, IsClosed: false } && ClientOf(run) is null)
+        {
+            Add(run).Connect(null);
+        }
+    }
+
+    /// <summary>The process dies without a message; its machine closes the connections, unless the machine is gone too.</summary>
+    public void Crash(bool silently = true)
+    {
+        if (IsAlive)
+        {
+            IsAlive = false;
+            foreach (SiteClient? client in _clients)
+            {
+                client?.Kill(silently);
+            }
+
+            _cluster.OnGone(this);
+        }
+    }
+
+    public void Leave()
+    {
+        _isLeaving = true;
+        Array.ForEach(_clients, client => client?.Leave());
+        ExitIfLeft();
+    }
+
+    /// <summary>A seed said that the client's run has ended.</summary>
+    public void Remove(SiteClient client)
+    {
+        client.Kill(silently: false);
+        _clients[client.Run.Index] = null;
+        ExitIfLeft();
+    }
+
+    /// <summary>A client has stopped: it has left, or a newer process of the site has superseded this one, which then exits.</summary>
+    public void OnStopped(SiteClient client)
+    {
+        _clients[client.Run.Index] = null;
+        if (_isLeaving)
+        {
+            ExitIfLeft();
+            return;
+        }
+
+        Crash(silently: false);
+        _cluster.BootLater(Client, OperatorDelay);
+    }
+
+    private void ExitIfLeft()
+    {
+        if (_isLeaving && Array.TrueForAll(_clients, client => client is null))
+        {
+            Crash(silently: false);
+        }
+    }
+}

@@ -1,0 +1,194 @@
+namespace FedActors.Simulation.Cluster;
+
+/// <summary>
+/// One training. It waits for a slot of its site; from then on the real job runs on real threads, and its result is taken when
+/// virtual time says that it is done.
+/// </summary>
+internal sealed class SiteTraining(
+    SiteClient client, TaskKey key, TrainingTask task, ModelVector model, TimeSpan duration, IInbox<ClientInput> replyTo) : LoopEvent
+{
+    private Func<CancellationToken, LocalUpdate>? _work;
+    private TrainingTask? _asked;
+    private ParallelJobs.Job<LocalUpdate>? _job;
+    private StagedMemory? _staged;
+    private long _beganAt;
+    private bool _isCutShort;
+
+    public TaskKey Key => key;
+
+    public SiteClient Client => client;
+
+    public TrainingPhase Phase { get; private set; }
+
+    /// <summary>How long it has had its slot.</summary>
+    public TimeSpan Elapsed => TimeSpan.FromMicroseconds(Cluster.Loop.Microseconds - _beganAt);
+
+    private SimulatedRun Run => client.Run;
+
+    private SimulatedCluster Cluster => client.Run.Cluster;
+
+    public void Enqueue()
+    {
+        Enter(TrainingPhase.Waiting);
+        if (client.Process.Slots is { } slots)
+        {
+            slots.Add(this);
+        }
+        else
+        {
+            Begin();
+        }
+    }
+
+    public void Begin()
+    {
+        Enter(TrainingPhase.Running);
+        _beganAt = Cluster.Loop.Microseconds;
+        Work(task);
+        Cluster.Loop.After(duration, this);
+        if (_isCutShort)
+        {
+            Finish();
+        }
+    }
+
+    /// <summary>Trains only the steps that would be done by now, and at least one.</summary>
+    public void Finish()
+    {
+        _isCutShort = true;
+        if (Phase != TrainingPhase.Running)
+        {
+            return;
+        }
+
+        int steps = task.Local.StepsOn(Run.Task.ExpectedExamplesOf(client.Client));
+        double now = Cluster.Loop.Microseconds - _beganAt, perStep = duration.TotalMicroseconds / steps;
+        int done = (int)Math.Clamp(now / perStep, 1, steps);
+        _job?.Cancel();
+        Work(task with { Local = task.Local with { StepsMax = done } });
+        Cluster.Loop.After(TimeSpan.FromMicroseconds(Math.Max(0, (done * perStep) - now)), this);
+    }
+
+    public void Cancel()
+    {
+        _job?.Cancel();
+        End();
+    }
+
+    public override void Occur()
+    {
+        if (Phase == TrainingPhase.Ended)
+        {
+            return;
+        }
+
+        End();
+        LocalUpdate result = Tamper(_job is not null ? _job.Wait() : (_work ?? WorkOf(_asked!))(CancellationToken.None));
+        if (Run.IsTrainerBroken)
+        {
+            replyTo.Tell(new ClientInput.TrainingFailed(key, "the trainer is broken (fault run-failure)"));
+            return;
+        }
+
+        _staged?.Write();
+        if (result is LocalUpdate.Ready trained)
+        {
+            Run.Trained?.Invoke(client.Client, task, model, trained);
+#if FEDACTORS_PLANTED_BUG
+            if (PlantedBugs.Selected == PlantedBug.TrainingsKeyedWithoutRun) AnswerOtherRuns(trained);
+#endif
+        }
+
+        replyTo.Tell(result switch
+        {
+            LocalUpdate.Ready ready => new ClientInput.Trained(key, ready),
+            LocalUpdate.None none => new ClientInput.TrainingFailed(key, none.Reason),
+            _ => throw new InvariantBrokenException($"Training gave {result.GetType().Name}."),
+        });
+    }
+
+#if FEDACTORS_PLANTED_BUG
+    private void AnswerOtherRuns(LocalUpdate.Ready update)
+    {
+        foreach (SiteClient? other in Cluster.Runs.Where(run => run != Run).Select(client.Process.ClientOf))
+        {
+            other?.Inbox.Tell(new ClientInput.Trained(key, update));
+        }
+    }
+
+#endif
+    private void End()
+    {
+        TrainingPhase before = Phase;
+        if (before != TrainingPhase.Ended)
+        {
+            Enter(TrainingPhase.Ended);
+            client.Process.Slots?.Remove(this, hadSlot: before == TrainingPhase.Running);
+        }
+    }
+
+    private void Enter(TrainingPhase phase)
+    {
+        Phase = phase;
+        Cluster.TrainingChanged?.Invoke(this);
+    }
+
+    private void Work(TrainingTask asked)
+    {
+        _asked = asked;
+        if (!Run.Task.IsSynthetic)
+        {
+            _job = Cluster.Jobs.Start(WorkOf(asked));
+        }
+        else if (Run.Malicious is not null)
+        {
+            // An attack depends on the round that is open now; other synthetic work is created when it is due.
+            _work = WorkOf(asked);
+        }
+    }
+
+    private Func<CancellationToken, LocalUpdate> WorkOf(TrainingTask asked)
+    {
+        var local = new LocalCentre(Run.Task.TrainerOf(client.Client)) { Strategies = Run.Task.Strategies };
+        if (client.KeepsState)
+        {
+            _staged = new StagedMemory(Run.DiskOf(client.Client).Memory);
+            local = local with { Memory = _staged };
+        }
+
+        return Run.Malicious?.WorkOf(local, asked, model, Run.Leader?.Machine.Round?.Plan)
+            ?? (cancellation => LocalRound.Run(local, asked, model, cancellation));
+    }
+
+    private LocalUpdate Tamper(LocalUpdate result)
+    {
+        if (result is not LocalUpdate.Ready ready)
+        {
+            return result;
+        }
+
+        SiteProcess process = client.Process;
+        if (process.PoisonNext)
+        {
+            process.PoisonNext = false;
+            float[] values = [.. ready.Values];
+            values[^1] = float.NaN;
+            return new LocalUpdate.Ready(values, ready.Note with { Body = Sha256Digest.Of(values) });
+        }
+
+        if (process.ForgeNext)
+        {
+            process.ForgeNext = false;
+            return ready with { Note = ready.Note with { Examples = ready.Note.Examples * 1000 } };
+        }
+
+        return result;
+    }
+}
+
+internal enum TrainingPhase
+{
+    Waiting,
+    Running,
+    Ended,
+}

@@ -1,0 +1,52 @@
+namespace FedActors.Simulation.Cluster;
+
+/// <summary>The training slots of one site process: the node's own <see cref="FairQueue{T}"/>, driven in virtual time.</summary>
+internal sealed class TrainingSlots(SiteProcess process, EventLoop loop, int slots) : ClockTimer(loop.Time)
+{
+    private readonly FairQueue<SiteTraining> _queue = new(slots);
+
+    private TimeSpan Now => TimeSpan.FromMicroseconds(loop.Microseconds);
+
+    public void Add(SiteTraining training)
+    {
+        _queue.Add(training.Client.Run.Name, training, Now);
+        StartNext();
+    }
+
+    public void Remove(SiteTraining training, bool hadSlot)
+    {
+        if (hadSlot)
+        {
+            _queue.Finish(training.Client.Run.Name, training.Elapsed, Now);
+        }
+        else
+        {
+            _queue.Remove(training);
+        }
+
+        StartNext();
+    }
+
+    /// <summary>A slot's reservation has expired.</summary>
+    protected override void Ring() => StartNext();
+
+    private void StartNext()
+    {
+        Cancel();
+        if (!process.IsAlive)
+        {
+            return;
+        }
+
+        while (_queue.TryStart(Now, out SiteTraining? training))
+        {
+            training.Begin();
+        }
+
+        if (_queue.ReservedUntil is { } until)
+        {
+            // Virtual time counts whole microseconds, and the timer must not ring early.
+            Set(until - Now + TimeSpan.FromMicroseconds(1));
+        }
+    }
+}
