@@ -33,6 +33,27 @@ internal enum PlantedBug
 
     /// <summary>A centre does not offer a late update again whose sum was lost with its leader.</summary>
     LentIsForgotten,
+
+    /// <summary>A site gives a finished training to every run that has a task with the same round and slot.</summary>
+    TrainingsKeyedWithoutRun,
+
+    /// <summary>A seed pauses all runs while one is paused.</summary>
+    PauseHoldsAllRuns,
+
+    /// <summary>A seed stops all runs when one fails.</summary>
+    FailureStopsAllRuns,
+
+    /// <summary>The training queue starts one task more than it has slots.</summary>
+    OneSlotTooMany,
+
+    /// <summary>The training queue prefers the run that has trained most.</summary>
+    BusiestRunFirst,
+
+    /// <summary>A run begins although another run of its privacy population is under way.</summary>
+    PrivacyTurnsIgnored,
+
+    /// <summary>A run counts only its own entries of the population's ledger.</summary>
+    LedgerForgetsOtherRuns,
 }
 
 internal static class PlantedBugs

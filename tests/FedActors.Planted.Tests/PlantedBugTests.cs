@@ -20,24 +20,18 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     [InlineData("LeaderReadsStale", "goes-on-after-the-last-round")]
     [InlineData("StepDownIgnored", "stepped-down-is-silent")]
     [InlineData("LentIsForgotten", "late-work-is-kept")]
-    public void A_planted_bug_is_found_by_its_invariant_within_a_thousand_seeds(string bug, string invariant)
-    {
-        PlantedBugs.Selected = Enum.Parse<PlantedBug>(bug);
-        for (ulong seed = 0; seed < SeedsMax; seed++)
-        {
-            if (ChaosRun.Of(ChaosWorld.Draw(seed)).Violation is { } violation)
-            {
-                output.WriteLine($"{bug}: found by {violation.Invariant} after {seed + 1} seeds: {violation.Detail}");
-                if (violation.Invariant == invariant)
-                {
-                    // A bug may break something else first; the invariant that names it has to find it too.
-                    return;
-                }
-            }
-        }
+    public void A_planted_bug_is_found_by_its_invariant_within_a_thousand_seeds(string bug, string invariant) => Find(bug, invariant, runs: 1);
 
-        Assert.Fail($"{bug} was not found by {invariant} within {SeedsMax} seeds.");
-    }
+    [Theory]
+    [InlineData("TrainingsKeyedWithoutRun", "runs-are-isolated")]
+    [InlineData("PauseHoldsAllRuns", "runs-are-independent")]
+    [InlineData("FailureStopsAllRuns", "runs-are-independent")]
+    [InlineData("OneSlotTooMany", "slots-not-exceeded")]
+    [InlineData("BusiestRunFirst", "no-run-starves")]
+    [InlineData("PrivacyTurnsIgnored", "population-takes-turns")]
+    [InlineData("EpochNotFenced", "stale-leader-fenced")]
+    [InlineData("ResumeForgetsModel", "models-follow-each-other")]
+    public void A_planted_bug_is_found_in_worlds_with_concurrent_runs(string bug, string invariant) => Find(bug, invariant, runs: 3);
 
     [Fact]
     public void Without_a_bug_the_same_build_finds_nothing()
@@ -51,11 +45,40 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     public void The_faults_of_a_found_bug_are_shrunk_to_those_it_needs()
     {
         PlantedBugs.Selected = PlantedBug.ResumeForgetsModel;
-        ChaosSummary summary = ChaosRunner.Run(0, SeedsMax, null, null, () => 0, CancellationToken.None);
+        ChaosSummary summary = ChaosRunner.Run(0, SeedsMax, null, null, () => 0, CancellationToken.None, runs: 1);
         ChaosFailure failure = summary.Failures.First(failure => failure.FaultsBefore > 3);
 
         // Without an aggregator that dies, or whose seed loses the lease, nobody resumes; one such fault is enough.
         Assert.True(failure.Faults.Count <= 1, string.Join('\n', failure.Faults));
         Assert.All(failure.Faults, fault => Assert.Matches("Aggregator|Seed", fault));
+    }
+
+    [Fact]
+    public void The_faults_of_concurrent_runs_are_shrunk_to_the_pause_that_a_bug_needs()
+    {
+        PlantedBugs.Selected = PlantedBug.PauseHoldsAllRuns;
+        ChaosSummary summary = ChaosRunner.Run(0, 20, null, null, () => 0, CancellationToken.None, runs: 2);
+        ChaosFailure failure = summary.Failures.First(failure => failure.FaultsBefore > 3);
+
+        Assert.Contains("RunPause of run", Assert.Single(failure.Faults), StringComparison.Ordinal);
+    }
+
+    private void Find(string bug, string invariant, int runs)
+    {
+        PlantedBugs.Selected = Enum.Parse<PlantedBug>(bug);
+        for (ulong seed = 0; seed < SeedsMax; seed++)
+        {
+            if (ChaosRun.Of(ConcurrentWorlds.Draw(seed, runs)).Violation is { } violation)
+            {
+                output.WriteLine($"{bug}: found by {violation.Invariant} after {seed + 1} seeds: {violation.Detail}");
+                if (violation.Invariant == invariant)
+                {
+                    // A bug may break something else first; the invariant that names it has to find it too.
+                    return;
+                }
+            }
+        }
+
+        Assert.Fail($"{bug} was not found by {invariant} within {SeedsMax} seeds.");
     }
 }

@@ -10,6 +10,7 @@ using FedActors.Simulation.Chaos;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Devices;
 using FedActors.Simulation.Faults;
+using FedActors.Simulation.Workloads;
 
 namespace FedActors.Simulation.Tests;
 

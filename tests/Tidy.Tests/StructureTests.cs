@@ -14,7 +14,6 @@ public sealed class StructureTests
 
         "Seed",
 
-        "Simulation",
     ];
 
     private static readonly string[] StillLarge =

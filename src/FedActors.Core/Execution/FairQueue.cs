@@ -62,6 +62,10 @@ internal sealed class FairQueue<T>(int slots) where T : class
         // A cancelled task may take a while to notice. Its successor shares the slot unless another run waits for it.
         Account run = _waiting[next].Run;
         bool sharesSlot = run.Running > 0 && _waiting.Count == 1;
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.OneSlotTooMany && _busySlots == slots) sharesSlot = true;
+        if (PlantedBugs.Selected == PlantedBug.BusiestRunFirst) run = _waiting[next = _waiting.IndexOf(_waiting.MaxBy(w => w.Run.Used))].Run;
+#endif
         if (!sharesSlot && (_busySlots == slots || AreFreeSlotsReserved(run, now)))
         {
             return false;

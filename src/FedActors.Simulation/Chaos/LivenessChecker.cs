@@ -45,7 +45,8 @@ internal sealed class LivenessChecker : WorldChecker
         string beside = resting is null ? "" : $"; run {resting.Name} is paused or has ended";
         Require(
             resting is null ? "liveness" : Independent, IsSatisfied || IsSpent,
-            $"{name}{Committed - _from} of {_goal - _from} rounds within {limit.TotalSeconds:0} s after everything was healed; end: {Run.End?.Detail ?? "none"}{beside}");
+            $"{name}{Committed - _from} of {_goal - _from} rounds within {(int)limit.TotalSeconds} s after everything was healed; "
+                + $"end: {Run.End?.Detail ?? "none"}{beside}");
     }
 
     private bool IsOwnReason(RunEndReason reason) => reason switch

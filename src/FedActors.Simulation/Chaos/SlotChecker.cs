@@ -59,14 +59,16 @@ internal sealed class SlotChecker : WorldChecker
         {
             Require(
                 "no-run-starves", wait.Overtaken[run] <= site.LastTask[wait.Run] + ReservationMax,
-                $"{site.Id} starts another task of run {Cluster.Runs[run].Name}, which has trained for {wait.Overtaken[run].TotalSeconds:0.###} s while run {Cluster.Runs[wait.Run].Name} waited");
+                $"{site.Id} starts another task of run {Cluster.Runs[run].Name}, which has trained for "
+                    + $"{wait.Overtaken[run].TotalSeconds} s while run {Cluster.Runs[wait.Run].Name} waited");
         }
     }
 
     private void RequireSlotsUsed(Site site) => Require(
         "no-run-starves",
         site.Waiting.Count == 0 || site.Running.Count >= Cluster.Options.TrainingSlots || Now - site.ChangedAt <= ReservationMax,
-        $"{site.Id} left a slot unused for {(Now - site.ChangedAt).TotalSeconds:0.###} s while run {Cluster.Runs[site.Waiting[0].Run].Name} waited");
+        $"{site.Id} left a slot unused for {(Now - site.ChangedAt).TotalSeconds} s "
+            + $"while run {Cluster.Runs[site.Waiting[0].Run].Name} waited");
 
     private Site SiteOf(SiteProcess process) =>
         _sites.TryGetValue(process, out Site? site) ? site : _sites[process] = new Site(process.Client, Cluster.Runs.Count);

@@ -28,14 +28,13 @@ internal sealed class SeedLane
     /// <summary>Starts, directs or closes the run as the store says.</summary>
     public void Refresh(Epoch epoch)
     {
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedState() is { } planted && Aggregator is not null && !Run.IsClosed) { Aggregator.Request(planted); return; }
+        if (PlantedBugs.Selected == PlantedBug.PrivacyTurnsIgnored && Aggregator is null && Run is { IsSubmitted: true, IsClosed: false }) Start(epoch);
+#endif
         if (Aggregator is null && Run.NeedsAggregator)
         {
-            Aggregator = Run.StartAggregator(this, epoch);
-            _aggregators.Add(Aggregator);
-            if (_aggregators.Count > AggregatorsMax)
-            {
-                _aggregators.RemoveAt(0);
-            }
+            Start(epoch);
         }
         else if (Run.IsClosed)
         {
@@ -74,4 +73,23 @@ internal sealed class SeedLane
             Seed.Post(new LeadershipInput.Resigned(aggregator.Epoch, reason));
         }
     }
+
+    private void Start(Epoch epoch)
+    {
+        Aggregator = Run.StartAggregator(this, epoch);
+        _aggregators.Add(Aggregator);
+        if (_aggregators.Count > AggregatorsMax)
+        {
+            _aggregators.RemoveAt(0);
+        }
+    }
+#if FEDACTORS_PLANTED_BUG
+
+    private RunWish? PlantedState() => PlantedBugs.Selected switch
+    {
+        PlantedBug.PauseHoldsAllRuns when Run.Cluster.RunsUnderWay.Any(run => run.DesiredState == RunWish.Pause) => RunWish.Pause,
+        PlantedBug.FailureStopsAllRuns when Run.Cluster.Runs.Any(run => run.End?.Reason == RunEndReason.Failed) => RunWish.Stop,
+        _ => null,
+    };
+#endif
 }

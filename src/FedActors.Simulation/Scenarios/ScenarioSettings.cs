@@ -171,7 +171,11 @@ internal static class ScenarioSettings
             + "  store-stall       the store answers nobody, and at the end carries out what was asked meanwhile\n"
             + "  store-restart     the store loses what it had not acknowledged, and is away for the duration\n"
             + "  store-full        the store takes nothing new: the round waits, and goes on when there is room again\n"
-            + "  store-clock-jump  the store's clock jumps by the duration, and the lease with it");
+            + "  store-clock-jump  the store's clock jumps by the duration, and the lease with it\n"
+            + "Kinds that strike one run; the others continue:\n"
+            + "  run-pause         an operator pauses it, and resumes it after the duration\n"
+            + "  run-stop          an operator stops it\n"
+            + "  run-failure       its trainer fails at every site from then on, so the run fails when its attempts are used up");
 
     private static readonly SettingSection<TableAxis> Axis = new SettingSection<TableAxis>()
         .Set("setting", Text, o => o.Setting, (o, v) => o with { Setting = v }, "The setting's path, for example aggregation.rule; empty runs the scenario once, as it is.")

@@ -69,7 +69,7 @@ public sealed class SimulatedClusterTests
         cluster.Start();
         cluster.Run(TimeSpan.FromSeconds(1));
         SiteClient centre = cluster.YoungestOf(new ClientId(1))!.ClientOf(cluster.FirstRun)!;
-        CentreSession before = centre.Session!;
+        SiteSession before = centre.Session!;
         before.SendDown(new ClientMessage.Superseded(new Incarnation(2)));
         cluster.LeadingSeed!.Lanes[0].Hub.BreakAll();
         cluster.Run(TimeSpan.FromSeconds(10));

@@ -1,7 +1,7 @@
 using FedActors.Learning.Attacks;
-using FedActors.Simulation.Attacks;
+using FedActors.Simulation.Scenarios;
 
-namespace FedActors.Simulation.Tests.Attacks;
+namespace FedActors.Simulation.Tests.Scenarios;
 
 public sealed class RunAttackDemonstrationTests
 {
