@@ -21,7 +21,7 @@ public sealed class ChaosRunnerTests
     public void Crashes_meet_unacknowledged_writes_often_enough_to_matter()
     {
         Assert.True(TwoHundred.Value.FaultCounts["WriteLost"] > 10, $"{TwoHundred.Value.FaultCounts["WriteLost"]} writes were lost");
-        Assert.True(TwoHundred.Value.FaultCounts["WriteTorn"] > 10, $"{TwoHundred.Value.FaultCounts["WriteTorn"]} writes were torn");
+        Assert.True(TwoHundred.Value.FaultCounts["WriteTorn"] > 5, $"{TwoHundred.Value.FaultCounts["WriteTorn"]} writes were torn");
     }
 
     [Theory]

@@ -70,7 +70,7 @@ public sealed class WorldCheckerTests : IDisposable
     [InlineData(typeof(ModelChecker))]
     public void An_honest_world_passes(Type checker)
     {
-        Run((WorldChecker)Activator.CreateInstance(checker, _cluster, (Action<Violation>)_found.Add)!);
+        Run((WorldChecker)Activator.CreateInstance(checker, _cluster.FirstRun, (Action<Violation>)_found.Add)!);
         Assert.Empty(_found);
         Assert.Equal(6, _cluster.FirstRun.Journal.Disk.Count);
     }
