@@ -3,3 +3,4 @@ global using FedActors.Learning.Tables;
 global using FedActors.Node.Admission;
 global using FedActors.Node.Exit;
 global using FedActors.Node.Hosting;
+global using FedActors.Node.Training;

@@ -2,23 +2,23 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site pending</c>: the request that waits for a person, in plain words.</summary>
+/// <summary><c>fedactors site pending</c>: the requests that wait for a person, in plain words.</summary>
 internal static class PendingCommand
 {
     public static Command Build()
     {
         Option<bool> all = Options.Flag("--all", "Also list the other requests, with who decided what and when.");
         return new DocumentedCommand(
-            "pending", "Show the run that waits for this site's approval: who asks, for which data, and what would leave.",
+            "pending", "Show the runs that wait for this site's approval: who asks, for which data, and what would leave.",
             "fedactors site pending --kit kits/anna", "fedactors site pending --kit kits/anna --all --json")
         {
             all,
         }.AtSite((site, parsed) =>
         {
             IReadOnlyList<RequestStatus> requests = site.Requests();
-            RequestStatus? current = requests.FirstOrDefault(request => request.IsCurrent);
+            RequestStatus[] current = [.. requests.Where(request => request.IsCurrent)];
             RequestStatus[]? others = parsed.GetValue(all) ? [.. requests.Where(request => !request.IsPending)] : null;
-            string? noEffect = site.NoEffect(current?.Request.DataSet);
+            string? noEffect = site.NoEffect(current);
             JsonAnswer.Print(
                 parsed,
                 () => new JsonObject()
@@ -32,16 +32,17 @@ internal static class PendingCommand
     private static JsonArray Json(IEnumerable<RequestStatus> requests, SiteRecords site) =>
         JsonAnswer.List(requests, request => RequestText.Json(request, site));
 
-    private static IEnumerable<string> Lines(ParseResult parsed, RequestStatus? current, RequestStatus[]? others)
+    private static IEnumerable<string> Lines(ParseResult parsed, RequestStatus[] current, RequestStatus[]? others)
     {
-        IEnumerable<string> pending = current is not { IsPending: true } ? ["No request is waiting for a decision."] :
+        IEnumerable<string> pending = current.Where(request => request.IsPending).SelectMany(request => (string[])
         [
-            .. RequestText.Lines(current),
             "",
-            $"To approve: {SiteCommand.LineFor(parsed, "approve", current)}",
-            $"To reject:  {SiteCommand.LineFor(parsed, "reject", current)}",
-        ];
-        IEnumerable<RequestStatus> listed = others ?? (current is { IsPending: false } ? [current] : []);
+            .. RequestText.Lines(request),
+            "",
+            $"To approve: {SiteCommand.LineFor(parsed, "approve", request)}",
+            $"To reject:  {SiteCommand.LineFor(parsed, "reject", request)}",
+        ]).Skip(1).DefaultIfEmpty("No request is waiting for a decision.");
+        IEnumerable<RequestStatus> listed = others ?? current.Where(request => !request.IsPending);
         return listed.Any() ? [.. pending, "", .. listed.Select(RequestText.Title)] : pending;
     }
 }

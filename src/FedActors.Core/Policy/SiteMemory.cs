@@ -14,6 +14,15 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     private readonly Lock _gate = new();
     private SiteState _state = state ?? SiteState.Empty;
 
+    // Runs take turns with being the last begun, and a task that is repeated must not count as a further round.
+    private readonly Dictionary<string, RoundNumber> _begunToday = [];
+
+    /// <summary>
+    /// Whether the site may have spent so much in all; null for any amount. Tasks are checked before they train, but another run may
+    /// spend in the meantime.
+    /// </summary>
+    public Func<SpentPrivacy, bool>? Affords { get; init; }
+
     public SeenRun? Find(string runId)
     {
         lock (_gate)
@@ -37,7 +46,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     {
         lock (_gate)
         {
-            return Change(_state with { Spent = _state.Spent.With(inverseSquare) }, mustBeSaved: false);
+            return CanSpend(inverseSquare) && Change(_state with { Spent = _state.Spent.With(inverseSquare) }, mustBeSaved: false);
         }
     }
 
@@ -46,8 +55,14 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         lock (_gate)
         {
             DateOnly day = today();
+            if (day != _state.Day)
+            {
+                _begunToday.Clear();
+            }
+
             int begun = day == _state.Day ? _state.BegunToday : 0;
-            bool isSame = day == _state.Day && _state.LastBegun == (runId, round);
+            bool isSame = day == _state.Day
+                && (_state.LastBegun == (runId, round) || (_begunToday.TryGetValue(runId, out RoundNumber last) && last == round));
             if (!isSame && begun >= perDayMax)
             {
                 return false;
@@ -62,7 +77,13 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
             IEnumerable<(string RunId, SeenRun Seen)> runs = isKnown ? _state.Runs : _state.Runs.Append((runId, new SeenRun(default, null))).TakeLast(RunsMax);
             runs = runs.Select(run => run.RunId == runId ? (runId, run.Seen with { Begun = round, BegunModel = model, IsLinked = run.Seen.IsLinked || isLinked }) : run);
             bool isSaved = Change(_state with { Day = day, BegunToday = begun + (isSame ? 0 : 1), LastBegun = (runId, round), Runs = [.. runs] }, mustBeSaved: perDayMax is not null);
-            return isSaved || perDayMax is null;
+            if (!isSaved && perDayMax is not null)
+            {
+                return false;
+            }
+
+            _begunToday[runId] = round;
+            return true;
         }
     }
 
@@ -80,7 +101,7 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
     {
         lock (_gate)
         {
-            if (RevealFlaw(runId, round, model) is not null)
+            if (RevealFlaw(runId, round, model) is not null || !CanSpend(inverseSquare))
             {
                 return false;
             }
@@ -126,6 +147,8 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
             return seen.Flaw is null ? after.Flaw : null;
         }
     }
+
+    private bool CanSpend(double inverseSquare) => inverseSquare == 0 || Affords?.Invoke(_state.Spent.With(inverseSquare)) != false;
 
     private int IndexOf(string runId)
     {

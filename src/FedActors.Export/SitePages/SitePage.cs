@@ -143,7 +143,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         string? absent = site.Exists() ? null : "The node has not run yet, or runs with another node.state than this page.";
         IReadOnlyList<RequestStatus> requests = site.Requests();
         SiteLogEntry[] entries = [.. query.Read(site.State)];
-        string? noEffect = site.NoEffect(requests.FirstOrDefault(request => request.IsCurrent)?.Request.DataSet);
+        string? noEffect = site.NoEffect(requests);
         var view = new SitePageView(name, federation, requests, query, entries)
         {
             Problem = problem, Notes = [.. new[] { noEffect, absent }.OfType<string>()], Token = _token,

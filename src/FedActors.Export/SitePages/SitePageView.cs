@@ -28,9 +28,9 @@ internal sealed record SitePageView(
 
     public string Render()
     {
-        RequestStatus? current = Requests.FirstOrDefault(request => request.IsCurrent);
+        RequestStatus[] current = [.. Requests.Where(request => request.IsCurrent).OrderBy(request => !request.IsPending)];
         RequestStatus[] earlier = [.. Requests.Where(request => request is { IsCurrent: false, Decision: not null }).Reverse()];
-        bool waits = current is { IsPending: true };
+        bool waits = current.Any(request => request.IsPending);
         return Of($"""
             <!doctype html>
             <html lang="en">
@@ -51,7 +51,7 @@ internal sealed record SitePageView(
             {If(Problem is not null, $"""<section class="notice bad" role="alert"><p>{Problem}</p></section>""")}
             {Notes.Select(note => Of($"""<section class="notice"><p>{note}</p></section>"""))}
             {If(!waits, $"<section><p>No request is waiting for a decision.</p></section>")}
-            {(current is null ? default : Current(current))}
+            {current.Select(Current)}
             {If(earlier.Length > 0, $"""<section id="earlier"><h2>Earlier requests</h2>{earlier.Select(Earlier)}</section>""")}
             {Log()}
             <p id="stale" role="status" hidden>The requests have changed. <a href="site">Show the present ones</a></p>
@@ -95,7 +95,7 @@ internal sealed record SitePageView(
     }
 
     private Html Current(RequestStatus status) => $"""
-        <section id="current" class="{status.State}">
+        <section id="current-{status.ShortDigest}" class="{status.State}">
           <div class="top"><h2>{(status.IsPending ? "Waiting for your decision" : "Current request")}: {status.Run}</h2>
             {Badge(status)}</div>
           {If(!status.IsPending, $"""<p class="soft">{status.Standing}</p>""")}

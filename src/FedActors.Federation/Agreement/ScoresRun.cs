@@ -12,9 +12,6 @@ internal static class ScoresRun
     public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
         && main is { DrawsUpdates: false, Run: { Encryption: not null, Privacy: null, Local.ExamplePrivacy: null } };
 
-    /// <summary>What all such runs are called, as a pattern of a site's policy.</summary>
-    public static string NamesFor(string run) => $"{run}{Infix}*";
-
     /// <summary>Which run's model that one is about, and which round made it; null where it is a run like others.</summary>
     public static (string Run, int Round)? Of(string name) => name.LastIndexOf(Infix, StringComparison.Ordinal) is > 0 and var place
         && name[(place + Infix.Length)..].Split('-') is [var round, var epoch] && epoch.All(char.IsAsciiDigit)

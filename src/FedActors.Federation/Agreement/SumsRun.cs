@@ -9,9 +9,6 @@ internal static class SumsRun
     /// <param name="restarts">How often the sites have begun again in that epoch. Nodes of all releases expect only digits behind the infix.</param>
     public static string NameFor(string run, Epoch epoch, int restarts = 0) => $"{run}{Infix}{(restarts == 0 ? "" : $"0{restarts:D6}")}{epoch.Value}";
 
-    /// <summary>What all such runs are called, as a pattern of a site's policy.</summary>
-    public static string NamesFor(string run) => $"{run}{Infix}*";
-
     /// <summary>The run for which that one adds up columns; null where it is a run like others.</summary>
     public static string? RunOf(string name) => name.LastIndexOf(Infix, StringComparison.Ordinal) is > 0 and var place
         && name[(place + Infix.Length)..].All(char.IsAsciiDigit) ? name[..place] : null;

@@ -29,6 +29,10 @@ internal sealed record NodeOptions
 
     public bool ExitWhenRunEnds { get; init; }
 
+    public int RunsMax { get; init; } = 16;
+
+    public int TrainingSlots { get; init; } = 1;
+
     /// <summary>The rules for the data in <see cref="Federation"/>, and the defaults for those of <see cref="DataSets"/>.</summary>
     public DataSetRules Rules { get; init; } = new();
 
@@ -111,7 +115,14 @@ internal static class NodeSettings
             "Which part of divided data this node trains on, from 0; null takes the number in its certificate.")
         .Set("tell-examples-per-class", Flag, o => o.TellsExamplesPerClass,
             "true: tells the seeds how many examples of each class there are here. false: they learn how many there are in all, and nothing more.")
-        .Set("exit-when-run-ends", Flag, o => o.ExitWhenRunEnds, "true: the process ends when the run has ended. false: it stays for the next one.")
+        .Set("exit-when-run-ends", Flag, o => o.ExitWhenRunEnds,
+            "true: the process ends when the queue's run and all runs beside it have ended. false: it stays for the next one.")
+        .Set("runs-max", Whole(1, 256), o => o.RunsMax,
+            "The most runs that this node takes part in at once. It joins a further one when one of them ends, and tells the seeds "
+            + "so meanwhile. A run that is declined or waits for approval here does not count.")
+        .Set("training-slots", Whole(1, 256), o => o.TrainingSlots,
+            "How many runs may train here at the same moment, each with its own threads and memory. A free slot goes to the run that "
+            + "has used the least training time. Column statistics, scores and evaluations need no slot.")
         .Set("receipts-max", Whole(0, 10_000_000), o => o.ReceiptsMax,
             "So many receipts of counted updates are kept in the state directory, one file each; of more, the oldest is deleted. 0 keeps none.")
         .With(DataSetSettings.Rules, o => o.Rules)

@@ -2,14 +2,35 @@ namespace FedActors.Federation.DataSets;
 
 /// <summary>
 /// Remembers which rows of a data set each run has used, as files of fingerprints. Two answers over nearly the same rows would reveal the few rows
-/// in which they differ.
+/// in which they differ. All runs on the data set share one instance, which is safe for many threads.
 /// </summary>
 internal sealed class RowHistory(string directory, int cellMin)
 {
     private const string Extension = ".rows";
 
+    private readonly Lock _gate = new();
+    private readonly List<RowClaim> _claims = [];
+
     /// <summary>The history in the state directory of a data set.</summary>
     public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, "answered-rows"), cellMin);
+
+    /// <summary>
+    /// Reserves the <see cref="Usable"/> rows for a run; null if there are none. They count as answered until the claim is disposed, so that
+    /// two runs which are admitted before either has answered cannot differ by a few rows.
+    /// </summary>
+    public RowClaim? Claim(ulong[] fingerprints, string? filter)
+    {
+        lock (_gate)
+        {
+            if (Usable(fingerprints, filter) is not { } rows)
+            {
+                return null;
+            }
+
+            _claims.Add(new RowClaim(this, rows, filter));
+            return _claims[^1];
+        }
+    }
 
     /// <summary>
     /// The rows that a run may use; null if its filter must be refused. If only the data have changed since an earlier run with the same filter, a
@@ -41,6 +62,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     {
         ulong[] rows = [.. fingerprints.Order()];
         string path = Path.Combine(directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{Extension}");
+        using Lock.Scope turn = _gate.EnterScope();
         if (rows.Length >= cellMin && !File.Exists(path))
         {
             Directory.CreateDirectory(directory);
@@ -57,6 +79,7 @@ internal sealed class RowHistory(string directory, int cellMin)
     {
         ulong[] rows = [.. fingerprints.Order()];
         string digest = DigestOf(rows);
+        using Lock.Scope turn = _gate.EnterScope();
         ColumnProfile[] columns = [.. profile.Columns.Select(column => Dominance.Remove(column, cellMin))];
         foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => File.Exists(FiguresPath(answer.Rows))))
         {
@@ -134,15 +157,35 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     private static string DigestOf(string? filter) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(filter ?? "")), 0, 8);
 
-    private Answer[] Answers() => !Directory.Exists(directory) ? [] : [.. Directory.GetFiles(directory, $"*{Extension}").Order(StringComparer.Ordinal).Select(path =>
+    private Answer[] Answers()
+    {
+        lock (_gate)
+        {
+            IEnumerable<Answer> claimed = _claims.Where(claim => claim.Rows.Length >= cellMin)
+                .Select(claim => new Answer(() => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter)));
+            return [.. Recorded(), .. claimed];
+        }
+    }
+
+    private Answer[] Recorded() => !Directory.Exists(directory) ? [] : [.. Directory.GetFiles(directory, $"*{Extension}").Order(StringComparer.Ordinal).Select(path =>
         Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
         && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
-            ? new Answer(path, count, rows, filter)
+            ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
             : throw new MalformedInputException(path, "this record of the rows that a run has used is damaged. Restore it, or delete it to forget that run."))];
 
-    private sealed record Answer(string Path, int Count, string Rows, string Filter)
+    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter);
+
+    /// <summary>The rows, in order, that a run under way may use.</summary>
+    internal sealed class RowClaim(RowHistory history, ulong[] rows, string? filter) : IDisposable
     {
-        public ulong[] Read() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(Path).AsSpan()).ToArray();
+        public ulong[] Rows => rows;
+
+        public string? Filter => filter;
+
+        /// <summary>Notes durably that the run uses them.</summary>
+        public void Record() => history.Add(rows, filter);
+
+        public void Dispose() => history._gate.Read(() => history._claims.Remove(this));
     }
 }
 

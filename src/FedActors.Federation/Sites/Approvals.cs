@@ -13,28 +13,30 @@ internal sealed class Approvals(string state)
     private readonly FileInfo _decisions = new(Path.Combine(state, "approvals", "decisions.jsonl"));
     private (long Length, IReadOnlyList<Approval> All) _read = (0, []);
 
-    /// <summary>The request of the run that the seeds lead at present, decided or not; null if there is none.</summary>
-    public SiteRequest? Current => Read(CurrentPath);
-
-    private string CurrentPath => Path.Combine(_directory, "current.json");
+    private string ConcurrentPath => Path.Combine(_directory, "concurrent");
 
     private string RequestsPath => Path.Combine(_directory, "requests");
 
-    /// <summary>Every request that was ever submitted, oldest first.</summary>
-    public IReadOnlyList<SiteRequest> Requests() => !Directory.Exists(RequestsPath) ? []
-        : [.. Directory.GetFiles(RequestsPath, "*.json").OrderBy(File.GetLastWriteTimeUtc).Select(Read).OfType<SiteRequest>()];
+    /// <summary>The requests of the runs that the seeds lead at present, decided or not; the queue's first.</summary>
+    public IReadOnlyList<SiteRequest> Current() =>
+        [.. FilesIn(ConcurrentPath).Prepend(CurrentPath("")).Select(Read).OfType<SiteRequest>()];
 
-    /// <summary>Makes a request the current one.</summary>
-    public void Submit(SiteRequest request)
+    /// <summary>Every request that was ever submitted, oldest first.</summary>
+    public IReadOnlyList<SiteRequest> Requests() => [.. FilesIn(RequestsPath).Select(Read).OfType<SiteRequest>()];
+
+    /// <summary>Makes a request the current one of its lane.</summary>
+    /// <param name="lane">The concurrent run; empty for the queue.</param>
+    public void Submit(SiteRequest request, string lane = "")
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, AgreementJson.Default.SiteRequest);
         Directory.CreateDirectory(RequestsPath);
         DurableFile.Replace(Path.Combine(RequestsPath, $"{request.Digest()}.json"), file => file.Write(json));
-        DurableFile.Replace(CurrentPath, file => file.Write(json));
+        Directory.CreateDirectory(Path.GetDirectoryName(CurrentPath(lane))!);
+        DurableFile.Replace(CurrentPath(lane), file => file.Write(json));
     }
 
-    /// <summary>The run of the current request has ended, or another one has taken its place.</summary>
-    public void ClearCurrent() => DurableFile.Discard(CurrentPath);
+    /// <summary>The run of a lane's current request has ended, or another one has taken its place.</summary>
+    public void ClearCurrent(string lane = "") => DurableFile.Discard(CurrentPath(lane));
 
     /// <summary>The latest decision on a request; null if nobody has decided.</summary>
     public Approval? DecisionOn(Sha256Digest request)
@@ -78,6 +80,12 @@ internal sealed class Approvals(string state)
         file.Flush(flushToDisk: true);
         return decision;
     }
+
+    private string CurrentPath(string lane) => lane.Length == 0 ? Path.Combine(_directory, "current.json")
+        : Path.Combine(ConcurrentPath, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(lane))}.json");
+
+    private static string[] FilesIn(string directory) =>
+        Directory.Exists(directory) ? [.. Directory.GetFiles(directory, "*.json").OrderBy(File.GetLastWriteTimeUtc)] : [];
 
     private FileStream TakeLock()
     {

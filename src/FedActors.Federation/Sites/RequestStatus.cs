@@ -1,7 +1,7 @@
 namespace FedActors.Federation.Sites;
 
 /// <summary>A request and where it stands.</summary>
-/// <param name="IsCurrent">Whether it is the request of the run that the seeds lead at present.</param>
+/// <param name="IsCurrent">Whether it is the request of a run that the seeds lead at present.</param>
 /// <param name="Decision">The latest one; null if nobody has decided.</param>
 internal sealed record RequestStatus(SiteRequest Request, string Digest, bool IsCurrent, Approval? Decision)
 {

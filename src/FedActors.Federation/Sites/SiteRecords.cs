@@ -71,24 +71,27 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
             + "and decisions have no effect. Set it and restart the node.";
     }
 
+    /// <summary>The same for the data sets that these requests ask for, if they are current.</summary>
+    public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent)
+        .Select(request => (string?)request.Request.DataSet).DefaultIfEmpty().Select(NoEffect).FirstOrDefault(why => why is not null);
+
     /// <summary>Every request with the latest decision on it, oldest first.</summary>
     public IReadOnlyList<RequestStatus> Requests()
     {
-        SiteRequest? current = _approvals.Current;
-        string? present = current?.Digest().ToString();
+        (SiteRequest Request, string Digest)[] current = [.. _approvals.Current().Select(WithDigest)];
         IReadOnlyList<Approval> decisions = _approvals.Decisions();
         RequestStatus[] all =
         [
-            .. from request in _approvals.Requests()
-               let digest = request.Digest().ToString()
-               where digest != present
-               select Status(request, digest),
-            .. current is null ? [] : (RequestStatus[])[Status(current, present!)],
+            .. _approvals.Requests().Select(WithDigest).ExceptBy(current.Select(each => each.Digest), each => each.Digest)
+                .Select(each => Status(each.Request, each.Digest, isCurrent: false)),
+            .. current.Select(each => Status(each.Request, each.Digest, isCurrent: true)),
         ];
         return [.. all.Select(status => status.Decision is not null ? status : status with { Earlier = LastDecided(status) })];
 
-        RequestStatus Status(SiteRequest request, string digest) =>
-            new(request, digest, digest == present, decisions.LastOrDefault(decision => decision.Request == digest));
+        static (SiteRequest Request, string Digest) WithDigest(SiteRequest request) => (request, request.Digest().ToString());
+
+        RequestStatus Status(SiteRequest request, string digest, bool isCurrent) =>
+            new(request, digest, isCurrent, decisions.LastOrDefault(decision => decision.Request == digest));
 
         RequestStatus? LastDecided(RequestStatus status) =>
             all.Where(other => other.Decision is not null && other.Run == status.Run).MaxBy(other => other.Decision!.Time);

@@ -8,11 +8,15 @@ internal static class FileSiteMemory
 {
     private const string FileName = "memory.json";
 
-    public static SiteMemory Open(string directory, Func<DateOnly> today, Action<string> report)
+    /// <param name="policy">Its <c>total-epsilon-max</c> bounds what all runs spend together.</param>
+    public static SiteMemory Open(string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null)
     {
         Directory.CreateDirectory(directory);
         string path = Path.Combine(directory, FileName);
-        return new SiteMemory(today, Load(path), state => Save(path, state, report));
+        return new SiteMemory(today, Load(path), state => Save(path, state, report))
+        {
+            Affords = policy?.TotalEpsilonMax is { } most ? spent => spent.Epsilon(policy.TotalDelta) <= most : null,
+        };
     }
 
     private static SiteState? Load(string path)

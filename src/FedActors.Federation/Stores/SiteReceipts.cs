@@ -1,6 +1,6 @@
 namespace FedActors.Federation.Stores;
 
-/// <summary>The receipts that a node keeps, one file each; of more than the bound, the oldest goes. One caller at a time.</summary>
+/// <summary>The receipts that a node keeps, one file each; of more than the bound, the oldest goes. Safe for many threads.</summary>
 internal sealed class SiteReceipts
 {
     private readonly string _directory;

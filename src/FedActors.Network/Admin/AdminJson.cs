@@ -9,6 +9,7 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(IReadOnlyList<RunRow>))]
 [JsonSerializable(typeof(IReadOnlyList<RoundRow>))]
 [JsonSerializable(typeof(ModelPlace))]
+[JsonSerializable(typeof(ConcurrentRunList))]
 [JsonSerializable(typeof(WishOrder))]
 [JsonSerializable(typeof(CentreReport))]
 [JsonSerializable(typeof(CentresSummary))]

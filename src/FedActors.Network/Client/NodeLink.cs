@@ -41,7 +41,11 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
             // An attachment's fetch ends on a thread of its own.
             lock (_attachments!)
             {
-                transport.Contact.Hear(happened);
+                if (!options.IsConcurrent)
+                {
+                    transport.Contact.Hear(happened);
+                }
+
                 observe(happened);
             }
         };
@@ -376,7 +380,8 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
                 + (_shape is null ? "the model's tensors are not known yet." : $"the run's model has {_shape.Dimension}."));
         string body = update.Note.Body.ToString();
         var send = new UpdateSend(
-            _transport, _options.Transfers, key, update.Note.Body, file, session.Terms, isBegun: Interlocked.Exchange(ref _lastUpload, body) == body);
+            _transport, _options.Transfers, key, update.Note.Body, file, session.Terms,
+            isBegun: Interlocked.Exchange(ref _lastUpload, body) == body, _options.Lane);
         await send.RunAsync(() => (_session ?? session).Seed, cancellation);
         return new ClientInput.Uploaded(key, send.BytesPerSecond);
     }

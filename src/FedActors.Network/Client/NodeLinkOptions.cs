@@ -9,8 +9,14 @@ internal sealed record NodeLinkOptions
     /// <summary>Name and version of the program, for the seeds' logs.</summary>
     public required string Software { get; init; }
 
-    /// <summary>Which life of the site this is. Each link is a new one, because its client knows nothing of the tasks of the one before.</summary>
+    /// <summary>Which process of the site this is. All links of a node share one; a seed lets the newer process replace the older.</summary>
     public Guid Boot { get; init; } = Guid.NewGuid();
+
+    /// <summary>The concurrent run whose lane is dialled; empty for the queue. Null lets the seed choose, as for older nodes.</summary>
+    public string? Lane { get; init; }
+
+    /// <summary>Only the queue's link carries the cluster's messages and decides whether the node counts as connected.</summary>
+    public bool IsConcurrent => Lane is { Length: > 0 };
 
     /// <summary>The run that this link is for: where another one is led, it gives up. Null takes whichever is led.</summary>
     public string? RunId { get; init; }

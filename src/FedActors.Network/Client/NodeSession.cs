@@ -43,18 +43,20 @@ internal sealed class NodeSession : IDisposable
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
         patience.CancelAfter(transport.ConnectTimeout * patienceFactor);
+        IClusterMembership? cluster = options.IsConcurrent ? null : transport.Cluster;
+        var address = new Uri(seed, LaneQuery.Add(WirePaths.Session, options.Lane));
         FrameSocket socket = await FrameSocket.DialAsync(
-            transport.Control, new Uri(seed, WirePaths.Session), options.PingInterval, options.PingTimeout, patience.Token);
+            transport.Control, address, options.PingInterval, options.PingTimeout, patience.Token);
         try
         {
             patience.CancelAfter(options.WelcomeTimeout * patienceFactor);
-            await socket.SendAsync(new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, transport.Cluster is null ? null : [ConnectionChannel.Name]), patience.Token);
+            await socket.SendAsync(new WireMessage.Open(ProtocolVersion.Supported, options.Boot, options.Software, cluster is null ? null : [ConnectionChannel.Name]), patience.Token);
             switch (await socket.ReceiveAsync(patience.Token))
             {
                 case WireMessage.Welcome welcome:
                     RequireVersion(welcome.Terms);
                     var session = new NodeSession(seed, socket, welcome.Terms);
-                    if (transport.Cluster is { } cluster && welcome.Terms.Channel == ConnectionChannel.Name)
+                    if (cluster is not null && welcome.Terms.Channel == ConnectionChannel.Name)
                     {
                         socket.Channel = ConnectionChannel.Of(cluster.Attach);
                     }

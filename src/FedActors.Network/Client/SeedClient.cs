@@ -27,6 +27,12 @@ internal sealed class SeedClient
 
     public IReadOnlyList<Uri> Seeds { get; }
 
+    /// <summary>The lane whose briefs are asked for; see <see cref="NodeLinkOptions.Lane"/>.</summary>
+    public string? Lane { get; init; }
+
+    /// <summary>The seed that leads, as far as known; questions that only it answers go there first. It need not be listed.</summary>
+    public Uri? Leader { get; set; }
+
     /// <summary>How the cluster stands, as the first seed that answers sees it.</summary>
     /// <exception cref="NoSeedException">None answered.</exception>
     /// <exception cref="ProblemException">One refused in words.</exception>
@@ -65,7 +71,12 @@ internal sealed class SeedClient
     /// <param name="table">JSON of the node's; null to ask only.</param>
     /// <param name="after">The version of the last answer: a later one is waited for, for a moment. -1 takes what there is.</param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
-        AskAsync(Seeds, table is null ? HttpMethod.Get : HttpMethod.Put, after < 0 ? AdminPaths.Brief : $"{AdminPaths.Brief}?after={after}", table, answer, cancellation);
+        AskLeaderAsync(LaneQuery.Add(After(AdminPaths.Brief, after), Lane), table, answer, cancellation);
+
+    /// <summary>The runs that are led beside the queue.</summary>
+    /// <param name="after">As for <see cref="BriefAsync"/>.</param>
+    public Task<ConcurrentRunList> ConcurrentRunsAsync(int after, CancellationToken cancellation = default) =>
+        AskLeaderAsync(After(WirePaths.ConcurrentRuns, after), null, AdminJson.Default.ConcurrentRunList, cancellation);
 
     /// <summary>Has a run led when the present one has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
@@ -107,6 +118,25 @@ internal sealed class SeedClient
     private Task<T> AskAsync<T>(
         IReadOnlyList<Uri> seeds, HttpMethod method, string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
         AskEachAsync(seeds, seed => AskOneAsync(seed, method, path, Json(body), type, cancellation), cancellation);
+
+    private static string After(string path, int version) => version < 0 ? path : $"{path}?after={version}";
+
+    /// <summary>A leader that a refusal names is asked first the next time.</summary>
+    private Task<T> AskLeaderAsync<T>(string path, byte[]? body, JsonTypeInfo<T> type, CancellationToken cancellation) =>
+        AskEachAsync(Leader is { } leader ? [.. Seeds.Prepend(leader).Distinct()] : Seeds, async seed =>
+        {
+            try
+            {
+                T answer = await AskOneAsync(seed, body is null ? HttpMethod.Get : HttpMethod.Put, path, Json(body), type, cancellation);
+                Leader = seed;
+                return answer;
+            }
+            catch (ProblemException error) when (error.Problem.Leader is { } named)
+            {
+                Leader = SeedRoute.Parse(named);
+                throw;
+            }
+        }, cancellation);
 
     private static Func<HttpContent>? Json(byte[]? body) =>
         body is null ? null : () => new ByteArrayContent(body) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };

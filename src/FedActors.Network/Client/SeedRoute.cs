@@ -202,7 +202,8 @@ internal sealed class SeedRoute(Func<double> jitter)
             : null;
 
     /// <summary>What the store that all seeds share has decided, and not one seed by its own files or clock.</summary>
-    private static bool IsOfTheRun(string reason) => reason is Reasons.Superseded or Reasons.RunEnded or Reasons.SiteNumberTaken;
+    private static bool IsOfTheRun(string reason) =>
+        reason is Reasons.Superseded or Reasons.RunEnded or Reasons.UnknownRun or Reasons.SiteNumberTaken;
 
     private TimeSpan Wait()
     {

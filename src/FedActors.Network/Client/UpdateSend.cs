@@ -20,11 +20,13 @@ internal sealed class UpdateSend
     private long _bytes;
     private TimeSpan _took;
 
-    public UpdateSend(PeerTransport transport, TransferOptions options, TaskKey key, Sha256Digest body, IUpdateFile file, WelcomeTerms terms, bool isBegun)
+    public UpdateSend(
+        PeerTransport transport, TransferOptions options, TaskKey key, Sha256Digest body, IUpdateFile file, WelcomeTerms terms,
+        bool isBegun, string? lane = null)
     {
         _isOffsetKnown = !isBegun || file.Length < AskFirstBytes;
         (_transport, _options, _file, _terms) = (transport, options, file, terms);
-        _path = WirePaths.Update(key, body);
+        _path = LaneQuery.Add(WirePaths.Update(key, body), lane);
     }
 
     /// <summary>How fast the pieces went that arrived; null where they were too short to tell.</summary>

@@ -14,6 +14,7 @@ internal static class Reasons
     public const string Superseded = "superseded";
     public const string DialReplaced = "dial-replaced";
     public const string RunEnded = "run-ended";
+    public const string UnknownRun = "unknown-run";
     public const string Overloaded = "overloaded";
     public const string ShuttingDown = "shutting-down";
     public const string CertificateExpired = "certificate-expired";
@@ -60,7 +61,7 @@ internal static class Reasons
     {
         Malformed or UnknownType or UnsupportedVersion or DigestMismatch or Truncated or TrailingBytes or BadLength => 400,
         CertificateExpired or CertificateNotYetValid or CertificateRevoked or WrongRole or WrongFederation or NotSelected or SiteNumberTaken => 403,
-        NotFound or UnknownBlob => 404,
+        NotFound or UnknownBlob or UnknownRun => 404,
         MethodNotAllowed => 405,
         TooSlow => 408,
         Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced => 409,

@@ -14,6 +14,10 @@ internal static class WirePaths
 
     /// <summary>The query of <see cref="Cluster"/> that tells one process from the next.</summary>
     public const string ClusterProcess = "process";
+
+    /// <summary>The query that names a concurrent run's lane; empty for the queue.</summary>
+    public const string RunQuery = "run";
+    public const string ConcurrentRuns = "/v1/concurrent-runs";
     public const string Blobs = "/v1/blobs/";
     public const string Updates = "/v1/updates/";
 

@@ -1,12 +1,11 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>Keeps the site's position on the run that is led, examines it again when that is due, and records each change. One caller at a time.</summary>
-/// <param name="hasTrainer">Whether a program's own trainer has the default data.</param>
-internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog record, ILogger log, TimeProvider time, bool hasTrainer) : IDisposable
+/// <summary>Keeps the site's position on the run of one lane, examines it again when that is due, and records each change. One caller at a time.</summary>
+/// <param name="lane">The concurrent run; empty for the queue.</param>
+internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan ReadAgain = TimeSpan.FromSeconds(10);
 
-    private readonly Approvals _approvals = new(node.State);
     private SiteRun? _present;
     private long _examinedAt;
     private (string Run, Sha256Digest? Digest)? _requested;
@@ -15,16 +14,26 @@ internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog 
     /// <summary>The site's position on a run. It reads the site's data if the run is new, so it may take a while.</summary>
     public SiteRun Consider(string run, RunDescription? description)
     {
+        if (_present is not null && _present.Run != run)
+        {
+            // The queue's next run comes after the concurrent runs that wait.
+            site.Limit.Leave(lane);
+        }
+
         if (_present is not { } present || present.Run != run || present.DescriptionDigest != description?.Digest() || IsDue(present))
         {
-            _present?.Dispose();
-            _present = null;
-            present = new RunReview(node, federation, _approvals, log, hasTrainer).Examine(run, description);
+            ForgetData();
+            present = new RunReview(site, lane, log).Examine(run, description);
             (_present, _examinedAt) = (present, time.GetTimestamp());
             if (present.Approval is null)
             {
-                _approvals.ClearCurrent();
+                site.Approvals.ClearCurrent(lane);
             }
+        }
+
+        if (!present.IsAccepted && present.Refusal is not { IsOfLimit: true })
+        {
+            site.Limit.Leave(lane);
         }
 
         Record(present);
@@ -35,17 +44,29 @@ internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog 
     public void End()
     {
         Dispose();
-        _approvals.ClearCurrent();
+        site.Approvals.ClearCurrent(lane);
     }
 
-    public void Dispose()
+    /// <summary>The next call of <see cref="Consider"/> reads the site's data again.</summary>
+    public void ForgetData()
     {
         _present?.Dispose();
         _present = null;
     }
 
-    private bool IsDue(SiteRun present) => present.Refusal is { } refusal ? refusal.MayPass && time.GetElapsedTime(_examinedAt) >= ReadAgain
-        : !present.IsReady && present.Approval!() == Verdict.Approved;
+    public void Dispose()
+    {
+        ForgetData();
+        site.Limit.Leave(lane);
+    }
+
+    private bool IsDue(SiteRun present) => present switch
+    {
+        { Refusal.IsOfLimit: true } => site.Limit.TryEnter(lane),
+        { Refusal: { } refusal } => refusal.MayPass && time.GetElapsedTime(_examinedAt) >= ReadAgain,
+        { IsReady: false } => present.Approval!() == Verdict.Approved,
+        _ => present.IsAccepted && !site.Limit.TryEnter(lane),
+    };
 
     private void Record(SiteRun part)
     {
@@ -55,8 +76,8 @@ internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog 
         if (_requested != (part.Run, digest))
         {
             (_requested, _decided) = ((part.Run, digest), null);
-            SiteRequest? request = part.Request ?? (part.Description is { } asked ? new(federation, asked, part.DataSet, part.Rules.CellMin, SiteMetrics.None) : null);
-            record.Add(Entry(SiteLogEvent.Request, request is null ? "The seeds name the run and do not describe it."
+            SiteRequest? request = part.Request ?? (part.Description is { } asked ? new(site.Federation, asked, part.DataSet, part.Rules.CellMin, SiteMetrics.None) : null);
+            site.Record.Add(Entry(SiteLogEvent.Request, request is null ? "The seeds name the run and do not describe it."
                 : string.Join(" ", RequestSummary.Of(request).Where(line => part.Request is not null || line.Heading is not ("Columns" or "What leaves"))
                     .Select(line => $"{line.Heading}: {line.Text}."))));
         }
@@ -71,14 +92,14 @@ internal sealed class RunAdmission(NodeOptions node, string federation, SiteLog 
         (LogLevel level, string text) = decision.Decision switch
         {
             Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"),
-            Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} waits for approval at this site: `fedactors site pending --kit {node.Kit}` shows the request"),
+            Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} waits for approval at this site: `fedactors site pending --kit {site.Options.Kit}` shows the request"),
             _ => (LogLevel.Warning, $"run {part.Run} is declined: {part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
         };
         string state = SettingType.Kebab(decision.Decision!.Value);
         log.Event(level, "decision", text, ("run", part.Run), ("decision", state), ("digest", digest?.ToString()));
         try
         {
-            record.Write(Entry(SiteLogEvent.Decision, text) with { Decision = state });
+            site.Record.Write(Entry(SiteLogEvent.Decision, text) with { Decision = state });
         }
         catch (IOException error)
         {

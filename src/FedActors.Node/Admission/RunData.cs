@@ -20,6 +20,9 @@ internal sealed class RunData : IDisposable
     public static bool FollowsSchema(NodeOptions options) => options is { Centre: null, Federation.Data: { Centres: 1 } data }
         && (data.IsTable || data.Source == DataSource.Pictures);
 
+    /// <summary>Whether runs choose among a node's data or say how they are read, so that nothing can be prepared before a run.</summary>
+    public static bool DependsOnRun(NodeOptions node, bool hasTrainer) => node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
+
     /// <param name="hasTrainer">Whether a program's own trainer has the data.</param>
     /// <exception cref="DataRequestException">The data cannot meet the request.</exception>
     /// <exception cref="MalformedInputException">They are missing or damaged.</exception>

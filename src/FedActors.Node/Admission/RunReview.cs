@@ -1,8 +1,10 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>Examines a run for a site, in this order: data set, policy, data, approval, and earlier answers over nearly the same rows.</summary>
-/// <param name="hasTrainer">Whether a program's own trainer has the default data.</param>
-internal sealed class RunReview(NodeOptions node, string federation, Approvals approvals, ILogger log, bool hasTrainer)
+/// <summary>
+/// Examines a run for a site, in this order: data set, policy, number of runs, data, approval, and answers over nearly the same rows.
+/// </summary>
+/// <param name="lane">The concurrent run; empty for the queue.</param>
+internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 {
     // Too few rows, none, and too small a difference share one sentence: telling them apart would answer a question about a few rows.
     private const string FilterRefused = "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
@@ -10,15 +12,22 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
     public SiteRun Examine(string run, RunDescription? description)
     {
         string? name = description?.Data.Set;
-        if (node.WithDataSet(name) is not { } options)
+        if (site.Options.WithDataSet(name) is not { } options)
         {
             string lacks = name is null ? "no default data set, and the run names none in data.set" : $"no data set named {name}";
-            return new(run, description, node) { Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets") };
+            return new(run, description, site.Options) { Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets") };
         }
 
         if (JudgePolicy(options, run, description) is { } broken)
         {
             return new(run, description, options) { Refusal = new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}") };
+        }
+
+        if (!site.Limit.TryEnter(lane))
+        {
+            string full = $"has reached its limit of {Figures.Count(options.RunsMax, "run")} at once (node.runs-max), "
+                + "and joins when one of its runs ends";
+            return new(run, description, options) { Refusal = new($"it {full}", $"this node {full}") { IsOfLimit = true } };
         }
 
         (RunData? data, RunRefusal? ofRows) = (null, null);
@@ -46,7 +55,7 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
 
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
             ? new PolicyRefusal("example-privacy", $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max demands")
-            : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, NodeHost.OpenMemory(options, log))
+            : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, site.Ledgers.Memory(options))
                 ?? (options.Federation.Model.IsOfScript ? description.Method.Script?.Judge(policy, run) : null);
     }
 
@@ -54,7 +63,8 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
     private RunData Read(NodeOptions options, RunDescription? description, out RunRefusal? ofRows)
     {
         DataRequest request = description?.Data ?? DataRequest.None with { Shuffled = true };
-        RunData Open(DataRequest asked) => RunData.Open(options, asked, description?.Schema?.Label, hasTrainer && options.State == node.State);
+        bool hasTrainer = site.HasTrainer && options.State == site.Options.State;
+        RunData Open(DataRequest asked) => RunData.Open(options, asked, description?.Schema?.Label, hasTrainer);
         try
         {
             ofRows = null;
@@ -74,9 +84,9 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
         Func<Verdict?>? approval = null;
         if (rules.Approval == ApprovalMode.Manual)
         {
-            approvals.Submit(request!);
+            site.Approvals.Submit(request!, lane);
             Sha256Digest digest = request!.Digest();
-            approval = () => approvals.DecisionOn(digest)?.Verdict;
+            approval = () => site.Approvals.DecisionOn(digest)?.Verdict;
             if (approval() != Verdict.Approved)
             {
                 data.Dispose();
@@ -84,23 +94,22 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
             }
         }
 
-        Action? remember = null;
-        RunRefusal? refusal = ofRows ?? (data.Rows is null || rules.CellMin == 1 ? null : GuardDifferences(options, description?.Data.Where, data, out remember));
+        RowHistory.RowClaim? claim = null;
+        RunRefusal? refusal = ofRows ?? (data.Rows is null || rules.CellMin == 1 ? null : GuardDifferences(options, description?.Data.Where, data, out claim));
         return new(run, description, options)
         {
-            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, BeforeFirstUpdate = remember,
+            Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, Claim = claim,
         };
     }
 
-    private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out Action? remember)
+    private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out RowHistory.RowClaim? claim)
     {
         (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
-        var history = RowHistory.In(options.State, cellMin);
         ulong[] selected = data.Rows!.Fingerprints;
-        if (history.Usable(selected, filter) is not { } usable)
+        claim = site.Ledgers.Rows(options).Claim(selected, filter);
+        if (claim?.Rows is not { } usable)
         {
-            remember = null;
-            string why = selected.Length < cellMin ? $"are fewer than {cellMin}" : $"differ by fewer than {cellMin} from those that earlier runs have used";
+            string why = selected.Length < cellMin ? $"are fewer than {cellMin}" : $"differ by fewer than {cellMin} from those that earlier runs have used or runs under way use";
             return new RunRefusal(FilterRefused, $"its {Figures.Count(selected.Length, "row")} {why} (node.policy.cell-min), so its results would reveal single rows")
             {
                 MayPass = true,
@@ -114,12 +123,11 @@ internal sealed class RunReview(NodeOptions node, string federation, Approvals a
         }
 
         data.Keep(usable);
-        remember = () => history.Add(usable, filter);
         return null;
     }
 
     private SiteRequest RequestOf(RunDescription description, DataSetRules rules, Table? table, bool hasRows) => new(
-        federation, description, description.Data.Set ?? SiteRequest.DefaultDataSet, rules.CellMin, rules.Metrics.Allowed)
+        site.Federation, description, description.Data.Set ?? SiteRequest.DefaultDataSet, rules.CellMin, rules.Metrics.Allowed)
     {
         Label = table?.Options.Label,
         Columns = table is null ? null : [.. SiteTable.Offered(table.Profile, table.Options).Select(column => column.Name)

@@ -5,7 +5,7 @@ namespace FedActors.Node.Admission;
 /// <param name="options">The node with the run's data set as its data.</param>
 internal sealed class SiteRun(string run, RunDescription? description, NodeOptions options) : IDisposable
 {
-    private Action? _beforeFirstUpdate;
+    private bool _isClaimRecorded;
 
     public string Run => run;
 
@@ -50,8 +50,8 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Whether the data were prepared for the run. A request that had to wait is read again once it is approved.</summary>
     public bool IsReady { get; init; }
 
-    /// <summary>Runs once, before the first update or sum leaves.</summary>
-    public Action? BeforeFirstUpdate { init => _beforeFirstUpdate = value; }
+    /// <summary>The rows that the run may use; null if the site does not guard against differences between runs.</summary>
+    public RowHistory.RowClaim? Claim { get; init; }
 
     /// <summary>It can change at any time, because a person can withdraw an approval.</summary>
     public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved);
@@ -69,11 +69,18 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <exception cref="IOException">What has to be noted first could not be written.</exception>
     public void PrepareUpdate()
     {
-        _beforeFirstUpdate?.Invoke();
-        _beforeFirstUpdate = null;
+        if (!_isClaimRecorded)
+        {
+            Claim?.Record();
+            _isClaimRecorded = true;
+        }
     }
 
-    public void Dispose() => Data?.Dispose();
+    public void Dispose()
+    {
+        Claim?.Dispose();
+        Data?.Dispose();
+    }
 }
 
 /// <summary>Why a site declines a run.</summary>
@@ -83,4 +90,7 @@ internal sealed record RunRefusal(string ForOperator, string ForSite)
 {
     /// <summary>Whether the cause lies in the data, which may be corrected while the node runs.</summary>
     public bool MayPass { get; init; }
+
+    /// <summary>Whether the node only has too many runs, so that this one waits its turn.</summary>
+    public bool IsOfLimit { get; init; }
 }

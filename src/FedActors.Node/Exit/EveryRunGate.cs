@@ -16,7 +16,7 @@ internal sealed class EveryRunGate(
 
     public override async Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation)
     {
-        exit.Welcomer = seed;
+        exit.WelcomedBy(seed);
         RunDescription? description = terms.Description is null ? null
             : _examined?.DescriptionDigest == terms.Description ? _examined.Description
             : (await exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, cancellation))?.Description;

@@ -114,7 +114,9 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
 
     /// <summary>The policy judges each task in any case; a description is binding where a person has approved it.</summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
-        sum is { NeedsMasks: true } && task.Masked is null ? "it asks for an unmasked sum"
+        exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
+            ? $"it belongs to run {terms.RunId}"
+        : sum is { NeedsMasks: true } && task.Masked is null ? "it asks for an unmasked sum"
         : part.Approval is null ? null : part.Description!.Violation(task);
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)

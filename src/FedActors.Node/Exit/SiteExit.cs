@@ -6,19 +6,37 @@ namespace FedActors.Node.Exit;
 /// <summary>
 /// The one way from a node to the seeds. It lets nothing about the site's data out before the site has accepted the run, applies the policy and the
 /// disclosure threshold, and writes what leaves into the site's log first. Sessions go through its <see cref="ExitSession"/>s.
+/// Each lane has an instance; all write to the same log.
 /// </summary>
-internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, ILogger log, TimeProvider time)
+/// <param name="lane">The concurrent run; empty for the queue.</param>
+internal sealed class SiteExit(
+    PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, ILogger log, TimeProvider time, string lane = "")
 {
     private static readonly TimeSpan SayAgain = TimeSpan.FromSeconds(30);
 
-    private readonly SeedClient _seeds = new(transport, seeds);
+    private readonly SeedClient _seeds = new(transport, seeds) { Lane = lane };
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
+
+    /// <summary>The exit of a concurrent run. It begins with the seed that leads.</summary>
+    public SiteExit ForLane(string run, ILogger runLog) => new(
+        transport, _seeds.Leader is { } leader ? [leader.GetLeftPart(UriPartial.Authority), .. seeds.Where(seed => SeedRoute.Parse(seed) != leader)] : seeds,
+        record, runLog, time, run);
 
     /// <param name="sum">What the session's updates are if they are sums; null if it trains.</param>
     /// <param name="examples">How many rows the site trains on.</param>
     public ExitSession Open(NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) => new(
-        new NodeLink(options with { Gate = gate }, transport, observe), gate, sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
+        new NodeLink(options with { Seeds = seeds, Gate = gate, Lane = lane }, transport, observe), gate,
+        sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
+
+    public bool IsConcurrent => lane.Length > 0;
+
+    /// <summary>Asks which runs are led beside the queue.</summary>
+    /// <param name="known">The version of the last answer, which makes the seed wait a moment for another; -1 for none.</param>
+    /// <exception cref="NoSeedException">None answered.</exception>
+    /// <exception cref="ProblemException">One refused.</exception>
+    public Task<ConcurrentRunList> ConcurrentRunsAsync(int known, CancellationToken cancellation) =>
+        _seeds.ConcurrentRunsAsync(known, cancellation);
 
     /// <summary>Asks what the leading seed wants; null if none answers now.</summary>
     /// <param name="known">The version of the last answer; -1 for none.</param>
@@ -42,7 +60,8 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     /// <param name="withSums">False if the site has declined to add up columns for this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
     {
-        if (part is { IsAccepted: true, Description: not null, HasOwnData: true })
+        bool hasOwnData = part.HasOwnData || (IsConcurrent && part.Data is { Rows: null, Pictures: null });
+        if (hasOwnData && part is { IsAccepted: true, Description: not null })
         {
             return SendAsync(new SiteDecision { HasOwnData = true }, AgreementJson.Default.SiteDecision, cancellation);
         }
@@ -78,7 +97,7 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
         && part.Rules.Metrics.Allows(SiteMetrics.Columns | SiteMetrics.ColumnSums);
 
     /// <summary>The site's part in the column statistics.</summary>
-    public static (NodeTask Task, SumRelease Release) ColumnSums(SiteRun part, SchemaDraft draft)
+    public static (NodeTask Task, SumRelease Release) ColumnSums(SiteRun part, SchemaDraft draft, RowHistory history)
     {
         bool isMasked = part.Description?.Protection.IsMasked == true;
         var layout = new ColumnLayout(draft);
@@ -88,7 +107,7 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
         // A site that could not train afterwards must have no part in the others' scales.
         table.RequireFits(draft.Schema);
         TableProfile profile = table.ProfileBy(draft.Schema);
-        var sums = new ColumnSums(layout, cellMin == 1 ? profile : RowHistory.In(part.Options.State, cellMin).Steady(rows.Fingerprints, profile), cellMin, isMasked);
+        var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
         return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values }, ModelShape.Flat(layout.Length)), release);
     }
@@ -218,9 +237,13 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
     {
         try
         {
-            RunBrief brief = await Leader().BriefAsync(body, known, AgreementJson.Default.RunBrief, cancellation);
+            RunBrief brief = await _seeds.BriefAsync(body, known, AgreementJson.Default.RunBrief, cancellation);
             transport.Contact.Answered();
             return brief;
+        }
+        catch (ProblemException error) when (IsConcurrent && error.Problem.Reason is Reasons.RunEnded or Reasons.UnknownRun)
+        {
+            return new RunBrief(lane, RunStage.Ended) { Detail = $"the run has ended: {error.Problem.Detail}" };
         }
         catch (Exception error) when (cancellation.IsCancellationRequested && error is not ProblemException { Problem.Reason: Reasons.NotFound })
         {
@@ -228,14 +251,16 @@ internal sealed class SiteExit(PeerTransport transport, IReadOnlyList<string> se
         }
         catch (Exception error) when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
         {
-            transport.Contact.Missed(null, error.Message);
+            if (!IsConcurrent)
+            {
+                transport.Contact.Missed(null, error.Message);
+            }
+
             Warn("not-connected", error.Message);
             return null;
         }
     }
 
-    /// <summary>The seed that welcomed the node last, which its own settings need not name; null before that.</summary>
-    internal Uri? Welcomer { get; set; }
-
-    private SeedClient Leader() => Welcomer is { } seed && _seeds.Seeds[0] != seed ? SeedsAt([.. _seeds.Seeds.Prepend(seed).Distinct()]) : _seeds;
+    /// <summary>That seed has welcomed the node, so it leads. The node's own settings need not name it.</summary>
+    internal void WelcomedBy(Uri seed) => _seeds.Leader = seed;
 }

@@ -3,12 +3,14 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Hosting;
 
-/// <summary>One worker node: its client's actor, its training thread, and its link to whichever seed leads.</summary>
+/// <summary>A node's part in one run: its client's actor, its training thread, and its link to whichever seed leads.</summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1);
 
+    private readonly NodeContext _node;
+    private readonly RunGate _gate;
     private readonly NodeOptions _options;
     private readonly ILogger _log;
     private readonly StopRequest _stop;
@@ -19,13 +21,13 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly TrainerProcesses? _processes;
     private readonly FileCentreMemory _memory;
     private readonly FileFinishedUpdates _finished;
-    private readonly TrainingPool _ground;
-    private readonly SiteExit _exit;
+    private readonly TrainingPool _training;
     private readonly ExitSession _link;
     private readonly ModelReview _review;
     private readonly RunMailbox<ClientInput> _client;
     private readonly ManualResetEventSlim _hasLeft = new();
-    private readonly ScriptFit? _fit;
+    private readonly IFollowingFit? _fit;
+    private readonly bool _trains;
     private readonly string? _run;
     private readonly Func<Task>? _judged;
     private volatile bool _isOver;
@@ -34,8 +36,9 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private NodeHost(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
     {
-        (NodeOptions options, SiteKit kit, ILogger log, _stop, _exit) = node;
-        (_options, _log, _run, _judged) = (options, log, run.Name, run.Judged);
+        (NodeOptions options, NodeLane lane, ILogger log, _stop, SiteExit exit) = node;
+        (SiteKit kit, SiteLedgers ledgers) = (node.Kit, node.Site.Ledgers);
+        (_node, _gate, _options, _log, _run, _judged, _trains) = (node, gate, options, log, run.Name, run.Judged, run.Trains);
         _scoresWanted = run.EndsForScores ? new(TaskCreationOptions.RunContinuationsAsynchronously) : null;
         DataSetRules rules = options.Rules;
         foreach (string line in task.DataLines)
@@ -54,19 +57,19 @@ internal sealed class NodeHost : IAsyncDisposable
         ClientId number = kit.Identity.Client!.Value;
         var charged = new ChargedTrainer(
             new QuietTrainer(task.Trainer, log, tellsReasons: rules.CellMin == 1 && rules.Metrics.Allows(SiteMetrics.TrainLoss)),
-            new ExampleLedger(Path.Combine(options.State, "example-ledger.json")), rules.ExampleBudget,
+            ledgers.Examples(options), rules.ExampleBudget,
             said => log.Event(LogLevel.Information, "example-privacy", said))
         {
             AddsNoise = task.AddsNoise,
         };
         var trainer = new TimedTrainer(charged, log, TimeProvider.System, rules.Metrics);
         bool addsUp = run.Sum is not null;
-        (_lines, _trace) = (new NodeLines(log, trainer, TimeProvider.System, addsUp), trainer.Trace);
+        (_lines, _trace) = (new NodeLines(log, trainer, TimeProvider.System, omitsEnd: addsUp || !lane.IsQueue), trainer.Trace);
 
-        _memory = new FileCentreMemory(Path.Combine(options.State, "memory"), trouble => log.Event(LogLevel.Warning, "memory", trouble));
+        _memory = new FileCentreMemory(lane.PathOf(NodeLane.Memory, options), trouble => log.Event(LogLevel.Warning, "memory", trouble));
 
-        // One task at a time, and a second thread for the next one while a cancelled one notices.
-        var centre = new LocalCentre(trainer)
+        // Sums are short, and must not wait for another run's training.
+        var centre = new LocalCentre(addsUp ? trainer : new QueuedTrainer(trainer, node.Training, lane.Name, log))
         {
             ClipNorm = task.ClipNorm,
             EvaluationFlaw = task.Evaluator is not null ? null
@@ -76,24 +79,27 @@ internal sealed class NodeHost : IAsyncDisposable
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,
         };
-        _ground = new TrainingPool(_ => centre, threads: 2, waitingMax: 4);
-        _fit = _processes is { Tensors.HoldsRest: true } ? new ScriptFit(_processes.Tensors, task.Rest, options.Federation.Model, log) : null;
+
+        // One task at a time, and a second thread for the next one while a cancelled one notices.
+        _training = new TrainingPool(_ => centre, threads: 2, waitingMax: 4);
+        _fit = _processes is { Tensors.HoldsRest: true } ? new ScriptFit(_processes.Tensors, task.Rest, options.Federation.Model, log)
+            : !lane.IsQueue && task.Trainer is SyntheticTrainer ? new DrawnFit() : null;
         var link = new NodeLinkOptions
         {
             Seeds = options.Seeds, Software = HostSoftware.Name, Shape = task.Shape, Rest = task.Rest?.FrozenDigest, Fit = _fit, Design = task.Design, RunId = run.Name,
-            HasServed = run.HasServed, Downloads = Path.Combine(options.State, "downloads"),
+            HasServed = run.HasServed, Downloads = lane.PathOf("downloads", options), Boot = node.Boot,
         };
-        _link = _exit.Open(link, gate, rules, trainer.Examples, run.Sum, OnLink);
+        _link = exit.Open(link, gate, rules, trainer.Examples, run.Sum, OnLink);
         _finished = new FileFinishedUpdates(
-            Path.Combine(options.State, "finished"), Setting(options, trainer.Examples, number), trouble => log.Event(LogLevel.Warning, "finished-update", trouble));
-        _receipts = options.ReceiptsMax > 0 ? new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax) : null;
+            lane.PathOf("finished", options), Setting(options, trainer.Examples, number), trouble => log.Event(LogLevel.Warning, "finished-update", trouble));
+        _receipts = ledgers.Receipts(options);
         var machine = new ClientMachine(number, trainer.Examples, options.Federation.Clients, Claims(options, task))
         {
             Secrets = SystemRandomness.Instance,
             Trust = TrustOf(kit),
             Policy = rules.Policy,
             Metrics = _link.Metrics,
-            Memory = OpenMemory(options, log),
+            Memory = ledgers.Memory(options),
             Dimension = task.Shape.Dimension,
         };
         var models = new SiteModels(centre with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models")) { Card = task.Card, Rest = task.Rest };
@@ -101,8 +107,8 @@ internal sealed class NodeHost : IAsyncDisposable
 
         // Sums are added up again sooner than they are written down.
         FileFinishedUpdates? kept = addsUp ? null : _finished;
-        var executor = new ClientExecutor(machine, _link, _ground, OnEffect, kept, _receipts is null ? null : _receipts.Take);
-        _client = node.Tree.StartClient(run.Name, executor, new ActorLimits(_work, MailboxMax, Broke));
+        var executor = new ClientExecutor(machine, _link, _training, OnEffect, kept, _receipts is null ? null : _receipts.Take);
+        _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, Broke));
         _client.Tell(new ClientInput.Start(Load(_finished)));
     }
 
@@ -112,7 +118,7 @@ internal sealed class NodeHost : IAsyncDisposable
     {
         StopRequest stop = node.Stop;
         var host = new NodeHost(node, task, gate, run);
-        if (run is { Sum: null, Over: null })
+        if (run.Trains)
         {
             host.SayStart(task, node.Kit);
         }
@@ -121,9 +127,8 @@ internal sealed class NodeHost : IAsyncDisposable
         Task ended = run.Name is null ? host._scoresWanted?.Task ?? gate.Closed : host._runEnded.Task;
         if (Task.WaitAny(stop.Requested, ended, gate.Closed, run.Over ?? ended, host._fit?.Wanted ?? ended) == 0)
         {
-            (string reason, HostExit exit) = stop.Wait();
-            host.Leave(reason, exit);
-            return (exit, null);
+            host.Leave();
+            return (stop.Wait().Exit, null);
         }
 
         host._isOver = true;
@@ -135,17 +140,13 @@ internal sealed class NodeHost : IAsyncDisposable
         {
             FederationOptions own = node.Options.Federation;
             NodeOptions fitted = node.Options with { Federation = own with { Model = own.Model with { Layout = fit.Wanted.Result } } };
-            return RunOnce(node, NodeTask.Create(fitted, node.Kit.Identity.Client!.Value), gate, run);
+            return RunOnce(node, fit is DrawnFit ? task with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
         }
 
         // No round of this run asks for it any more, and the next run has other tasks.
         host._finished.Drop();
         return (null, host._review.Scores);
     }
-
-    /// <summary>What the site remembers of the runs on one data set.</summary>
-    public static SiteMemory OpenMemory(NodeOptions options, ILogger log) =>
-        FileSiteMemory.Open(options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble));
 
     private void SayStart(NodeTask task, SiteKit kit)
     {
@@ -154,16 +155,20 @@ internal sealed class NodeHost : IAsyncDisposable
             ("node", kit.Identity.Name), ("client", kit.Identity.Client?.Value), ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
     }
 
-    private void Leave(string reason, HostExit exit)
+    private void Leave()
     {
-        _log.Event(exit == HostExit.Done ? LogLevel.Information : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
+        _isOver = true;
         _client.Tell(new ClientInput.Leave());
 
         // A stop of all actors would overtake the goodbye.
         _hasLeft.Wait(EndMax);
-        _exit.LeaveCluster(EndMax);
+        if (_node.Lane.IsQueue && _node.Process.IsRequested)
+        {
+            // This session carries the cluster's messages.
+            _node.Exit.LeaveCluster(EndMax);
+        }
+
         DisposeAsync().AsTask().GetAwaiter().GetResult();
-        _log.Event(LogLevel.Information, "stopped", "stopped");
     }
 
     /// <summary>The goodbye goes out before the link ends, the threads after what they have in hand.</summary>
@@ -173,7 +178,7 @@ internal sealed class NodeHost : IAsyncDisposable
         await _client.StopAsync(EndMax);
         WriteReceipts();
         await _link.DisposeAsync();
-        _ground.Dispose();
+        _training.Dispose();
         _processes?.Dispose();
         _work.Dispose();
         _hasLeft.Dispose();
@@ -195,10 +200,15 @@ internal sealed class NodeHost : IAsyncDisposable
     private void OnLink(LinkEvent happened)
     {
         _lines.Say(happened);
+        if (_trains && happened is LinkEvent.Refused { Refusal.Reason: Reasons.RunEnded or Reasons.BadTensors })
+        {
+            _node.Site.Limit.Leave(_node.Lane.Name);
+        }
+
         if (happened is LinkEvent.Connected connected)
         {
             _memory.Enter(connected.Terms.RunId);
-            _client.Rename(connected.Terms.RunId);
+            _client.Rename(_gate.Part?.Run ?? connected.Terms.RunId);
         }
         else if (happened is LinkEvent.Refused { Refusal: { Reason: Reasons.RunEnded } ended })
         {
@@ -214,13 +224,14 @@ internal sealed class NodeHost : IAsyncDisposable
             // The seed has begun anew, and knows nothing of this site's table.
             _runEnded.TrySetResult();
         }
-        else if (happened is LinkEvent.GaveUp { Refusal: { Reason: Reasons.RunEnded } over })
+        else if (happened is LinkEvent.GaveUp { Refusal: { Reason: Reasons.RunEnded or Reasons.UnknownRun } over })
         {
             _ = EndRunAsync(over.Detail, exits: _run is null || _options.ExitWhenRunEnds, _judged);
         }
         else if (happened is LinkEvent.GaveUp gaveUp)
         {
-            _stop.Ask($"refused ({gaveUp.Refusal.Reason}): {gaveUp.Refusal.Detail}", HostExit.Refused);
+            // Only a model that does not fit is a matter of this run; all other refusals are of the node or its certificate.
+            (gaveUp.Refusal.Reason == Reasons.BadTensors ? _stop : _node.Process).Ask($"refused ({gaveUp.Refusal.Reason}): {gaveUp.Refusal.Detail}", HostExit.Refused);
         }
     }
 
@@ -252,10 +263,10 @@ internal sealed class NodeHost : IAsyncDisposable
 
         if (effect is ClientEffect.Stop stop)
         {
-            // After a goodbye of our own the stop has been asked for already, or only this run is left.
+            // Unless it follows a goodbye of our own, a newer process of the site has taken over.
             if (!_isOver)
             {
-                _stop.Ask(stop.Reason, HostExit.Refused);
+                _node.Process.Ask(stop.Reason, HostExit.Refused);
             }
 
             _hasLeft.Set();
@@ -307,6 +318,4 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private static string Setting(NodeOptions options, long examples, ClientId number) =>
         $"{options.Federation.Configuration} part {options.Centre ?? number.Value} with {examples} examples{(options.Rules.Policy is { } policy ? $", telling {policy.Metrics}" : "")}";
-
-    private static DateOnly Today() => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime);
 }

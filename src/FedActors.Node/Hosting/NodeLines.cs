@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace FedActors.Node.Hosting;
 
 /// <summary>Says what a node does: one line a task, and who it is connected to.</summary>
-/// <param name="isOfColumns">Whether the run only adds up columns: its end is no news, because the run itself follows.</param>
-internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider time, bool isOfColumns)
+/// <param name="omitsEnd">Whether the run's end is no news here: the run itself follows its sums, and a concurrent lane logs its own end.</param>
+internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider time, bool omitsEnd)
 {
     private readonly LinkWords _words = new(time);
     private bool _isEvaluation, _hasSaidCap;
@@ -13,7 +13,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
     /// <summary>The link has news; called from one thread at a time.</summary>
     public void Say(LinkEvent happened)
     {
-        if (_words.Of(happened) is { } line && !(isOfColumns && line.Event == "run-ended"))
+        if (_words.Of(happened) is { } line && !(omitsEnd && line.Event == "run-ended"))
         {
             log.Event(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Information, _ => LogLevel.Debug }, line.Event, line.Text, line.Fields);
         }

@@ -26,6 +26,9 @@ internal static class NodeProgram
         Exit codes: 0 stopped, or the run has ended; 1 something broke; 2 command line or configuration; 3 kit, data, or refused by the seeds.
         """;
 
+    // Each lane may hold a connection while it waits for a brief, and no transfer may wait behind those. They are opened when needed.
+    private const int ConnectionsMax = 4 * ConcurrentLanes.LanesMax;
+
     // Leaving the cluster may take half of it.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
@@ -91,15 +94,20 @@ internal static class NodeProgram
             }
         }
 
-        bool followsSchema = options.DataSets.Count > 0 || (trainer is null && RunData.FollowsSchema(options));
-        NodeTask? task = followsSchema ? null : trainer is not null ? NodeTask.Of(options, trainer) : TryStart(options, number, log);
+        ProgramTrainer? own = trainer is null ? null : new ProgramTrainer(trainer);
+        if (own is not null && options is { TrainingSlots: > 1, DataSets.Count: 0 })
+        {
+            log.Event(LogLevel.Warning, "trainer", "node.training-slots has no effect: this program's one trainer trains one task at a time");
+        }
+
+        bool followsSchema = RunData.DependsOnRun(options, hasTrainer: own is not null);
+        NodeTask? task = followsSchema ? null : own?.TaskFor(options) ?? TryStart(options, number, log);
         if (followsSchema)
         {
             CheckData(options, log, hasTrainer: trainer is not null);
         }
 
         using SiteLog record = OpenSiteLog(options.State);
-        using var admission = new RunAdmission(options, kit.Identity.Federation, record, log, TimeProvider.System, hasTrainer: trainer is not null);
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)
@@ -109,15 +117,21 @@ internal static class NodeProgram
 
         CentreMembership? cluster = NodeCluster.Of(options, kit, log, actors);
         MemberLink? link = cluster is null ? null : NodeCluster.Link(cluster, options, log, stop);
-        using var transport = new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable)) { Cluster = link, Contact = contact };
+        using var transport = new PeerTransport(
+            new SiteCredentials(kit), bulkConnectionsMax: ConnectionsMax, proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable))
+        {
+            Cluster = link, Contact = contact,
+        };
         try
         {
             link?.Begin(transport);
-            var node = new NodeContext(options, kit, log, stop, new SiteExit(transport, options.Seeds, record, log, TimeProvider.System))
+            var exit = new SiteExit(transport, options.Seeds, record, log, TimeProvider.System);
+            return new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
-                Tree = cluster?.Member.Tree ?? ActorTree.Local,
-            };
-            return task is null ? new RunFollower(node, admission, trainer).Run() : SessionFollower.Run(node, admission, trainer, task);
+                Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
+                Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), HasTrainer: own is not null),
+                Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
+            }).Run(task);
         }
         finally
         {

@@ -68,7 +68,8 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         var task = new NodeTask(new SyntheticTrainer(1), ModelShape.Flat(1));
         NodeOptions own = node.Options with { State = Path.Combine(node.Options.State, Name), ExitWhenRunEnds = false };
         var run = new HostedRun(Name) { Over = Task.Delay(DialMax, _ending.Token) };
-        NodeHost.RunOnce(node with { Options = own, Log = silent }, task, new SingleRunGate(null), run);
+        SiteContext site = node.Site with { Ledgers = new SiteLedgers(silent) };
+        NodeHost.RunOnce(node with { Options = own, Log = silent, Site = site }, task, new SingleRunGate(null), run);
         Directory.Delete(own.State, recursive: true);
     }
 

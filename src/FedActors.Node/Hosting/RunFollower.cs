@@ -3,11 +3,11 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Hosting;
 
 /// <summary>
-/// A node with tables or pictures of its own, from run to run: it decides on the run, describes its data, takes part in adding up columns, and trains
-/// on rows that are read as the run's schema says. Seeds of the first release know none of this: there it trains on its columns by position.
+/// Follows the briefs of one lane, step by step: it decides on the run, describes the site's data, adds up columns, trains on rows that
+/// are read as the run's schema says, and adds up scores. Seeds of the first release give no briefs: there columns are taken by position.
 /// </summary>
 internal sealed class RunFollower(
-    NodeContext node, RunAdmission admission, ITrainer? trainer, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) judged = default)
+    NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) judged = default)
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10), MisfitPatience = TimeSpan.FromSeconds(3);
 
@@ -38,10 +38,10 @@ internal sealed class RunFollower(
                 }
             }
         }
-        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound && node.Options.HasDefaultDataSet)
+        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
         {
             _log.Event(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
-            return SessionFollower.Run(node, admission, trainer, TaskOf(node.Options));
+            return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
         }
         finally
         {
@@ -49,7 +49,7 @@ internal sealed class RunFollower(
             _rehearsal?.End();
         }
 
-        return _end ?? Stopped();
+        return _end ?? _stop.Wait().Exit;
     }
 
     /// <summary>Does what a brief asks, and gives the next one; null if no seed answers.</summary>
@@ -100,8 +100,8 @@ internal sealed class RunFollower(
 
     private SiteRun Consider(RunBrief brief)
     {
-        RunDescription? description = brief.Description is { } said && said.Covers(brief.Run) ? said : null;
-        Task<SiteRun> reading = Task.Run(() => admission.Consider(description?.Run ?? SumsRun.RunOf(brief.Run) ?? brief.Run, description));
+        RunDescription? description = BriefedRun.DescriptionOf(brief);
+        Task<SiteRun> reading = Task.Run(() => admission.Consider(BriefedRun.NameOf(brief), description));
         for (TimeSpan wait = ReadQuietly; description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0; wait = AskAgain)
         {
             _hasDeclined = true;
@@ -119,9 +119,10 @@ internal sealed class RunFollower(
             if (TimeProvider.System.GetElapsedTime(at) >= TryAgain)
             {
                 // The file may have been corrected.
-                admission.Dispose();
+                admission.ForgetData();
             }
 
+            node.Site.Limit.Leave(node.Lane.Name);
             return new SiteDecision { Decision = Acceptance.Declined, Flaw = flaw };
         }
 
@@ -136,7 +137,7 @@ internal sealed class RunFollower(
             case RunStage.Describe:
             case RunStage.Wait when _described != part:
                 return Describe(part);
-            case RunStage.Wait when _rehearsal is null && part.Data?.Rows is { } rows:
+            case RunStage.Wait when node.Lane.IsQueue && _rehearsal is null && part.Data?.Rows is { } rows:
                 _rehearsal = new Rehearsal(node, rows.Table, brief.IsMasked);
                 _rehearsal.Begin();
                 break;
@@ -174,7 +175,7 @@ internal sealed class RunFollower(
 
     private RunBrief? Finish(RunBrief brief)
     {
-        (SiteRun? part, SiteScores? scores) = _judged.Part?.Run == (ScoresRun.Of(brief.Run)?.Run ?? brief.Run) ? _judged : default;
+        (SiteRun? part, SiteScores? scores) = _judged.Part?.Run == BriefedRun.NameOf(brief) ? _judged : default;
         switch (brief.Stage)
         {
             case RunStage.Judge when _judgedIn != brief.Version:
@@ -182,7 +183,7 @@ internal sealed class RunFollower(
                 return Await(token => _exit.TellJudgedAsync(part, scores, token));
             case RunStage.AddScores when (brief.IsOfMetricsOnly ? scores?.Metrics is not null : scores?.Counts is not null) && part!.IsAccepted:
                 (NodeTask task, SumRelease release) = SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
-                NodeOptions own = ForSums(part, ScoresTrainer.Kind, ScoresRun.NamesFor) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
+                NodeOptions own = ForSums(part, ScoresTrainer.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
                 _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Sum = release }).Exit;
                 break;
             case RunStage.Ended:
@@ -195,11 +196,11 @@ internal sealed class RunFollower(
     }
 
     /// <summary>This node where it adds up and does not train. Its policy speaks of runs that train; what stands beside them is added up under the same rules.</summary>
-    private static NodeOptions ForSums(SiteRun part, string trainerKind, Func<string, string> namesFor)
+    private static NodeOptions ForSums(SiteRun part, string trainerKind, RunBrief step)
     {
         NodeOptions options = part.Options;
         SitePolicy? policy = options.Rules.Policy is { } own
-            ? own with { Runs = [.. own.Runs, .. own.Runs.Select(namesFor)], Models = [], Dimensions = [], RoundsPerDay = null, ClipMax = null } : null;
+            ? own with { Runs = [step.Run], Models = [], Dimensions = [], RoundsPerDay = null, ClipMax = null } : null;
         return options with
         {
             Federation = options.Federation with { TrainerKind = trainerKind },
@@ -212,7 +213,8 @@ internal sealed class RunFollower(
     /// <summary>Takes part in adding up columns until the seed wants something else.</summary>
     private void Sum(RunBrief brief, SiteRun part)
     {
-        (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit));
+        var draft = new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit);
+        (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, draft, node.Site.Ledgers.Rows(part.Options));
         using var watching = new CancellationTokenSource();
         Task over = Task.Run(async () =>
         {
@@ -223,7 +225,7 @@ internal sealed class RunFollower(
             }
         });
         var run = new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) };
-        _end = NodeHost.RunOnce(node with { Options = ForSums(part, SumsTrainer.Kind, SumsRun.NamesFor) }, task, new SingleRunGate(part), run).Exit;
+        _end = NodeHost.RunOnce(node with { Options = ForSums(part, SumsTrainer.Kind, brief) }, task, new SingleRunGate(part), run).Exit;
         watching.Cancel();
         (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
     }
@@ -236,9 +238,11 @@ internal sealed class RunFollower(
             _log.Event(LogLevel.Information, "columns", brief.IsUnscaled ? "the columns could not be added up: numbers are scaled by this node's own rows" : "the columns of all sites are added up; the run begins");
         }
 
-        NodeOptions own = LocalSchema.ForTraining(brief, part, _log);
+        // Generated and divided data, and those of a program's own trainer, are the same in every run.
+        bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer) || node.Options.Federation.Model.IsOfScript;
+        NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
         var run = new HostedRun(brief.Run) { HasServed = _hasServed, Judged = () => _exit.TellJudgedAsync(null, null, CancellationToken.None) };
-        (_end, SiteScores? scores) = NodeHost.RunOnce(node with { Options = own }, TaskOf(own), new SingleRunGate(part), run);
+        (_end, SiteScores? scores) = NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
         (_judged, _hasServed) = ((part, scores), true);
     }
 
@@ -265,9 +269,6 @@ internal sealed class RunFollower(
         _exit.Warn("passed-over", $"run {part.Run} is passed over: {error.Message}");
     }
 
-    private NodeTask TaskOf(NodeOptions options) =>
-        trainer is not null && options.State == node.Options.State ? NodeTask.Of(options, trainer) : NodeTask.Create(options, node.Kit.Identity.Client!.Value);
-
     /// <summary>Waits a moment for a brief that differs from that one.</summary>
     private RunBrief? Next(RunBrief brief) => _end is null ? Await(token => _exit.AskAsync(brief.Version, token)) : null;
 
@@ -285,14 +286,5 @@ internal sealed class RunFollower(
         }
 
         return asking.GetAwaiter().GetResult();
-    }
-
-    private HostExit Stopped()
-    {
-        (string reason, HostExit exit) = _stop.Wait();
-        _log.Event(exit == HostExit.Done ? LogLevel.Information : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
-        _exit.LeaveCluster(TimeSpan.FromSeconds(1));
-        _log.Event(LogLevel.Information, "stopped", "stopped");
-        return exit;
     }
 }

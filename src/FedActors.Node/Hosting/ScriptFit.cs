@@ -4,14 +4,13 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Hosting;
 
 /// <summary>Holds the model of a site's script against the one that a seed knows from its first model file.</summary>
-internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IModelFit
+internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IFollowingFit
 {
     private const string WriteFirst = "write the seeds' model.from by \"fedactors model first\" with this script";
 
     private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _warnedFor;
 
-    /// <summary>Completes with the run's vector if the node has to prepare again for it.</summary>
     public Task<ModelShape> Wanted => _wanted.Task;
 
     public bool Follows(ModelShape run) => ProcessModel.CanFollow(tensors, run, options.Trained) && _wanted.TrySetResult(run);

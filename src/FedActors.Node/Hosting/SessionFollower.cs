@@ -1,19 +1,18 @@
 namespace FedActors.Node.Hosting;
 
-/// <summary>A node whose data need no schema, from run to run: it stays in whichever run the site accepts.</summary>
+/// <summary>The queue's lane at a node whose data need no schema: it stays in whichever run the site accepts.</summary>
 internal static class SessionFollower
 {
-    /// <param name="trainer">The program's own trainer; null for what the node's file describes.</param>
     /// <param name="first">The work for the first run.</param>
-    public static HostExit Run(NodeContext node, RunAdmission admission, ITrainer? trainer, NodeTask first)
+    public static HostExit Run(NodeContext node, RunAdmission admission, NodeTask first)
     {
         // Generated data do not change, and a program's own trainer reads when it likes.
         FederationOptions own = node.Options.Federation;
-        bool rereads = trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
-        for (NodeTask task = first; ; task = NodeTask.Create(node.Options, node.Kit.Identity.Client!.Value))
+        bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
+        for (NodeTask task = first; ; task = node.TaskFor(node.Options))
         {
-            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = trainer is null && own.Model.IsOfScript };
-            var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, trainer is null && own.Model.IsOfScript ? own.Model : null);
+            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = node.Trainer is null && own.Model.IsOfScript };
+            var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, node.Trainer is null && own.Model.IsOfScript ? own.Model : null);
             (HostExit? end, SiteScores? scores) = NodeHost.RunOnce(node, task, gate, run);
             if (end is { } exit)
             {
@@ -24,7 +23,7 @@ internal static class SessionFollower
             if (gate.NeedsOtherScript || (run.EndsForScores && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.
-                return new RunFollower(node, admission, trainer, hasServed: run.HasServed || gate.Part is not null, (gate.Part, scores)).Run();
+                return new RunFollower(node, admission, hasServed: run.HasServed || gate.Part is not null, (gate.Part, scores)).Run();
             }
         }
     }

@@ -112,8 +112,8 @@ public sealed class SiteRecordTests : IDisposable
         node.Submit(request);
         Assert.Null(node.DecisionOn(request.Digest()));
         var command = new Approvals(State);
-        command.Decide(command.Current!, Verdict.Approved, "dana", null, Noon);
-        command.Decide(command.Current!, Verdict.Withdrawn, "dana", null, Noon);
+        command.Decide(command.Current()[0], Verdict.Approved, "dana", null, Noon);
+        command.Decide(command.Current()[0], Verdict.Withdrawn, "dana", null, Noon);
         Assert.Equal(Verdict.Withdrawn, node.DecisionOn(request.Digest())?.Verdict);
     }
 

@@ -1,0 +1,90 @@
+namespace FedActors.Node.Hosting;
+
+/// <summary>Runs all lanes of a node, the queue's on the caller's thread, and decides when the node ends.</summary>
+internal sealed class NodeLanes(NodeContext node)
+{
+    private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(1);
+
+    /// <param name="prepared">The work for the queue's first run, if it does not depend on the run.</param>
+    public HostExit Run(NodeTask? prepared)
+    {
+        Task announced;
+        using (var concurrent = new ConcurrentLanes(node))
+        {
+            announced = node.Process.Requested.ContinueWith(_ => Announce(concurrent), TaskScheduler.Default);
+            concurrent.Begin();
+            (string reason, HostExit exit) = FollowQueue(prepared, concurrent);
+            if (exit == HostExit.Done && !node.Process.IsRequested)
+            {
+                concurrent.WaitForAll();
+            }
+
+            node.Process.Ask(reason, exit);
+            announced.Wait();
+        }
+
+        node.Exit.LeaveCluster(LeaveMax);
+        node.Log.Event(LogLevel.Information, "stopped", "stopped");
+        return node.Process.Wait().Exit;
+    }
+
+    private void Announce(ConcurrentLanes concurrent)
+    {
+        (string reason, HostExit exit) = node.Process.Wait();
+        node.Log.Event(exit == HostExit.Done ? LogLevel.Information : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
+        concurrent.Stop();
+    }
+
+    /// <summary>A failure in the queue's run ends a node that has no other runs. Any other node follows the queue again.</summary>
+    private (string Reason, HostExit Exit) FollowQueue(NodeTask? prepared, ConcurrentLanes concurrent)
+    {
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            string reason;
+            try
+            {
+                (reason, HostExit exit) = FollowQueueOnce(isFirst ? prepared : null, hasServed: !isFirst);
+                if (exit == HostExit.Done || !ServesOthers(concurrent))
+                {
+                    return (reason, exit);
+                }
+            }
+            catch (Exception error) when (error is not ProblemException)
+            {
+                if (!ServesOthers(concurrent))
+                {
+                    throw;
+                }
+
+                reason = HostFailure.MessageOf(error);
+            }
+
+            node.Log.Event(LogLevel.Error, "run-trouble", $"this node has left the queue's run: {reason.TrimEnd('.')}. It tries again in "
+                + $"{ConcurrentLanes.RetryAfterFailure.TotalSeconds} s, and stays in its other runs", ("reason", reason));
+            if (node.Process.Wait(ConcurrentLanes.RetryAfterFailure))
+            {
+                return node.Process.Wait();
+            }
+        }
+    }
+
+    private (string Reason, HostExit Exit) FollowQueueOnce(NodeTask? prepared, bool hasServed)
+    {
+        using var stop = new StopRequest();
+        using CancellationTokenRegistration link = node.Process.Token.Register(() => stop.Ask("the node stops", HostExit.Done));
+        using var admission = new RunAdmission(node.Site, node.Lane.Name, node.Log, TimeProvider.System);
+        NodeContext queue = node with { Stop = stop };
+        _ = prepared is null ? new RunFollower(queue, admission, hasServed).Run() : SessionFollower.Run(queue, admission, prepared);
+        return stop.Wait();
+    }
+
+    private bool ServesOthers(ConcurrentLanes concurrent)
+    {
+        if (!concurrent.HasFoundRuns)
+        {
+            concurrent.Refresh();
+        }
+
+        return concurrent.HasFoundRuns && !node.Process.IsRequested;
+    }
+}

@@ -1,0 +1,27 @@
+namespace FedActors.Node.Training;
+
+/// <summary>The trainer of the program that hosts the node. All runs share the one instance, so calls of it take turns.</summary>
+internal sealed class ProgramTrainer(ITrainer trainer) : ITrainer
+{
+    // Not disposed: it has no handle, and a cancelled task may still release it.
+    private readonly SemaphoreSlim _turn = new(1);
+
+    public long Examples => trainer.Examples;
+
+    public NodeTask TaskFor(NodeOptions options) => NodeTask.Of(options, trainer) with { Trainer = this };
+
+    public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        _turn.Wait(cancellation);
+        try
+        {
+            return trainer.Train(task, model, update, cancellation);
+        }
+        finally
+        {
+            _turn.Release();
+        }
+    }
+}

@@ -1,0 +1,20 @@
+namespace FedActors.Node.Training;
+
+/// <summary>Trains only while its run holds one of the node's training slots.</summary>
+internal sealed class QueuedTrainer(ITrainer trainer, TrainingQueue queue, string lane, ILogger log) : ITrainer
+{
+    public long Examples => trainer.Examples;
+
+    public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        using IDisposable slot = queue.Enter(lane, () => LogWait(task.Round), cancellation);
+        return trainer.Train(task, model, update, cancellation);
+    }
+
+    private void LogWait(RoundNumber round) => log.Event(
+        LogLevel.Information, "training-waits",
+        $"round {round}: waiting until another run's task has ended. Raise node.training-slots to let more runs train at once",
+        ("round", round.Value));
+}
