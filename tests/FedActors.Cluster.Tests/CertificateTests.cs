@@ -16,7 +16,7 @@ public sealed class CertificateTests
         using TestFederation federation = Federation();
         await using SeedFixture server = await SeedFixture.Start(federation: federation);
         await using RealMember seed = RealMember.Seed(federation, "seed-1", server), other = RealMember.Centre(federation, "hospital-a", server), revoked = RealMember.Centre(federation, "hospital-b", server);
-        server.Sessions.Revoked = seed.OfSeed!.Expel;
+        server.Cluster.Revoked = seed.OfSeed!.Expel;
         seed.OfSeed.Lead();
         await Task.WhenAll(seed.SeesAsync("up", "up", "up"), other.SeesAsync("up", "up", "up"));
 
@@ -39,7 +39,7 @@ public sealed class CertificateTests
         using TestFederation federation = Federation();
         await using SeedFixture server = await SeedFixture.Start(federation: federation);
         await using RealMember seed = RealMember.Seed(federation, "seed-1", server), centre = RealMember.Centre(federation, "hospital-a", server), other = RealMember.Centre(federation, "hospital-b", server);
-        server.Sessions.Revoked = seed.OfSeed!.Expel;
+        server.Cluster.Revoked = seed.OfSeed!.Expel;
         seed.OfSeed.Lead();
         await Task.WhenAll(seed.SeesAsync("up", "up", "up"), centre.SeesAsync("up", "up", "up"));
         Akka.Actor.ActorSystem before = centre.Member.System!;
@@ -64,7 +64,7 @@ public sealed class CertificateTests
         using TestFederation federation = Federation();
         await using SeedFixture server = await SeedFixture.Start(federation: federation);
         await using RealMember seed = RealMember.Seed(federation, "seed-1", server), older = RealMember.Idle(federation, "hospital-b", server);
-        server.Sessions.Revoked = seed.OfSeed!.Expel;
+        server.Cluster.Revoked = seed.OfSeed!.Expel;
         seed.OfSeed.Lead();
         await Task.WhenAll(seed.SeesAsync("up", "up"), older.SeesAsync("up", "up"));
 
@@ -84,7 +84,7 @@ public sealed class CertificateTests
         federation.Seed("seed-2");
         await using SeedFixture one = await SeedFixture.Start(federation: federation), two = await SeedFixture.Start(federation: federation, leads: false);
         await using RealMember first = RealMember.Seed(federation, "seed-1", one), second = RealMember.Seed(federation, "seed-2", two), centre = RealMember.Centre(federation, "hospital-a", one);
-        one.Sessions.Revoked = first.OfSeed!.Expel;
+        one.Cluster.Revoked = first.OfSeed!.Expel;
         first.OfSeed.Lead();
         second.OfSeed!.Follow("seed-1", one.Address);
         await first.SeesAsync("up", "up", "up");

@@ -29,7 +29,7 @@ internal sealed class RealMember : IAsyncDisposable
         if (Name.IsSeed)
         {
             OfSeed = new SeedMembership(kit.Identity, _transport, Said.Enqueue, (_, _, detail) => Said.Enqueue(detail), awayMax);
-            seeds[0].Sessions.Cluster = OfSeed.Attach;
+            seeds[0].Cluster.Attach = OfSeed.Attach;
             return;
         }
 

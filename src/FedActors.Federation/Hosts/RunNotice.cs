@@ -23,7 +23,9 @@ internal abstract record RunNotice
     public string? CauseForSites => this switch
     {
         NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending => "it waits until enough sites can take part",
-        TablesDiffer or ColumnsNotAdded or AgreementFailed => "the sites have not agreed on their columns; the operators see why",
+        TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators see why",
+        WaitsForTurn => "it waits for another run that spends the same privacy budget",
+        AggregatorRestarts => "its aggregator starts again",
         NothingAbove => "it waits for the run above",
         AttemptFailed failed => $"round {failed.Round} is tried again",
         Ended { IsFailure: true } => Ended.FailureForSites,
@@ -32,7 +34,7 @@ internal abstract record RunNotice
     };
 
     /// <summary>Whether a round or the run has failed.</summary>
-    public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AgreementFailed or Ended { End.Reason: RunEndReason.Failed };
+    public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AggregatorRestarts or Ended { End.Reason: RunEndReason.Failed };
 
     /// <summary>How many sites could take part if the run waits for more; else null.</summary>
     public int? SitesPresent => this switch
@@ -65,12 +67,12 @@ internal abstract record RunNotice
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <summary>The present run has ended, and the seed cannot begin the one that waits behind it.</summary>
-    public sealed record NextRunBlocked(string Reason) : RunNotice
+    /// <param name="Holder">The run that has the turn.</param>
+    public sealed record WaitsForTurn(string Holder, string Population) : RunNotice
     {
-        public override string Cause => $"it has ended, and the next run cannot begin: {Reason.TrimEnd('.')}";
+        public override string Cause => $"it waits for run {Holder}, which spends the same privacy budget (population \"{Population}\")";
 
-        public override string Next => "fix what is named, or cancel that run with `fedactors stop --run NAME`; `fedactors runs` lists the runs";
+        public override string Next => $"nothing: it begins when {Holder} has ended. `fedactors stop --run {Holder}` ends that run now";
     }
 
     /// <summary>Nodes are missing, and some that came are set up for another model.</summary>
@@ -133,11 +135,11 @@ internal abstract record RunNotice
             + "Then the sites agree again if one has refused, and otherwise each scales numbers by its own rows";
     }
 
-    public sealed record AgreementFailed(string Reason) : RunNotice
+    public sealed record AggregatorRestarts(string Reason) : RunNotice
     {
-        public override string Cause => $"the sites cannot agree on columns: {Reason}";
+        public override string Cause => $"its aggregator has crashed: {Reason.TrimEnd('.')}";
 
-        public override string Next => "mend what is named and start the leading seed again, which begins anew; or write data.schema into the run's file";
+        public override string Next => "it starts again within 30 s and resumes after the last committed round; `fedactors stop --run NAME` ends the run";
     }
 
     /// <summary>A region whose run above is not led, or not reached.</summary>

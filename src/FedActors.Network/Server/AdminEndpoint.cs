@@ -10,18 +10,12 @@ internal sealed class AdminEndpoint(ISeedView view)
 {
     private const int RoundsMax = 1000;
 
-    // 60,000 columns with names of some words take two megabytes.
-    private const int TableBytesMax = 16 << 20;
-
     private const long FirstModelBytesMax = (sizeof(float) * (long)ModelShape.DimensionMax) + SafetensorsHeader.LengthMax;
 
     // The slowest store that is waited for.
     private const double StoredBytesPerSecondMin = 1 << 22;
 
     private readonly StoreQuestions _store = new(view);
-
-    /// <summary>What nodes say of their tables; null where nobody asks for it.</summary>
-    public ITableRegistry? Tables { get; init; }
 
     /// <summary>The directory in which a first model waits on its way into the store.</summary>
     public string Uploads { get; init; } = Path.GetTempPath();
@@ -40,15 +34,6 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal Task<Problem?> Centres(HttpContext context) => Ask(context, () => view.Centres(RunOf(context)), AdminJson.Default.CentresSummary);
 
     internal Task<Problem?> Statistics(HttpContext context) => Ask(context, () => view.Statistics(RunOf(context)), AdminJson.Default.JsonDocument);
-
-    internal async Task<Problem?> Brief(HttpContext context)
-    {
-        // A table may have more columns than other requests have bytes.
-        byte[]? said = HttpMethods.IsPut(context.Request.Method) ? await BodyOf(context, TableBytesMax) : null;
-        int after = Number(context.Request.Query["after"], -1, 0, int.MaxValue) ?? -1;
-        (byte[]? answer, Problem? problem) = await Tables!.AnswerAsync(Peer.Of(context).Identity, said, after, context.RequestAborted);
-        return answer is null ? problem : await TellBytes(context, answer, "application/json");
-    }
 
     internal async Task<Problem?> Rounds(HttpContext context)
     {
@@ -161,14 +146,6 @@ internal sealed class AdminEndpoint(ISeedView view)
         {
             return null;
         }
-    }
-
-    private static async Task<byte[]> BodyOf(HttpContext context, long most)
-    {
-        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = most;
-        var body = new MemoryStream();
-        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
-        return body.ToArray();
     }
 
     private Task<Problem?> Ask<TAnswer>(HttpContext context, Func<TAnswer?> ask, JsonTypeInfo<TAnswer> type)

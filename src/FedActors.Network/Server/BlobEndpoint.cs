@@ -17,17 +17,11 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
     private readonly ConcurrentDictionary<Sha256Digest, byte[]> _small = new();
     private readonly BlobLookup _lookup = new(blobs);
 
-    private Attachments? _attachments;
-    private volatile OfferedStep? _step;
-
     /// <summary>Whether a blob is kept from operators.</summary>
     public Func<Sha256Digest, bool>? IsWithheld { get; init; }
 
-    /// <summary>What the sessions' messages name instead of having it is served too.</summary>
-    internal void Attach(Attachments attachments) => _attachments = attachments;
-
-    /// <summary>From now on whoever has the model before gets this step where it asks for the next; it takes the place of the step before.</summary>
-    public void Offer(Sha256Digest before, Sha256Digest next, CodedUpdate step) => _step = new OfferedStep(before, next, step);
+    /// <summary>The lanes whose attachments and steps are served too; set by the server. A digest says enough, whichever run asks.</summary>
+    internal LaneRouter? Lanes { get; set; }
 
     internal async Task<Problem?> Answer(HttpContext context)
     {
@@ -41,15 +35,18 @@ internal sealed class BlobEndpoint(IBlobStore blobs, NetworkMetrics metrics)
             return new Problem(403, Reasons.WrongRole, $"Blob {digest.Short} holds raw totals, which may have small cells.", Retryable: false);
         }
 
-        if (_attachments?.Find(digest) is { } attachment)
+        foreach (SessionHub lane in Lanes!.Hubs)
         {
-            return await Send(context, digest, attachment);
-        }
+            if (lane.Attachments.Find(digest) is { } attachment)
+            {
+                return await Send(context, digest, attachment);
+            }
 
-        if (_step is { } step && step.IsAskedFor(context.Request, digest))
-        {
-            await step.Send(context, metrics);
-            return null;
+            if (lane.Step is { } step && step.IsAskedFor(context.Request, digest))
+            {
+                await step.Send(context, metrics);
+                return null;
+            }
         }
 
         if (_small.TryGetValue(digest, out byte[]? bytes))

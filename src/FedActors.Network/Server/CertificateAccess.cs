@@ -58,15 +58,16 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
     }
 
     /// <summary>One identity has its share of what can be under way, so that a node whose program loops does not take the others' places.</summary>
-    private async Task Answer(RequestDelegate next, HttpContext context)
+    private static async Task Answer(RequestDelegate next, HttpContext context)
     {
         Peer peer = Peer.Of(context);
         bool isHeld = context.GetEndpoint()?.Metadata.GetMetadata<DisableRequestTimeoutAttribute>() is not null;
-        (SemaphoreSlim places, int most) = isHeld ? (peer.Quota.Sessions, limits.SessionsPerIdentityMax) : (peer.Quota.RequestsAtOnce, limits.RequestsPerIdentityMax);
-        if (!places.Wait(0))
+        Places own = peer.Quota.PlacesFor(context.Request);
+        Places.Pool places = isHeld ? own.Sessions : own.Requests;
+        if (!places.TryTake())
         {
             await context.Refuse(IdentityQuota.Exceeded(
-                $"{most} {(isHeld ? "sessions" : "requests")} of {peer.Identity.Name} are under way already", TimeSpan.FromMilliseconds(isHeld ? 1000 : 200)));
+                $"{places.Size} {(isHeld ? "sessions" : "requests")} of {peer.Identity.Name} are under way already", TimeSpan.FromMilliseconds(isHeld ? 1000 : 200)));
             return;
         }
 
@@ -76,7 +77,7 @@ internal sealed class CertificateAccess(TrustAnchors anchors, ServerLimits limit
         }
         finally
         {
-            places.Release();
+            places.Return();
         }
     }
 

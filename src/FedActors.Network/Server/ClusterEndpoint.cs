@@ -6,16 +6,30 @@ namespace FedActors.Network.Server;
 /// <summary>
 /// Connections for the cluster's messages and nothing else: of seeds that follow this one, and of data centres that have no session. Safe for many threads.
 /// </summary>
-/// <param name="sessions">Know the cluster, and who may be in it.</param>
-internal sealed class ClusterEndpoint(SessionHub sessions)
+internal sealed class ClusterEndpoint
 {
     private readonly ConcurrentDictionary<Line, bool> _lines = new();
+
+    /// <summary>Connects a member to the cluster; null if this seed is in none.</summary>
+    public Func<PeerIdentity, ChannelQueue, IChannelEnd>? Attach { get; set; }
+
+    /// <summary>Why a node cannot be a member through this seed; gives null if it can.</summary>
+    public Func<PeerIdentity, Refusal?> MemberRefusal { get; set; } = _ => null;
+
+    /// <summary>Called for a peer whose certificate was revoked while it was connected, after its connection has ended.</summary>
+    public Action<PeerIdentity>? Revoked { get; set; }
+
+    /// <summary>Set by the server.</summary>
+    internal RefusalLog? Refusals { get; set; }
+
+    /// <summary>Counts and logs what the cluster has refused of a member.</summary>
+    public void NoteRefusal(PeerIdentity? who, string reason, string detail) => Refusals!.Note(who, "cluster", reason, detail);
 
     /// <summary>Holds one of them until either side ends it.</summary>
     public async Task<Problem?> Accept(HttpContext context)
     {
         Peer peer = Peer.Of(context);
-        if (sessions.Cluster is not { } cluster)
+        if (Attach is not { } cluster)
         {
             return new Problem(404, Reasons.NotFound, "This seed is in no cluster.", Retryable: false);
         }
@@ -25,7 +39,7 @@ internal sealed class ClusterEndpoint(SessionHub sessions)
             return new Problem(400, Reasons.Malformed, $"{WirePaths.Cluster} is a WebSocket; ask for the upgrade.", Retryable: false);
         }
 
-        if (peer.Identity.Role == PeerRole.Node && sessions.MemberRefusal(peer.Identity) is { } refusal)
+        if (peer.Identity.Role == PeerRole.Node && MemberRefusal(peer.Identity) is { } refusal)
         {
             return Problem.From(refusal);
         }

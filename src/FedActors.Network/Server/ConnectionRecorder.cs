@@ -15,21 +15,23 @@ internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limit
 
     /// <summary>Which life of the site that process is; null where a later dial of the site has been noted already.</summary>
     /// <param name="dial">The connection's <see cref="NodeSession.Dial"/>.</param>
+    /// <param name="lastDials">The latest dial of each site in that lane. Dials of different lanes do not replace each other.</param>
     /// <exception cref="Core.MalformedInputException">The number belongs to another site, or the site has another number.</exception>
-    public async Task<Incarnation?> Register(PeerIdentity peer, Guid boot, long dial, CancellationToken cancellation)
+    public async Task<Incarnation?> Register(
+        PeerIdentity peer, Guid boot, long dial, ConcurrentDictionary<ClientId, long> lastDials, CancellationToken cancellation)
     {
         var name = new SiteName(peer.Name, peer.Client!.Value);
         Site site = _sites.GetOrAdd(name.Client, _ => new Site());
         await site.Turn.WaitAsync(cancellation);
         try
         {
-            if (site.Last?.Dial > dial)
+            if (lastDials.GetValueOrDefault(name.Client) > dial)
             {
                 return null;
             }
 
             Incarnation incarnation = site.Last is { } last && last.Boot == boot ? last.Incarnation : await Store(name, boot, cancellation);
-            site.Last = (dial, boot, incarnation);
+            (site.Last, lastDials[name.Client]) = ((boot, incarnation), dial);
             return incarnation;
         }
         finally
@@ -55,6 +57,6 @@ internal sealed class ConnectionRecorder(ISiteRegistry sites, ServerLimits limit
     {
         public SemaphoreSlim Turn { get; } = new(1);
 
-        public (long Dial, Guid Boot, Incarnation Incarnation)? Last { get; set; }
+        public (Guid Boot, Incarnation Incarnation)? Last { get; set; }
     }
 }

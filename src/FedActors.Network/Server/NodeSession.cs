@@ -37,6 +37,12 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
     /// <summary>Its number among this seed's connections, in the order of their arrival.</summary>
     public long Dial { get; init; }
 
+    /// <summary>The lane that its request has named; see <see cref="LaneRouter.RunOf"/>.</summary>
+    public string? Run { get; init; }
+
+    /// <summary>The hub of its lane; null until it is known.</summary>
+    public SessionHub? Hub { get; set; }
+
     public Incarnation Incarnation { get; set; }
 
     /// <summary>Under whose lead it was welcomed; null before.</summary>
@@ -104,6 +110,13 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
 
         Cut();
         return false;
+    }
+
+    /// <summary>Logs the refusal, sends it, and ends the session.</summary>
+    public void Refuse(Refusal refusal, RefusalLog log)
+    {
+        log.Note(Identity, "session", refusal.Reason, refusal.Detail);
+        Close(WebSocketCloseStatus.PolicyViolation, refusal.Reason, SessionFrames.Of(new WireMessage.Refused(refusal)));
     }
 
     public void Release()

@@ -12,16 +12,24 @@ internal static class SeedRoutes
     // HTTP/2 asks for a WebSocket by CONNECT.
     private static readonly string[] Upgrades = ["GET", "CONNECT"];
 
-    public static void Map(IEndpointRouteBuilder app, SeedServerOptions seed, WatcherHub watchers)
+    public static void Map(IEndpointRouteBuilder app, SeedServerOptions seed, SessionEndpoint sessions, WatcherHub watchers)
     {
         RouteGroupBuilder held = app.MapGroup("");
         held.DisableRequestTimeout();
-        held.MapMethods(WirePaths.Session, Upgrades, Handler(seed.Sessions.Accept)).RequireAuthorization(Access.Nodes);
+        held.MapMethods(WirePaths.Session, Upgrades, Handler(sessions.Accept)).RequireAuthorization(Access.Nodes);
         held.MapMethods(WirePaths.Peer, Upgrades, Handler(watchers.Accept)).RequireAuthorization(Access.Seeds);
-        held.MapMethods(WirePaths.Cluster, Upgrades, Handler(seed.Sessions.Lines.Accept)).RequireAuthorization(Access.Members);
+        held.MapMethods(WirePaths.Cluster, Upgrades, Handler(seed.Cluster.Accept)).RequireAuthorization(Access.Members);
 
+        var updates = new UpdateEndpoint(seed.Lanes, seed.Limits, seed.Metrics, seed.Time);
         app.MapMethods($"{WirePaths.Blobs}{{digest}}", ["GET", "HEAD"], Handler(seed.Blobs.Answer)).RequireAuthorization(Access.Everyone);
-        app.MapMethods($"{WirePaths.Updates}{{**address}}", ["HEAD", "PUT"], Handler(seed.Updates.Answer)).RequireAuthorization(Access.Nodes);
+        app.MapMethods($"{WirePaths.Updates}{{**address}}", ["HEAD", "PUT"], Handler(updates.Answer)).RequireAuthorization(Access.Nodes);
+        if (seed.Lanes.Queue.Tables is not null)
+        {
+            var briefs = new BriefEndpoint(seed.Lanes);
+            app.MapMethods(AdminPaths.Brief, ["GET", "PUT"], Handler(briefs.Brief)).RequireAuthorization(Access.Nodes);
+            app.MapGet(WirePaths.ConcurrentRuns, Handler(briefs.ListRuns)).RequireAuthorization(Access.Nodes);
+        }
+
         if (seed.Admin is { } admin)
         {
             MapAdmin(app, admin, seed.Metrics);
@@ -48,10 +56,6 @@ internal static class SeedRoutes
         app.MapPost($"{Run}wish", Handler(admin.Wish)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}centres", Handler(admin.Centres)).RequireAuthorization(Access.Operators);
         app.MapPut($"{Run}centres", Handler(admin.Report)).RequireAuthorization(Access.Everyone);
-        if (admin.Tables is not null)
-        {
-            app.MapMethods(AdminPaths.Brief, ["GET", "PUT"], Handler(admin.Brief)).RequireAuthorization(Access.Nodes);
-        }
     }
 
     /// <summary>Refuses an address's other methods in words, and to others than its users for their role: ASP.NET Core's own answer has no body, and asks for no role.</summary>

@@ -24,6 +24,8 @@ internal sealed class SeedServer : IAsyncDisposable
     private readonly RefusalLog _refusals;
     private readonly WebApplication _app;
     private readonly WatcherHub _watchers;
+    private readonly SessionEndpoint _sessions;
+    private readonly SessionSweep _sweep;
 
     public SeedServer(SeedServerOptions options)
     {
@@ -31,8 +33,9 @@ internal sealed class SeedServer : IAsyncDisposable
         ILogger log = options.Log.CreateLogger("FedActors.Network");
         _refusals = new RefusalLog(log, options.Metrics, options.Limits, options.Time);
         _watchers = new WatcherHub(options.Limits);
-        options.Sessions.Attach(options.Kit.Anchors, _refusals);
-        options.Blobs.Attach(options.Sessions.Attachments);
+        _sessions = new SessionEndpoint(options, _refusals);
+        _sweep = new SessionSweep(options, _refusals);
+        (options.Lanes.Queue.Refusals, options.Cluster.Refusals, options.Blobs.Lanes) = (_refusals, _refusals, options.Lanes);
         _app = Build();
     }
 
@@ -40,6 +43,9 @@ internal sealed class SeedServer : IAsyncDisposable
 
     /// <summary>The names of the seeds that watch this one: they take over when it is gone.</summary>
     public IReadOnlyList<string> Watchers => _watchers.Names;
+
+    /// <summary>How many sessions are open in all lanes, or being opened.</summary>
+    public int SessionCount => _sessions.Count;
 
     /// <summary>Begins to listen.</summary>
     public async Task StartAsync(CancellationToken cancellation = default)
@@ -56,7 +62,7 @@ internal sealed class SeedServer : IAsyncDisposable
 
         ICollection<string> addresses = _app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()!.Addresses;
         Endpoints = [.. addresses.Select(EndpointOf)];
-        _options.Sessions.StartSweep();
+        _sweep.Start();
     }
 
     /// <summary>The address that the web server says it listens on; 443 is the port of https and stands in no text of a Uri.</summary>
@@ -72,14 +78,15 @@ internal sealed class SeedServer : IAsyncDisposable
     public async Task StopAsync(string? successor = null, CancellationToken cancellation = default)
     {
         PartFromSeeds();
-        _options.Sessions.Close(new Refusal(
+        _options.Lanes.StepDown(new Refusal(
             Reasons.ShuttingDown, $"this seed is stopping; {(successor is null ? "another one takes over" : $"{successor} leads now")}.", Retryable: true, Leader: successor));
+        _options.Cluster.PartFromNodes();
         await _app.StopAsync(cancellation);
     }
 
     public async ValueTask DisposeAsync()
     {
-        _options.Sessions.StopSweep();
+        _sweep.Dispose();
         await _app.DisposeAsync();
     }
 
@@ -104,7 +111,7 @@ internal sealed class SeedServer : IAsyncDisposable
         app.Use(RefuseUnknown);
         app.Use(BatchedUpgrade.Offer);
         app.UseWebSockets(new WebSocketOptions { KeepAliveInterval = _options.Limits.PingInterval, KeepAliveTimeout = _options.Limits.PingTimeout });
-        SeedRoutes.Map(app, _options, _watchers);
+        SeedRoutes.Map(app, _options, _sessions, _watchers);
         return app;
     }
 

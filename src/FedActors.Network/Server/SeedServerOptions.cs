@@ -11,11 +11,13 @@ internal sealed record SeedServerOptions
 
     public required SiteKit Kit { get; init; }
 
-    public required SessionHub Sessions { get; init; }
+    public required LaneRouter Lanes { get; init; }
+
+    public required ISiteRegistry Sites { get; init; }
+
+    public ClusterEndpoint Cluster { get; init; } = new();
 
     public required BlobEndpoint Blobs { get; init; }
-
-    public required UpdateEndpoint Updates { get; init; }
 
     /// <summary>What operators and other seeds may see and wish; null where nothing of it is served.</summary>
     public AdminEndpoint? Admin { get; init; }

@@ -1,14 +1,24 @@
 using System.Net.WebSockets;
-using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// The sessions of all connected nodes: lets them in while this seed leads, passes their messages to the aggregator and its messages to
-/// them. The newest process of a site has its session; an older one is told so. Safe for many threads.
+/// The sessions of one lane: lets nodes in while its run has an aggregator, and passes messages between them and that
+/// aggregator. The newest process of a site has its session; an older one is told so. Safe for many threads.
 /// </summary>
-internal sealed partial class SessionHub : IClientLinks
+internal sealed class SessionHub : IClientLinks
 {
+    public static readonly Refusal JustStarted = new(
+        Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200);
+
+    public static readonly Refusal LeaderChanges = new(
+        Reasons.NoLeader, "the lead changes at this moment; connect again.", Retryable: true, RetryAfterMilliseconds: 100);
+
+    public static readonly Refusal Overtaken = new(
+        Reasons.DialReplaced, "this site has dialled again meanwhile.", Retryable: true, RetryAfterMilliseconds: 100);
+
+    private static readonly TimeSpan MailboxPauseMax = TimeSpan.FromMilliseconds(50);
+
     private readonly ConcurrentDictionary<ClientId, NodeSession> _sessions = new();
 
     // Who was asked something, and for which round, since it was last told of a commit: the others have nothing that they could forget.
@@ -19,16 +29,10 @@ internal sealed partial class SessionHub : IClientLinks
     private readonly ConcurrentDictionary<ClientId, int> _regions = new();
     private readonly ConcurrentDictionary<ClientId, NodeObjection> _objections = new();
     private readonly Lock _entering = new();
-    private readonly AssignedTasks _board;
-    private readonly UpdateSpool _spool;
     private readonly ServerLimits _limits;
-    private readonly NetworkMetrics _metrics;
     private readonly TimeProvider _time;
-    private readonly ConnectionRecorder _desk;
-    private readonly EnclosedUpdates _enclosed;
-    private volatile Standing _standing = new(null, new Refusal(Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200));
-    private TrustAnchors? _anchors;
-    private RefusalLog? _refusals;
+    private volatile Admission _admission = new(null, JustStarted);
+
     // Sessions with messages that wait for the end of the aggregator's turn; also the lock of both.
     private readonly List<NodeSession> _held = [];
 
@@ -36,43 +40,41 @@ internal sealed partial class SessionHub : IClientLinks
     private readonly List<NodeSession> _patient = [];
     private readonly ITimer _patience;
     private bool _isHolding;
-    private ITimer? _sweep;
-    private long _dials;
-    private int _count;
-    private int _most;
     private volatile ShortModel? _short;
 
-    public SessionHub(ISiteRegistry sites, AssignedTasks board, UpdateSpool spool, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
+    public SessionHub(UpdateSpool spool, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
     {
-        (_board, _spool, _limits, _metrics, _time) = (board, spool, limits, metrics, time);
-        _desk = new ConnectionRecorder(sites, limits);
-        _enclosed = new EnclosedUpdates(spool, board, limits, metrics, time);
+        (Spool, _limits, _time) = (spool, limits, time);
+        Enclosed = new EnclosedUpdates(spool, Tasks, limits, metrics, time);
         _patience = time.CreateTimer(_ => SendPatient(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
     /// <summary>Told of each node that wants to be let in while nobody is.</summary>
     public Action<PeerIdentity>? Knocked { get; set; }
 
-    /// <summary>Takes nodes into the cluster that want to be members of it; null where this seed is in none, and all nodes are guests.</summary>
-    public Func<PeerIdentity, ChannelQueue, IChannelEnd>? Cluster { get; set; }
+    /// <summary>Answers the briefs of this lane; null if the server has none.</summary>
+    public ITableRegistry? Tables { get; set; }
 
-    /// <summary>Told whose certificate was revoked while it was connected, after its connection has been ended.</summary>
-    public Action<PeerIdentity>? Revoked { get; set; }
+    public AssignedTasks Tasks { get; } = new();
+
+    public UpdateSpool Spool { get; }
+
+    /// <summary>The latest step that nodes with the previous model may fetch instead of the next one.</summary>
+    public OfferedStep? Step { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
     /// <summary>How often a node was refused something since this seed started, but for what happens each day, and why it was the last time.</summary>
-    public (long Count, string? Last) RefusedOf(ClientId client) => _refusals?.Of(client) ?? default;
+    public (long Count, string? Last) RefusedOf(ClientId client) => Refusals?.Of(client) ?? default;
 
-    /// <summary>Why a node that wants to be a member of the cluster cannot be one by way of this seed; null where it can.</summary>
-    public Func<PeerIdentity, Refusal?> MemberRefusal { get; set; } = _ => null;
+    /// <summary>Set by the server.</summary>
+    internal RefusalLog? Refusals { get; set; }
 
-    /// <summary>Another seed leads: data centres without a session are connected there from now on.</summary>
-    public void PartFromMembers() => Lines.PartFromNodes();
+    internal EnclosedUpdates Enclosed { get; }
 
-    /// <summary>Counts and logs what the cluster has refused of a member.</summary>
-    public void NoteRefusal(PeerIdentity? who, string reason, string detail) => _refusals!.Note(who, "cluster", reason, detail);
+    /// <summary>The latest dial of each site that has been registered.</summary>
+    internal ConcurrentDictionary<ClientId, long> LastDials { get; } = new();
 
-    /// <summary>Who is connected for the cluster's messages alone.</summary>
-    internal ClusterEndpoint Lines => field ??= new ClusterEndpoint(this);
+    /// <summary>How long a welcome is held back while nobody leads: longer than a take-over, shorter than a node waits.</summary>
+    internal TimeSpan UndecidedMax { get; set; } = TimeSpan.FromMilliseconds(500);
 
     /// <summary>What messages name instead of having it.</summary>
     internal Attachments Attachments { get; } = new();
@@ -83,13 +85,12 @@ internal sealed partial class SessionHub : IClientLinks
     /// </summary>
     internal TimeSpan PatienceMax { get; set; } = TimeSpan.FromMilliseconds(50);
 
-    public int Count => Volatile.Read(ref _count);
+    public int Count => _sessions.Count;
 
-    /// <summary>
-    /// With how many nodes this seed has to reckon: as many as have been connected at one time, or are awaited. Those that come first must not be told to
-    /// greet as often as few nodes may.
-    /// </summary>
-    private int Crowd => Math.Max(Volatile.Read(ref _most), _standing.Terms?.MembersMin ?? 0);
+    /// <summary>How many nodes the present run waits for.</summary>
+    internal int MembersMin => _admission.Terms?.MembersMin ?? 0;
+
+    internal ICollection<NodeSession> Open => _sessions.Values;
 
     public IReadOnlyList<SessionRow> Sessions => [.. _sessions.Values
         .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
@@ -108,15 +109,15 @@ internal sealed partial class SessionHub : IClientLinks
     public IReadOnlyList<NodeObjection> Objections => [.. _objections.Values.OrderBy(objection => objection.Name, StringComparer.Ordinal)];
 
     /// <summary>What nodes are told instead of a welcome; null while this seed leads.</summary>
-    public Refusal? NotLeading => _standing.Refusal;
+    public Refusal? NotLeading => _admission.Refusal;
 
     /// <summary>This seed leads from now on: nodes are let in, and their messages go to that aggregator.</summary>
     public void Lead(LeaderTerms terms)
     {
-        Change(new Standing(terms, null), () =>
+        Change(new Admission(terms, null), () =>
         {
-            _board.Begin(terms.StalenessMax);
-            _spool.Form = new UpdateForm(terms.Shape, terms.Compression, _limits.UpdateHeadBytesMax, terms.IsMasked, terms.IsEncrypted);
+            Tasks.Begin(terms.StalenessMax);
+            Spool.Form = new UpdateForm(terms.Shape, terms.Compression, _limits.UpdateHeadBytesMax, terms.IsMasked, terms.IsEncrypted);
         }, new Refusal(Reasons.NotLeader, $"epoch {terms.Welcome.Epoch} begins; connect again.", Retryable: true));
     }
 
@@ -126,7 +127,7 @@ internal sealed partial class SessionHub : IClientLinks
     /// <summary>The same where those who are here hear something else than those who dial from now on.</summary>
     /// <param name="told">Why sessions end.</param>
     /// <param name="next">Why nobody is let in. Who is refused because nobody leads is held back for a moment, in which this seed may lead again.</param>
-    public void StepDown(Refusal told, Refusal next) => Change(new Standing(null, next), () => { }, told);
+    public void StepDown(Refusal told, Refusal next) => Change(new Admission(null, next), () => { }, told);
 
     /// <summary>
     /// This seed gives the lead up and stops: nobody is let in any more. Who is here hears of it only when the server stops, after the seeds that
@@ -136,7 +137,7 @@ internal sealed partial class SessionHub : IClientLinks
     {
         lock (_entering)
         {
-            _standing = new Standing(null, refusal);
+            _admission = new Admission(null, refusal);
         }
     }
 
@@ -151,7 +152,7 @@ internal sealed partial class SessionHub : IClientLinks
 
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
     {
-        _board.Hear(client, message);
+        Tasks.Hear(client, message);
         if (message is ClientMessage.TrainTask asked)
         {
             _untold[client] = asked.Key.Round.Value;
@@ -167,7 +168,7 @@ internal sealed partial class SessionHub : IClientLinks
 
     public void SendToAll(ClientMessage message)
     {
-        _board.Hear(default, message);
+        Tasks.Hear(default, message);
         byte[] frame = SessionFrames.Of(message);
         if (message is ClientMessage.RoundCommitted committed)
         {
@@ -203,37 +204,143 @@ internal sealed partial class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>The server that brings the sessions.</summary>
-    internal void Attach(TrustAnchors anchors, RefusalLog refusals) => (_anchors, _refusals) = (anchors, refusals);
+    /// <summary>Whether that node has its session here without having named a lane.</summary>
+    internal bool IsOnlyLaneOf(ClientId node) => _sessions.TryGetValue(node, out NodeSession? session) && session.Run is null;
 
-    internal void StartSweep() => _sweep = _time.CreateTimer(_ => Sweep(), null, _limits.SweepInterval, _limits.SweepInterval);
-
-    internal void StopSweep()
+    /// <summary>The terms of this lane's aggregator; null if it has none. While one is expected, waits for it up to that long.</summary>
+    internal async Task<LeaderTerms?> TermsAsync(PeerIdentity node, TimeSpan patience, CancellationToken cancellation)
     {
-        _sweep?.Dispose();
-        _patience.Dispose();
+        long began = _time.GetTimestamp();
+        Admission admission = _admission;
+        if (admission.Terms is null)
+        {
+            Knocked?.Invoke(node);
+        }
+
+        for (TimeSpan left = patience; admission is { Terms: null, Refusal.Reason: Reasons.NoLeader } && left > TimeSpan.Zero;)
+        {
+            await admission.Over.Task.WaitAsync(left, _time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+            (admission, left) = (_admission, patience - _time.GetElapsedTime(began));
+        }
+
+        return admission.Terms;
     }
 
-    /// <summary>Lets nobody in any more and tells everybody why.</summary>
-    internal void Close(Refusal refusal)
+    /// <summary>Welcomes a session, in place of an older one of its site; or says why not.</summary>
+    internal Refusal? Enter(NodeSession session, LeaderTerms terms, WelcomeTerms welcome)
     {
-        StepDown(refusal);
-        PartFromMembers();
-    }
-
-    private void Change(Standing next, Action prepare, Refusal told)
-    {
-        NodeSession[] leaving;
-        Standing before;
+        byte[] frame = SessionFrames.Of(new WireMessage.Welcome(welcome));
+        NodeSession? older;
         lock (_entering)
         {
-            before = _standing;
+            if (!ReferenceEquals(_admission.Terms, terms))
+            {
+                return NotLeading ?? LeaderChanges;
+            }
+
+            if (_sessions.TryGetValue(session.Client, out older) && older.Incarnation.Value > session.Incarnation.Value)
+            {
+                return new Refusal(Reasons.Superseded, $"a newer process of {session.Identity.Name} is connected.", Retryable: false);
+            }
+
+            if (older?.Dial > session.Dial)
+            {
+                return Overtaken;
+            }
+
+            _names[session.Client] = session.Identity.Name;
+            _left.TryRemove(session.Client, out _);
+
+            // The welcome is the first frame: nothing is sent to a session that is not in the table yet.
+            session.Send(frame);
+            (session.Terms, session.Version) = (terms, welcome.Version);
+            _sessions[session.Client] = session;
+        }
+
+        if (older is not null)
+        {
+            Replace(older, session.Incarnation);
+        }
+
+        return null;
+    }
+
+    private static void Replace(NodeSession older, Incarnation newer)
+    {
+        // The same process again has lost its old connection and needs no word about it.
+        older.Close(WebSocketCloseStatus.PolicyViolation, Reasons.Superseded,
+            older.Incarnation == newer ? default(ReadOnlyMemory<byte>) : SessionFrames.Of(new ClientMessage.Superseded(newer)));
+    }
+
+    internal void Greet(NodeSession session, AggregatorMessage.Hello hello)
+    {
+        (session.Examples, session.Centres) = (hello.Examples, hello.Region?.Centres);
+        _objections.TryRemove(session.Client, out _);
+        Spool.Greet(session.Client, hello.Region is not null);
+        if (hello.Working is { } working)
+        {
+            Tasks.Adopt(session.Client, working);
+        }
+
+        if (hello.Region is { } region)
+        {
+            _regions[session.Client] = region.Centres;
+        }
+        else
+        {
+            _regions.TryRemove(session.Client, out _);
+        }
+    }
+
+    /// <summary>Puts a message into the aggregator's mailbox; while it is full this session is not read, so that its node feels it.</summary>
+    internal async Task<TellResult> Deliver(LeaderTerms terms, RunInput input)
+    {
+        long began = _time.GetTimestamp();
+        for (var pause = TimeSpan.FromMilliseconds(1); ; pause = pause * 2 < MailboxPauseMax ? pause * 2 : MailboxPauseMax)
+        {
+            TellResult result = terms.Aggregator.Tell(input);
+            if (result != TellResult.Full || _time.GetElapsedTime(began) > _limits.MailboxPatience)
+            {
+                return result;
+            }
+
+            await Task.Delay(pause, _time);
+        }
+    }
+
+    internal void NoteObjection(NodeSession session, string objection)
+    {
+        if (session.Terms is { Welcome.RunId: var run })
+        {
+            string reason = ShownText.OneLine(objection, objection.Length, '?').Replace('`', '\'');
+            _objections[session.Client] = new NodeObjection(session.Client, session.Identity.Name, run, reason);
+        }
+    }
+
+    /// <summary>A session has ended. The aggregator hears of it, unless a newer one has replaced it.</summary>
+    internal void Leave(NodeSession session)
+    {
+        if (session.Terms is { } terms && _sessions.TryRemove(new KeyValuePair<ClientId, NodeSession>(session.Client, session)))
+        {
+            _left[session.Client] = session.HeardAt;
+            _ = Deliver(terms, new RunInput.SessionLost(session.Client, session.Incarnation));
+        }
+    }
+
+    private void Change(Admission next, Action prepare, Refusal told)
+    {
+        NodeSession[] leaving;
+        Admission before;
+        lock (_entering)
+        {
+            before = _admission;
             leaving = [.. _sessions.Values];
             _sessions.Clear();
             _untold.Clear();
             Attachments.Clear();
             prepare();
-            _standing = next;
+            _admission = next;
         }
 
         before.Over.TrySetResult();
@@ -278,7 +385,7 @@ internal sealed partial class SessionHub : IClientLinks
 
         if (!isTaken)
         {
-            _refusals!.Note(session.Identity, "session", Reasons.TooSlow, $"{_limits.SessionQueueMax} frames wait for it; it does not read and is cut off.");
+            Refusals!.Note(session.Identity, "session", Reasons.TooSlow, $"{_limits.SessionQueueMax} frames wait for it; it does not read and is cut off.");
         }
     }
 
@@ -307,67 +414,9 @@ internal sealed partial class SessionHub : IClientLinks
         }
     }
 
-    /// <summary>Live sessions end when their certificate does, and updates of past rounds when nobody can count them any more.</summary>
-    private void Sweep()
-    {
-        try
-        {
-            foreach (NodeSession session in _sessions.Values)
-            {
-                if (!session.IsClosing && Recheck(session.Certificate) is { } refusal)
-                {
-                    Refuse(session, refusal);
-                    Part(session.Identity, refusal);
-                }
-            }
-
-            Lines.Recheck(Holds);
-
-            if (_standing.Terms is not null)
-            {
-                _spool.DropBefore(_board.OldestRound);
-            }
-        }
-        catch (Exception error)
-        {
-            // The next sweep tries again; a timer's exception would end the process.
-            _refusals!.Failed("the sweep of sessions", error);
-        }
-    }
-
-    private bool Holds(Peer member)
-    {
-        if (Recheck(member.Certificate) is not { } refusal)
-        {
-            return true;
-        }
-
-        _refusals!.Note(member.Identity, "cluster", refusal.Reason, refusal.Detail);
-        Part(member.Identity, refusal);
-        return false;
-    }
-
-    /// <summary>Why a certificate that was valid when its holder connected is not any more; null where it is.</summary>
-    private Refusal? Recheck(X509Certificate2 certificate) =>
-        _anchors!.Check(certificate, expected: null, _time.GetUtcNow()) is { IsTrusted: false } verdict ? new Refusal(verdict.Reason, verdict.Sentence, Retryable: false) : null;
-
-    private void Part(PeerIdentity who, Refusal refusal)
-    {
-        if (refusal.Reason == Reasons.CertificateRevoked)
-        {
-            Revoked?.Invoke(who);
-        }
-    }
-
-    private void Refuse(NodeSession session, Refusal refusal)
-    {
-        _refusals!.Note(session.Identity, "session", refusal.Reason, refusal.Detail);
-        session.Close(WebSocketCloseStatus.PolicyViolation, refusal.Reason, SessionFrames.Of(new WireMessage.Refused(refusal)));
-    }
-
     private sealed record ShortModel(Sha256Digest Digest, EnclosedBody Body);
 
-    private sealed record Standing(LeaderTerms? Terms, Refusal? Refusal)
+    private sealed record Admission(LeaderTerms? Terms, Refusal? Refusal)
     {
         /// <summary>Completes when another one has taken its place.</summary>
         public TaskCompletionSource Over { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);

@@ -10,7 +10,7 @@ namespace FedActors.Network.Server;
 /// Takes updates in pieces and goes on where an earlier request broke off. Everything that can be refused is refused before bytes are
 /// taken; sending the same update again gets the same receipt.
 /// </summary>
-internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, SessionHub sessions, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
+internal sealed class UpdateEndpoint(LaneRouter lanes, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
 {
     // Longer files are hashed on a thread of their own, so that sessions do not wait.
     private const long HashInPlaceBytesMax = 1 << 20;
@@ -31,19 +31,21 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             return new Problem(404, Reasons.NotFound, "An update's address is /v1/updates/ROUND.ATTEMPT.SLOT/DIGEST, the digest as 64 lower-case hexadecimal digits.", Retryable: false);
         }
 
-        if (sessions.NotLeading is { } refusal)
+        string? run = LaneRouter.RunOf(context.Request);
+        (SessionHub? lane, Refusal? refusal) = lanes.Find(run, peer.Client);
+        if (lane is null || (refusal = lane.NotLeading) is not null)
         {
-            return Problem.From(refusal);
+            return Problem.From(refusal!);
         }
 
-        if (board.Judge(peer.Client, address.Key, address.Body, out UploadReceipt? receipt) is { } problem)
+        if (lane.Tasks.Judge(peer.Client, address.Key, address.Body, out UploadReceipt? receipt) is { } problem)
         {
-            return problem;
+            return string.IsNullOrEmpty(run) ? problem : problem with { Detail = $"Run {run}: {problem.Detail}" };
         }
 
         if (HttpMethods.IsHead(context.Request.Method))
         {
-            return Tell(context, peer.Client, address, receipt);
+            return Tell(context, lane, peer.Client, address, receipt);
         }
 
         if (PieceRange.Read(context.Request) is not { } range)
@@ -51,12 +53,12 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             return new Problem(400, Reasons.BadLength, "An update comes with Content-Length and Content-Range: bytes FIRST-LAST/TOTAL, and the two must agree.", Retryable: false);
         }
 
-        return receipt is not null ? await Acknowledge(context, receipt) : await Take(context, peer, address, range);
+        return receipt is not null ? await Acknowledge(context, receipt) : await Take(context, lane, peer, address, range);
     }
 
-    private Problem? Tell(HttpContext context, ClientId client, UpdateAddress address, UploadReceipt? receipt)
+    private static Problem? Tell(HttpContext context, SessionHub lane, ClientId client, UpdateAddress address, UploadReceipt? receipt)
     {
-        SpoolBody? body = spool.Peek(client, address.Body);
+        SpoolBody? body = lane.Spool.Peek(client, address.Body);
         long offset = receipt?.Bytes ?? body?.Received ?? 0;
         SetOffset(context, offset);
         if (receipt is null && body is null)
@@ -69,9 +71,9 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
         return null;
     }
 
-    private async Task<Problem?> Take(HttpContext context, Peer peer, UpdateAddress address, PieceRange range)
+    private async Task<Problem?> Take(HttpContext context, SessionHub lane, Peer peer, UpdateAddress address, PieceRange range)
     {
-        if (spool.FormFor(peer.Client) is not { } form)
+        if (lane.Spool.FormFor(peer.Client) is not { } form)
         {
             return new Problem(503, Reasons.NoRound, "No run is open yet.", Retryable: true, RetryAfterMilliseconds: 500);
         }
@@ -87,14 +89,15 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             return IdentityQuota.Exceeded($"more than {limits.UploadBytesPerSecond:0} bytes a second came from {peer.Identity.Name}", wait);
         }
 
-        if (!peer.Quota.Uploads.Wait(0))
+        Places.Pool uploads = peer.Quota.PlacesFor(context.Request).Uploads;
+        if (!uploads.TryTake())
         {
-            return IdentityQuota.Exceeded($"{limits.UploadsPerIdentityMax} uploads of {peer.Identity.Name} are under way already", TimeSpan.FromMilliseconds(200));
+            return IdentityQuota.Exceeded($"{uploads.Size} uploads of {peer.Identity.Name} are under way already", TimeSpan.FromMilliseconds(200));
         }
 
         try
         {
-            if (spool.Open(peer.Client, address.Key, address.Body, range.Total, out SpoolBody? body) is { } full)
+            if (lane.Spool.Open(peer.Client, address.Key, address.Body, range.Total, out SpoolBody? body) is { } full)
             {
                 return full;
             }
@@ -103,7 +106,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             using WriterTurn turn = await body!.Enter(reader.CancelPendingRead);
             try
             {
-                return body.IsRemoved ? Replaced() : await Write(context, peer, address, range, form, body, turn);
+                return body.IsRemoved ? Replaced() : await Write(context, lane, peer, address, range, form, body, turn);
             }
             finally
             {
@@ -116,7 +119,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
         }
         finally
         {
-            peer.Quota.Uploads.Release();
+            uploads.Return();
         }
     }
 
@@ -128,7 +131,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             : null;
     }
 
-    private async Task<Problem?> Write(HttpContext context, Peer peer, UpdateAddress address, PieceRange range, UpdateForm form, SpoolBody body, WriterTurn turn)
+    private async Task<Problem?> Write(HttpContext context, SessionHub lane, Peer peer, UpdateAddress address, PieceRange range, UpdateForm form, SpoolBody body, WriterTurn turn)
     {
         if (body.Source is null && !range.IsQuestion)
         {
@@ -138,7 +141,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
                     $"The piece begins at byte {range.From}; {body.Received} of {body.Total} bytes are here. Go on from there.", Retryable: true, Offset: body.Received);
             }
 
-            if (await Receive(context, peer, address, range, form, body, turn) is { } problem)
+            if (await Receive(context, lane, peer, address, range, form, body, turn) is { } problem)
             {
                 return problem;
             }
@@ -152,9 +155,9 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             return null;
         }
 
-        if (await Finish(body, form) is { } flaw)
+        if (await Finish(lane, body, form) is { } flaw)
         {
-            spool.Remove(body);
+            lane.Spool.Remove(body);
             return flaw;
         }
 
@@ -164,14 +167,14 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
         }
 
         UploadReceipt receipt = body.ReceiptFor(address.Key);
-        board.Receive(peer.Client, receipt);
+        lane.Tasks.Receive(peer.Client, receipt);
         return await Acknowledge(context, receipt);
     }
 
     private static Problem Replaced() =>
         new(409, Reasons.UploadReplaced, "Another update of this node has taken this one's place.", Retryable: true, Offset: 0);
 
-    private async Task<Problem?> Receive(HttpContext context, Peer peer, UpdateAddress address, PieceRange range, UpdateForm form, SpoolBody body, WriterTurn turn)
+    private async Task<Problem?> Receive(HttpContext context, SessionHub lane, Peer peer, UpdateAddress address, PieceRange range, UpdateForm form, SpoolBody body, WriterTurn turn)
     {
         context.Features.Get<IHttpMaxRequestBodySizeFeature>()?.MaxRequestBodySize = range.Length;
         PipeReader reader = context.Request.BodyReader;
@@ -206,7 +209,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             peer.Quota.UploadBytes.Charge(count);
             if (problem is not null)
             {
-                spool.Remove(body);
+                lane.Spool.Remove(body);
                 return problem;
             }
 
@@ -227,7 +230,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
             if (time.GetElapsedTime(judged) > JudgeAgain)
             {
                 judged = time.GetTimestamp();
-                if (board.Judge(peer.Client, address.Key, address.Body, out _) is { } over)
+                if (lane.Tasks.Judge(peer.Client, address.Key, address.Body, out _) is { } over)
                 {
                     // The round has closed at its deadline, or before.
                     return over;
@@ -236,7 +239,7 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
         }
     }
 
-    private async Task<Problem?> Finish(SpoolBody body, UpdateForm form)
+    private async Task<Problem?> Finish(SessionHub lane, SpoolBody body, UpdateForm form)
     {
         if (body.Source is not null)
         {
@@ -246,14 +249,14 @@ internal sealed class UpdateEndpoint(UpdateSpool spool, AssignedTasks board, Ses
         Problem? problem;
         if ((long)form.Shape.Dimension * sizeof(float) <= HashInPlaceBytesMax || body.IsHashed)
         {
-            problem = spool.Verify(body, form, time.GetUtcNow());
+            problem = lane.Spool.Verify(body, form, time.GetUtcNow());
         }
         else
         {
             await _hashing.WaitAsync();
             try
             {
-                problem = await Task.Factory.StartNew(() => spool.Verify(body, form, time.GetUtcNow()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                problem = await Task.Factory.StartNew(() => lane.Spool.Verify(body, form, time.GetUtcNow()), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             }
             finally
             {

@@ -14,8 +14,7 @@ internal sealed class UpdateSpool : IUpdateStore
     private readonly ServerLimits _limits;
     private readonly Lock _lock = new();
     private readonly Dictionary<ClientId, List<SpoolBody>> _bodies = [];
-    private long _diskBytes;
-    private long _memoryBytes;
+    private readonly SpoolSpace _space;
 
     // Who has greeted as a region.
     private readonly ConcurrentDictionary<ClientId, bool> _regions = [];
@@ -24,20 +23,21 @@ internal sealed class UpdateSpool : IUpdateStore
     /// <summary>A spool over a directory.</summary>
     /// <param name="root">The directory for all runs, made where it is missing; this seed's alone.</param>
     /// <param name="runId">Whose updates are kept; those of other runs are thrown away.</param>
+    /// <param name="space">Shared with the spools of other lanes; null for one of its own.</param>
     /// <exception cref="MalformedInputException">The directory cannot be used.</exception>
-    public UpdateSpool(string root, string runId, ServerLimits limits)
-        : this(root, runId, limits, FilePlace.Create)
+    public UpdateSpool(string root, string runId, ServerLimits limits, SpoolSpace? space = null)
+        : this(root, runId, limits, FilePlace.Create, space)
     {
     }
 
-    internal UpdateSpool(string root, string runId, ServerLimits limits, Func<string, string, SpoolPlace> place)
+    internal UpdateSpool(string root, string runId, ServerLimits limits, Func<string, string, SpoolPlace> place, SpoolSpace? space = null)
     {
-        _limits = limits;
+        (_limits, _space) = (limits, space ?? new SpoolSpace(limits));
         _directory = new SpoolDirectory(SpoolDirectory.OfRun(root, runId), place);
         foreach (SpoolBody body in _directory.TakeStock())
         {
             Add(body);
-            _diskBytes += body.Total;
+            _space.TakeDisk(body.Total);
         }
     }
 
@@ -175,19 +175,26 @@ internal sealed class UpdateSpool : IUpdateStore
             }
 
             MakeRoom(own, key, digest);
-            bool inMemory = total <= _limits.MemoryUpdateBytesMax && _memoryBytes + total <= _limits.MemoryUpdatesBytesMax;
-            if (!inMemory && _diskBytes + total > _limits.SpoolBytesMax)
+            bool inMemory = _space.TryTakeMemory(total);
+            if (!inMemory && !_space.TryTakeDisk(total))
             {
                 return new Problem(503, Reasons.SpoolFull,
-                    $"The spool holds {_diskBytes} bytes; {total} more would exceed its {_limits.SpoolBytesMax}. Try again when updates have been folded.",
+                    $"The spool holds {_space.DiskBytes} bytes; {total} more would exceed its {_limits.SpoolBytesMax}. Try again when updates have been folded.",
                     Retryable: true, RetryAfterMilliseconds: 1000);
             }
 
-            body = inMemory
-                ? new SpoolBody(client, key, digest, total, new MemoryPlace((int)total), 0)
-                : _directory.Create(client, key, digest, total);
-            _memoryBytes += inMemory ? total : 0;
-            _diskBytes += inMemory ? 0 : total;
+            try
+            {
+                body = inMemory
+                    ? new SpoolBody(client, key, digest, total, new MemoryPlace((int)total), 0)
+                    : _directory.Create(client, key, digest, total);
+            }
+            catch
+            {
+                _space.Return(total, inMemory);
+                throw;
+            }
+
             Add(body);
             return null;
         }
@@ -264,9 +271,8 @@ internal sealed class UpdateSpool : IUpdateStore
                 _bodies.Remove(body.Client);
             }
 
-            bool inMemory = body.Place is MemoryPlace;
-            _memoryBytes -= inMemory ? body.Total : 0;
-            _diskBytes -= inMemory ? 0 : body.Total;
+            _space.Return(body.Total, inMemory: body.Place is MemoryPlace);
+
             // A request that writes to it, or a fold that reads it, goes on with the open file; nobody else finds it any more.
             body.Place.Remove(isRead: body.IsLent || body.Source is null);
         }

@@ -19,6 +19,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private readonly SortedDictionary<ClientId, JudgedModel> _judged = [];
     private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RunBrief? _brief;
+    private bool _isBriefExpected;
     private int _version;
     private (RunDescription Description, Sha256Digest Digest)? _described;
 
@@ -99,6 +100,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     /// <summary>Whether no run has begun with what sites have said.</summary>
     private bool IsOpen => _brief is null or { Stage: RunStage.Wait or RunStage.Ended };
 
+    /// <summary>A first brief follows in a moment. Until then nodes wait for it, instead of being sent to other seeds.</summary>
+    public void ExpectBrief() => _gate.Read(() => _isBriefExpected = true);
+
     /// <summary>From now on the nodes are told this; null where there is nothing to tell, because another seed leads.</summary>
     public void Tell(RunBrief? brief)
     {
@@ -107,7 +111,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         {
             RunDescription? description = _described?.Description is { } known && brief is not null && known.Covers(brief.Run) ? known : null;
             _brief = brief is null ? null : brief with { Version = ++_version, Description = description };
-            news = _news;
+            (news, _isBriefExpected) = (_news, false);
             _news = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         }
 
@@ -253,11 +257,12 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         {
             Task news;
             RunBrief? brief;
-            bool hasSaid;
+            bool hasSaid, isNews;
             ReportedTable? told;
             lock (_gate)
             {
                 (brief, news) = (_brief, _news.Task);
+                isNews = brief is null ? !_isBriefExpected : brief.Version != after;
                 _askers.Add(client);
                 hasSaid = _told.TryGetValue(client, out told) && told.ReadsSchema;
                 if (hasSaid)
@@ -267,7 +272,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             }
 
             TimeSpan left = NewsMax - time.GetElapsedTime(began);
-            if (brief is null || brief.Version != after || left <= TimeSpan.Zero)
+            if (isNews || left <= TimeSpan.Zero)
             {
                 return brief is { Stage: RunStage.Wait } && !hasSaid ? brief with { Stage = RunStage.Describe } : brief;
             }

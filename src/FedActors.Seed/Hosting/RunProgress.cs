@@ -168,18 +168,6 @@ internal sealed class RunProgress
         }
     }
 
-    /// <summary>Says why the run behind the ended one cannot begin; null takes that back.</summary>
-    /// <returns>Whether it differs from what was said before.</returns>
-    public bool BlockNext(string? reason)
-    {
-        lock (_gate)
-        {
-            RunNotice? before = _notice;
-            _notice = _end is null ? before : reason is null ? new RunNotice.Ended(_end, _isStarted) : new RunNotice.NextRunBlocked(reason);
-            return _notice != before;
-        }
-    }
-
     public void Hear(RunEvent happened)
     {
         lock (_gate)

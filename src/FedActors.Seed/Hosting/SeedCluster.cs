@@ -5,21 +5,21 @@ namespace FedActors.Seed.Hosting;
 internal sealed class SeedCluster
 {
     private readonly ConcurrentDictionary<MemberName, PeerIdentity> _connected = new();
-    private readonly SessionHub _sessions;
+    private readonly ClusterEndpoint _endpoint;
     private readonly SeedMembership _membership;
     private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200);
 
     /// <param name="run">How the run stands that this seed leads; null where it leads none.</param>
-    public SeedCluster(SiteKit kit, PeerTransport transport, SessionHub sessions, int membersMax, ILogger log, MemberOptions options, Func<RunState?> run)
+    public SeedCluster(SiteKit kit, PeerTransport transport, ClusterEndpoint endpoint, int membersMax, ILogger log, MemberOptions options, Func<RunState?> run)
     {
-        _sessions = sessions;
+        _endpoint = endpoint;
         _membership = new SeedMembership(
-            kit.Identity, transport, said => log.Event(LogLevel.Information, "cluster", said), (who, reason, detail) => sessions.NoteRefusal(_connected.GetValueOrDefault(who), reason, detail), options: options);
+            kit.Identity, transport, said => log.Event(LogLevel.Information, "cluster", said), (who, reason, detail) => endpoint.NoteRefusal(_connected.GetValueOrDefault(who), reason, detail), options: options);
         _membership.Member.Run = run;
-        sessions.Revoked = _membership.Expel;
-        sessions.MemberRefusal = who => _elsewhere ?? (HasPlace(MemberName.Of(who)!.Value, membersMax) ? null : new Refusal(
+        endpoint.Revoked = _membership.Expel;
+        endpoint.MemberRefusal = who => _elsewhere ?? (HasPlace(MemberName.Of(who)!.Value, membersMax) ? null : new Refusal(
             Reasons.Overloaded, $"the cluster has its {membersMax} data centres (seed-node.limits.members); this one takes part in rounds as a guest.", Retryable: true));
-        sessions.Cluster = (who, outgoing) =>
+        endpoint.Attach = (who, outgoing) =>
         {
             _connected[MemberName.Of(who)!.Value] = who;
             return _membership.Attach(who, outgoing);
@@ -41,7 +41,7 @@ internal sealed class SeedCluster
     public void Follow(SeedIncarnation leader, string address)
     {
         _elsewhere = new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address);
-        _sessions.PartFromMembers();
+        _endpoint.PartFromNodes();
         _membership.Follow(leader.Name, new Uri(address));
     }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary>One seed: its server, its part in having one leader, and the aggregator while it leads.</summary>
+/// <summary>One seed: its server, its part in having one leader, and the runs while it leads.</summary>
 internal sealed class SeedHost : ILeadershipHost
 {
     // Together with the server's own bound these stay below what the whole stop may take.
@@ -17,55 +17,44 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly SeedNetwork _network;
     private readonly SeedState _state;
     private readonly string _name;
-    private readonly RunSequence _runs;
+    private readonly SeedServices _services;
+    private readonly SeedTask _task;
+    private readonly RunAbove? _above;
     private readonly LeadershipDriver _leadership;
     private readonly PeerTransport _transport;
     private readonly LeaderWatch _watch;
     private readonly SeedCluster _cluster;
-    // Aggregators that step down and have work in hand; set by the leadership's thread only.
+
+    // Set by the leadership's thread only. The task completes when the runs of all terms have no more work in hand.
+    private volatile LeaderTerm? _term;
     private volatile Task _ending = Task.CompletedTask;
     private volatile bool _isStopping;
 
     private SeedHost(
-        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedState state, WallClock clock, SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
+        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedState state, IRunResults results, WallClock clock,
+        SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
     {
-        (_network, _state, _log, _stop) = (network, state, log, stop);
+        (_network, _state, _log, _stop, _task, _above) = (network, state, log, stop, task, above);
         _name = kit.Identity.Name;
         var self = new SeedIncarnation(kit.Identity.Name, Guid.NewGuid());
         _transport = new PeerTransport(new SiteCredentials(kit));
         var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null };
-        _cluster = new SeedCluster(kit, _transport, network.Sessions, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
+        _cluster = new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
         above?.Tree = _cluster.Tree;
-        var aggregators = new AggregatorHostOptions
+        _services = new SeedServices
         {
+            Options = options,
             Tree = _cluster.Tree,
-            Federation = options.Federation,
-            Task = task,
             Store = store,
             Self = self,
-            ModelsKept = options.ModelsKept,
-            UpdateStore = network.Spool,
-            StackDirectory = options.State,
-            Links = new TracedLinks(network.Sessions, state.Queue.Exports),
+            Address = network.Address,
+            Router = network.Router,
             Clock = clock.Now,
-            Opened = (epoch, last, wish) =>
-            {
-                state.Queue.Resume(epoch, last, wish);
-                if (last is not null)
-                {
-                    log.Event(LogLevel.Information, "resumed", $"the run goes on after round {last.Round}, model {last.NextModel.Short}", ("round", last.Round.Value), ("model", last.NextModel.ToString()));
-                }
-            },
-            Corrected = before => log.Event(LogLevel.Warning, "corrected", $"the run has no committed round yet and takes this seed's settings; it had {before}", ("before", before)),
             OpenBook = () => new CertificateBook(kit.Anchors, TimeProvider.System),
             Identity = CertificateTrust.Of(kit, TimeProvider.System, out _),
-            Chosen = network.Choose,
-            Stepped = network.Offer,
-            Observe = (_, _) => { },
-            Ended = (epoch, end) => Tell(new LeadershipInput.Resigned(epoch, end.Detail)),
-            Failed = OnFailed,
+            Results = results,
+            Resign = (epoch, reason) => Tell(new LeadershipInput.Resigned(epoch, reason)),
         };
-        _runs = new RunSequence(options, aggregators, network, state.Queue, state.Queue.Exports, log, stop, above);
         _watch = new LeaderWatch(_transport, gone => Tell(new LeadershipInput.LeaderGone(gone)), resigned => Tell(new LeadershipInput.LeaderResigned(resigned)),
             trouble => log.Event(LogLevel.Error, "watch-trouble", trouble));
         LeadershipOptions lease = options.Lease with { JitterSeed = BitConverter.ToUInt64(self.Boot.ToByteArray()) };
@@ -85,13 +74,13 @@ internal sealed class SeedHost : ILeadershipHost
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
         var view = new SeedView(state, store, kit, log, TimeProvider.System) { Above = above, News = news };
-        using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state.Queue, log);
+        using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state, log);
         log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves {network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
             ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", options.Federation.Name), ("process", Environment.ProcessId));
         if (!isOpen)
         {
             state.SetStoreTrouble(store.Away);
-            network.Sessions.StepDown(WithoutStore);
+            network.Router.StepDown(WithoutStore);
             if (!store.WaitUntilOpen(stop))
             {
                 network.Stop();
@@ -104,9 +93,8 @@ internal sealed class SeedHost : ILeadershipHost
         options = BegunRun.Resume(options, store.Store, log);
         view.OwnRun = options.Federation;
         state.Queue.Begin(options.Federation.Run);
-        var host = new SeedHost(options, task, store.Store, network, state, clock, kit, log, stop, actors, above);
-        (view.WishMade, view.Cluster, host._runs.SitesHaveJudged) = (host._runs.LookForWish, host._cluster.Members, view.SayJudged);
-        host._runs.Scored = view.WarnOfLeak;
+        var host = new SeedHost(options, task, store.Store, network, state, view, clock, kit, log, stop, actors, above);
+        (view.WishMade, view.Cluster) = (host.LookForWishes, host._cluster.Members);
         host._leadership.Start();
         WarmUp.Begin(log, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), () => store.Store.Rehearse(options.Federation.Run.RunId));
         (string reason, HostExit exit) = stop.Wait();
@@ -119,20 +107,27 @@ internal sealed class SeedHost : ILeadershipHost
         _watch.Rest();
         _cluster.Lead();
         _state.Lead(_name, _network.Address, epoch);
-        _runs.Lead(epoch);
+        _network.Router.StepDown(Lane.NotYet("the seed looks up which runs are under way"));
+        _network.Lanes.Queue.ExpectRun();
+        LeaderTerm term = _term = new LeaderTerm(_services, epoch);
+        RegionLane? region = _above is null ? null : new RegionLane(term, _network.Lanes.Queue, _above, _stop);
+        var lanes = new LaneSupervisor(term, _network.Lanes, new RunPlanner(_services, _task), region, _stop);
+        _ending = Task.WhenAll(_ending, Task.Run(lanes.RunAsync));
     }
 
     public void StepDown(Epoch epoch, string reason)
     {
-        _ending = Task.WhenAll(_ending, _runs.StepDown(reason));
+        _term?.End(reason);
+        _term = null;
+        _network.Lanes.Queue.Tables.Tell(null);
         _state.NotLead(null, null);
         if (_isStopping)
         {
-            _network.Sessions.Part(Stopping);
+            _network.Router.Part(Stopping);
         }
         else
         {
-            _network.Sessions.StepDown(NoLeaderYet(reason));
+            _network.Router.StepDown(NoLeaderYet(reason));
         }
     }
 
@@ -141,7 +136,7 @@ internal sealed class SeedHost : ILeadershipHost
         _state.NotLead((leader.Name, address), epoch);
         _watch.Follow(new Uri(address), epoch);
         _cluster.Follow(leader, address);
-        _network.Sessions.StepDown(new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address));
+        _network.Router.StepDown(new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address));
     }
 
     public void NoLeader(string reason)
@@ -150,7 +145,7 @@ internal sealed class SeedHost : ILeadershipHost
         _watch.Rest();
         if (!_isStopping)
         {
-            _network.Sessions.StepDown(NoLeaderYet(reason));
+            _network.Router.StepDown(NoLeaderYet(reason));
         }
     }
 
@@ -168,17 +163,21 @@ internal sealed class SeedHost : ILeadershipHost
     private static Refusal NoLeaderYet(string reason) =>
         new(Reasons.NoLeader, $"no seed leads at this moment: {reason.TrimEnd('.')}.", Retryable: true, RetryAfterMilliseconds: 50);
 
-    private void OnFailed(Epoch epoch, Exception cause)
+    /// <summary>An operator has started a run, or wants something else of one.</summary>
+    private void LookForWishes()
     {
-        string bug = cause is InvariantBrokenException ? " This is a bug of the program." : "";
-        _log.Event(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {epoch} has ended: {cause.Message}{bug}", ("epoch", epoch.Value), ("reason", cause.Message));
-        _leadership.Tell(new LeadershipInput.Resigned(epoch, cause.Message));
+        LeaderTerm? term = _term;
+        term?.NotifyChanged();
+        foreach (RunScope run in term?.Runs ?? [])
+        {
+            run.Aggregator.LookForWish();
+        }
     }
 
     /// <summary>The lease first, so that another seed leads while this one still says goodbye.</summary>
     private void StopAll(string reason)
     {
-        bool wasLeading = _runs.IsLeading;
+        bool wasLeading = _term is not null;
         _isStopping = true;
         _log.Event(LogLevel.Information, "stopping", $"stopping: {reason}", ("reason", reason));
         bool isReleased = _leadership.Stop(ReleaseMax);

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Hosting;
 
 /// <summary>What operators see of this seed and of the store, and the way their wishes take.</summary>
-internal sealed class SeedView(SeedState state, StoreConnection door, SiteKit kit, ILogger log, TimeProvider time) : ISeedView
+internal sealed class SeedView(SeedState state, StoreConnection door, SiteKit kit, ILogger log, TimeProvider time) : ISeedView, IRunResults
 {
     // Sites that judge a run's last model mostly do so within this time of each other.
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(1);

@@ -2,7 +2,7 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Leading;
 
-/// <summary>One epoch's aggregator in this seed: its actor, its threads, and the way it ends.</summary>
+/// <summary>One aggregator in this seed: its actor, its threads, and the way it ends.</summary>
 internal sealed class AggregatorHost
 {
     // A seed with 11,000 nodes hears each of them within a heartbeat; more than this waiting means that the actor does not keep up.
@@ -14,6 +14,7 @@ internal sealed class AggregatorHost
     private readonly WorkPool _work = new(1);
     private readonly RunMailbox<RunInput> _actor;
     private readonly Lock _gate = new();
+    private readonly TaskCompletionSource<RunEnd> _result = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private WishWatch? _wishes;
     private RunWish _wish;
     private bool _isClosed;
@@ -28,7 +29,7 @@ internal sealed class AggregatorHost
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
         AggregatorPorts ports = Ports();
-        _actor = options.Tree.StartAggregator(run.RunId, machine, run, ports, new ActorLimits(_work, MailboxCapacity, Failed));
+        _actor = options.Tree.StartAggregator(options.Run, machine, run, ports, new ActorLimits(_work, MailboxCapacity, Fail));
     }
 
     public Epoch Epoch => _epoch.Epoch;
@@ -38,6 +39,9 @@ internal sealed class AggregatorHost
     /// <summary>Checks receipts where offers come in; null where the run keeps none.</summary>
     public OfferedReceipts? Receipts { get; }
 
+    /// <summary>How its rounds have ended, or why it has crashed. Never completes once it has stepped down.</summary>
+    public Task<RunEnd> Result => _result.Task;
+
     /// <summary>Completes when it has stepped down and asks nothing of the store any more.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
@@ -46,6 +50,14 @@ internal sealed class AggregatorHost
         lock (_gate)
         {
             _wishes?.Look();
+        }
+    }
+
+    public void Fail(Exception cause)
+    {
+        if (!_epoch.IsOver)
+        {
+            _result.TrySetException(cause);
         }
     }
 
@@ -130,7 +142,7 @@ internal sealed class AggregatorHost
                     _options.Observe(now, happened);
                 }
             },
-            Ended = end => _options.Ended(Epoch, end),
+            Ended = OnEnded,
         };
     }
 
@@ -144,23 +156,35 @@ internal sealed class AggregatorHost
 
         lock (_gate)
         {
-            _wishes = _isClosed ? null : new WishWatch(run, wish, () => _options.QuorumOf(_options.Federation.Run), input => Actor.Tell(input));
+            _wishes = _isClosed ? null : new WishWatch(run, wish, _options.Quorum, input => Actor.Tell(input));
         }
 
         return wish;
     }
 
-    private void Failed(Exception cause)
+    private void OnEnded(RunEnd end)
     {
-        if (!_epoch.IsOver)
+        if (_epoch.IsOver)
         {
-            _options.Failed(Epoch, cause);
+            return;
+        }
+
+        if (end.Reason == RunEndReason.SteppedDown)
+        {
+            _options.Fenced(Epoch, end.Detail);
+        }
+        else
+        {
+            _result.TrySetResult(end);
         }
     }
 }
 
 internal sealed record AggregatorHostOptions
 {
+    /// <summary>The run's name, also while its columns or scores are added up under other names.</summary>
+    public required string Run { get; init; }
+
     public required FederationOptions Federation { get; init; }
 
     public required ActorTree Tree { get; init; }
@@ -187,7 +211,7 @@ internal sealed record AggregatorHostOptions
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
     /// <summary>Reads from the store how operators have changed the quorum of a run.</summary>
-    public Func<RunOptions, QuorumChange> QuorumOf { get; init; } = _ => QuorumChange.None;
+    public Func<QuorumChange> Quorum { get; init; } = () => QuorumChange.None;
 
     /// <summary>Opens a book of the sites in a cohort that masks its updates.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
@@ -204,15 +228,13 @@ internal sealed record AggregatorHostOptions
     public required Func<Instant> Clock { get; init; }
 
     /// <summary>Told how the store has the run when a new aggregator begins, from the work pool's thread.</summary>
-    public required Action<Epoch, RoundRecord?, RunWish> Opened { get; init; }
+    public Action<Epoch, RoundRecord?, RunWish> Opened { get; init; } = (_, _, _) => { };
 
     /// <summary>Told which settings a run without a committed round had before it took this seed's.</summary>
-    public required Action<string> Corrected { get; init; }
+    public Action<string> Corrected { get; init; } = _ => { };
 
-    public required Action<Instant, RunEvent> Observe { get; init; }
+    public Action<Instant, RunEvent> Observe { get; init; } = (_, _) => { };
 
-    /// <summary>Told when the run is over, or the aggregator was fenced.</summary>
-    public required Action<Epoch, RunEnd> Ended { get; init; }
-
-    public required Action<Epoch, Exception> Failed { get; init; }
+    /// <summary>Called with the reason if the store shows that a newer epoch leads.</summary>
+    public required Action<Epoch, string> Fenced { get; init; }
 }

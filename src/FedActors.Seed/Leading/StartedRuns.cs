@@ -34,38 +34,6 @@ internal static class StartedRuns
         return runs.Open(new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default));
     }
 
-    /// <summary>The first started run that has not ended; null where none waits.</summary>
-    public static FederationOptions? Next(FederationStore store, string after)
-    {
-        foreach (RegisteredRun run in After(store, after))
-        {
-            FederationOptions options = Read(run.Settings, $"settings of run {run.RunId}", store.Blobs);
-            if ((store.LastEntry(run.RunId)?.Round.Value ?? 0) < options.Run.RoundsMax)
-            {
-                return options;
-            }
-        }
-
-        return null;
-    }
-
-    /// <summary>The started run behind that one which has the newest round, if that is newer than its own; else null.</summary>
-    public static FederationOptions? TrainedLater(FederationStore store, string than)
-    {
-        IRoundJournal journal = store.OpenJournal(new Core.Leadership.SeedIncarnation("reader", Guid.Empty));
-        long own = TrainedAt(than);
-        if (Behind(store, than).Select(run => (Run: run, At: TrainedAt(run.RunId))).Where(run => run.At > own).OrderBy(run => run.At).LastOrDefault().Run is not { } last)
-        {
-            return null;
-        }
-
-        // A run that this release reads otherwise than the one that wrote it cannot be led.
-        FederationOptions options = Read(last.Settings, $"settings of run {last.RunId}", store.Blobs);
-        return options.Configuration == last.Configuration ? options : null;
-
-        long TrainedAt(string run) => journal.Last(run)?.ClosedAt.Microseconds ?? long.MinValue;
-    }
-
     /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>
     public static IEnumerable<RegisteredRun> After(FederationStore store, string after) => Behind(store, after).Where(run => run.Wish != RunWish.Stop);
 
@@ -96,7 +64,7 @@ internal static class StartedRuns
     }
 
     /// <summary>The runs of the queue behind that one.</summary>
-    private static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
+    public static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
     {
         // In this order: a concurrent run that is started in between is in neither list, or only in the second.
         IReadOnlyList<RegisteredRun> all = store.Runs.All();

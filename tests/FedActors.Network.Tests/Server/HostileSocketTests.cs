@@ -45,7 +45,7 @@ public sealed class HostileSocketTests
         using SslStream ssl = await Upgrade(seed);
         await ssl.WriteAsync((byte[])[Final | Text, Masked | 126, 0x10, 0, 1, 2, 3, 4, 5], TestContext.Current.CancellationToken);
         await ReadToEnd(ssl);
-        await TlsTests.Eventually(() => Task.FromResult(seed.Sessions.Count), count => count == 0);
+        await TlsTests.Eventually(() => Task.FromResult(seed.Server.SessionCount), count => count == 0);
     }
 
     private static async Task<SslStream> Upgrade(SeedFixture seed)

@@ -38,16 +38,19 @@ internal sealed class SeedFixture : IAsyncDisposable
         Limits = limits;
         SpoolPath = Path.Combine(Federation.Path, "spool");
         Spool = place is null ? new UpdateSpool(SpoolPath, "run-1", limits) : new UpdateSpool(SpoolPath, "run-1", limits, place);
-        Sessions = new SessionHub(sites ?? new Sites(), Board, Spool, limits, Metrics, TimeProvider.System);
+        Sessions = new SessionHub(Spool, limits, Metrics, TimeProvider.System) { Tables = view as ITableRegistry };
+        Lanes = new LaneRouter(Sessions, TimeProvider.System);
+        Lanes.Open();
         Blobs = new Blobs(Path.Combine(Federation.Path, "blobs"));
         Server = new SeedServer(new SeedServerOptions
         {
             Endpoints = [endpoint ?? new IPEndPoint(IPAddress.Loopback, 0)],
             Kit = Federation.Load("seed-1"),
-            Sessions = Sessions,
-            Blobs = Served = new BlobEndpoint(Blobs, Metrics),
-            Updates = new UpdateEndpoint(Spool, Board, Sessions, limits, Metrics, TimeProvider.System),
-            Admin = view is null ? null : new AdminEndpoint(view) { Tables = view as ITableRegistry },
+            Lanes = Lanes,
+            Sites = sites ?? new Sites(),
+            Cluster = Cluster,
+            Blobs = new BlobEndpoint(Blobs, Metrics),
+            Admin = view is null ? null : new AdminEndpoint(view),
             Routes = routes,
             Limits = limits,
             Metrics = Metrics,
@@ -82,7 +85,7 @@ internal sealed class SeedFixture : IAsyncDisposable
 
     public NetworkMetrics Metrics { get; } = new();
 
-    public AssignedTasks Board { get; } = new();
+    public AssignedTasks Board => Sessions.Tasks;
 
     public UpdateSpool Spool { get; }
 
@@ -90,7 +93,9 @@ internal sealed class SeedFixture : IAsyncDisposable
 
     public Blobs Blobs { get; }
 
-    public BlobEndpoint Served { get; }
+    public LaneRouter Lanes { get; }
+
+    public ClusterEndpoint Cluster { get; } = new();
 
     public SeedServer Server { get; }
 
@@ -147,7 +152,7 @@ internal sealed class SeedFixture : IAsyncDisposable
     public async Task<TestSocket> Dial(string kit = "hospital-a", string path = WirePaths.Session)
     {
         var socket = new ClientWebSocket();
-        if (path == WirePaths.Session)
+        if (path.StartsWith(WirePaths.Session, StringComparison.Ordinal))
         {
             socket.Options.AddSubProtocol(ProtocolVersion.SubProtocol);
         }

@@ -156,7 +156,7 @@ public sealed class SessionHubTests
         using TestSocket node = await seed.Join();
         await node.Send(Encoding.UTF8.GetBytes("nonsense"));
         Assert.Null(await node.Receive());
-        await TlsTests.Eventually(() => Task.FromResult(seed.Sessions.Count), count => count == 0);
+        await TlsTests.Eventually(() => Task.FromResult(seed.Server.SessionCount), count => count == 0);
     }
 
     [Fact]

@@ -88,7 +88,7 @@ public sealed class FewerSitesTests : IDisposable
     public void A_run_that_is_started_while_the_first_waits_for_its_sites_comes_after_it()
     {
         View(Seed("")).Start("name = second, data.source = declared", "olga", out _);
-        Assert.Equal("second", StartedRuns.Next(_store.Store, Records.Run)?.Name);
+        Assert.Equal("second", Assert.Single(StartedRuns.After(_store.Store, Records.Run)).RunId);
     }
 
     [Fact]

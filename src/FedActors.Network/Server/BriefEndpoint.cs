@@ -1,0 +1,74 @@
+using Microsoft.AspNetCore.Http;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace FedActors.Network.Server;
+
+/// <summary>Tells nodes which concurrent runs there are, and what the run of each lane wants of them.</summary>
+internal sealed class BriefEndpoint(LaneRouter lanes)
+{
+    // 60,000 columns with names of a few words take two megabytes.
+    private const int TableBytesMax = 16 << 20;
+
+    // The lane that last answered each node that names none.
+    private readonly ConcurrentDictionary<ClientId, SessionHub> _lastLane = new();
+
+    public async Task<Problem?> ListRuns(HttpContext context)
+    {
+        (ConcurrentRunList? list, Refusal? refusal) = await lanes.ListAsync(After(context), context.RequestAborted);
+        return list is null ? Problem.From(refusal!)
+            : await Send(context, JsonSerializer.SerializeToUtf8Bytes(list, AdminJson.Default.ConcurrentRunList));
+    }
+
+    public async Task<Problem?> Brief(HttpContext context)
+    {
+        Peer peer = Peer.Of(context);
+        (byte[]? body, int after) = (HttpMethods.IsPut(context.Request.Method) ? await BodyOf(context) : null, After(context));
+        string? run = LaneRouter.RunOf(context.Request);
+        if (run is { Length: > 0 })
+        {
+            await lanes.WaitForLeaderAsync(lanes.Queue.UndecidedMax, context.RequestAborted);
+        }
+
+        (SessionHub? hub, Refusal? refusal) = lanes.Find(run, peer.Client);
+        if (hub is null)
+        {
+            return Problem.From(refusal!);
+        }
+
+        if (run is null && HasChangedLane(peer.Client, hub))
+        {
+            // The node answers another run's brief, so its words must not count here.
+            (body, after) = (null, -1);
+        }
+
+        (byte[]? brief, Problem? problem) = await hub.Tables!.AnswerAsync(peer.Identity, body, after, context.RequestAborted);
+        return brief is null ? problem : await Send(context, brief);
+    }
+
+    private bool HasChangedLane(ClientId node, SessionHub hub)
+    {
+        SessionHub before = _lastLane.GetValueOrDefault(node, hub);
+        _lastLane[node] = hub;
+        return before != hub;
+    }
+
+    private static int After(HttpContext context) =>
+        int.TryParse(context.Request.Query["after"], NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : -1;
+
+    private static async Task<byte[]> BodyOf(HttpContext context)
+    {
+        context.Features.Get<IHttpMaxRequestBodySizeFeature>()!.MaxRequestBodySize = TableBytesMax;
+        var body = new MemoryStream();
+        await context.Request.Body.CopyToAsync(body, context.RequestAborted);
+        return body.ToArray();
+    }
+
+    private static async Task<Problem?> Send(HttpContext context, byte[] json)
+    {
+        context.Response.ContentType = "application/json";
+        context.Response.ContentLength = json.Length;
+        context.Response.Headers.CacheControl = "no-store";
+        await context.Response.Body.WriteAsync(json, context.RequestAborted);
+        return null;
+    }
+}

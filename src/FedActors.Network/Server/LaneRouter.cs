@@ -1,0 +1,139 @@
+using Microsoft.AspNetCore.Http;
+
+namespace FedActors.Network.Server;
+
+/// <summary>
+/// Finds the lane that a node's request is for. <c>?run=NAME</c> names a concurrent run, and <c>?run=</c> the queue. A request without the
+/// query comes from a node that takes part in one run at a time. Safe for many threads.
+/// </summary>
+internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
+{
+    // Shorter than a node waits for an answer.
+    private static readonly TimeSpan ListWaitMax = TimeSpan.FromSeconds(8);
+
+    private readonly Lock _gate = new();
+    private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
+    private volatile Snapshot _now = new(0, [], IsQueueIdle: false, SessionHub.JustStarted);
+
+    public SessionHub Queue => queue;
+
+    /// <summary>The hubs of all lanes, the queue's first.</summary>
+    public IEnumerable<SessionHub> Hubs => _now.Lanes.Select(lane => lane.Hub).Prepend(queue);
+
+    /// <summary>The lane that a request names: null without the query, empty for the queue.</summary>
+    public static string? RunOf(HttpRequest request) =>
+        request.QueryString.HasValue && request.Query.TryGetValue(WirePaths.RunQuery, out var run) ? run.ToString() : null;
+
+    /// <summary>This seed leads, and all concurrent runs under way have been added.</summary>
+    public void Open() => Change(now => now with { NotLeading = null });
+
+    /// <summary>Adds a concurrent run's lane. It replaces that of an earlier attempt at the run.</summary>
+    public void Add(string run, SessionHub hub)
+    {
+        hub.Refusals = queue.Refusals;
+        Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Run != run), new Lane(run, hub, NeedsSites: false)] });
+    }
+
+    /// <summary>Whether a lane has a run that sites can take part in. Only such lanes are offered to nodes.</summary>
+    public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now => hub == queue
+        ? now with { IsQueueIdle = !needsSites }
+        : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { NeedsSites = needsSites } : lane)] });
+
+    /// <summary>Requests for that run are refused as too late once it has no lane.</summary>
+    public void MarkEnded(string run) => _ended[run] = true;
+
+    public void Remove(SessionHub hub) => Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Hub != hub)] });
+
+    /// <summary>This seed leads no run: all sessions end with that refusal, and the concurrent lanes are removed.</summary>
+    public void StepDown(Refusal refusal)
+    {
+        Snapshot before = Change(now => now with { Lanes = [], IsQueueIdle = false, NotLeading = refusal });
+        queue.StepDown(refusal);
+        Array.ForEach(before.Lanes, lane => lane.Hub.StepDown(refusal));
+    }
+
+    /// <inheritdoc cref="SessionHub.Part"/>
+    public void Part(Refusal refusal)
+    {
+        Change(now => now with { NotLeading = refusal });
+        foreach (SessionHub hub in Hubs)
+        {
+            hub.Part(refusal);
+        }
+    }
+
+    /// <summary>The hub of the lane that a request names, or why there is none.</summary>
+    /// <param name="run">See <see cref="RunOf"/>.</param>
+    public (SessionHub? Hub, Refusal? Refusal) Find(string? run, ClientId node)
+    {
+        Snapshot now = _now;
+        if (string.IsNullOrEmpty(run))
+        {
+            return (run is null ? OnlyLaneOf(node, now) : queue, null);
+        }
+
+        foreach (Lane lane in now.Lanes)
+        {
+            if (lane.Run == run)
+            {
+                return (lane.Hub, null);
+            }
+        }
+
+        string shown = ShownText.OneLine(run, 200, '?');
+        return (null, now.NotLeading ?? (_ended.ContainsKey(run)
+            ? new Refusal(Reasons.RunEnded, $"run {shown} has ended, and nothing more counts in it.", Retryable: false)
+            : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists them.", Retryable: false)));
+    }
+
+    /// <summary>Waits while no seed leads, but not for long: a node that is sent away would return later than the next leader is ready.</summary>
+    public async Task WaitForLeaderAsync(TimeSpan patience, CancellationToken cancellation) =>
+        await WaitAsync(now => now.NotLeading?.Reason == Reasons.NoLeader, patience, cancellation);
+
+    /// <summary>The concurrent runs that need sites, the oldest first. Waits a moment for a version other than <paramref name="after"/>.</summary>
+    public async Task<(ConcurrentRunList? List, Refusal? Refusal)> ListAsync(int after, CancellationToken cancellation)
+    {
+        await WaitForLeaderAsync(queue.UndecidedMax, cancellation);
+        Snapshot found = await WaitAsync(now => now.NotLeading is null && now.Version == after, ListWaitMax, cancellation);
+        return found.NotLeading is { } refusal ? (null, refusal)
+            : (new ConcurrentRunList(found.Version, [.. found.Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)]), null);
+    }
+
+    /// <summary>A node that names no lane stays where it has its session. Otherwise it gets the queue, or the oldest run if that is idle.</summary>
+    private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
+        : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node)) ?? Array.Find(now.Lanes, lane => now.IsQueueIdle && lane.NeedsSites))?.Hub
+            ?? queue;
+
+    private async Task<Snapshot> WaitAsync(Func<Snapshot, bool> mustWait, TimeSpan patience, CancellationToken cancellation)
+    {
+        long began = time.GetTimestamp();
+        Snapshot now = _now;
+        for (TimeSpan left = patience; mustWait(now) && left > TimeSpan.Zero; left = patience - time.GetElapsedTime(began))
+        {
+            await now.Replaced.Task.WaitAsync(left, time, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            cancellation.ThrowIfCancellationRequested();
+            now = _now;
+        }
+
+        return now;
+    }
+
+    /// <returns>The snapshot before the change.</returns>
+    private Snapshot Change(Func<Snapshot, Snapshot> change)
+    {
+        lock (_gate)
+        {
+            Snapshot before = _now;
+            _now = change(before) with { Version = before.Version + 1, Replaced = new(TaskCreationOptions.RunContinuationsAsynchronously) };
+            before.Replaced.SetResult();
+            return before;
+        }
+    }
+
+    private sealed record Lane(string Run, SessionHub Hub, bool NeedsSites);
+
+    private sealed record Snapshot(int Version, Lane[] Lanes, bool IsQueueIdle, Refusal? NotLeading)
+    {
+        public TaskCompletionSource Replaced { get; init; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    }
+}

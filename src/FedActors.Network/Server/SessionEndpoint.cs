@@ -1,0 +1,259 @@
+using System.Net.WebSockets;
+using Microsoft.AspNetCore.Http;
+
+namespace FedActors.Network.Server;
+
+/// <summary>A node's session from the upgrade to its end: finds its lane, lets it in, and passes its messages to that lane's hub.</summary>
+internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusals)
+{
+    private static readonly TimeSpan LastWordTime = TimeSpan.FromMilliseconds(300);
+
+    private readonly ServerLimits _limits = seed.Limits;
+    private readonly TimeProvider _time = seed.Time;
+    private readonly ConnectionRecorder _recorder = new(seed.Sites, seed.Limits);
+    private long _dials;
+    private int _count;
+    private int _most;
+
+    public int Count => Volatile.Read(ref _count);
+
+    /// <summary>
+    /// How many sessions this seed must expect: as many as it has had at one time, or as a run waits for. The first nodes must not be told to
+    /// send heartbeats as often as a few nodes may.
+    /// </summary>
+    private int Crowd => Math.Max(Volatile.Read(ref _most), seed.Lanes.Hubs.Sum(hub => hub.MembersMin));
+
+    /// <summary>Holds a session as long as it lasts.</summary>
+    internal async Task<Problem?> Accept(HttpContext context)
+    {
+        Peer peer = Peer.Of(context);
+        if (!context.WebSockets.IsWebSocketRequest || peer.Identity.Client is null)
+        {
+            return new Problem(400, Reasons.Malformed, $"{WirePaths.Session} is a node's WebSocket; ask for the upgrade.", Retryable: false);
+        }
+
+        if (!context.WebSockets.WebSocketRequestedProtocols.Contains(ProtocolVersion.SubProtocol))
+        {
+            return new Problem(400, Reasons.UnsupportedVersion, $"The session's sub-protocol must be {ProtocolVersion.SubProtocol}.", Retryable: false);
+        }
+
+        try
+        {
+            int count = Interlocked.Increment(ref _count);
+            _most = Math.Max(_most, Math.Min(count, _limits.SessionsMax));
+            if (count > _limits.SessionsMax)
+            {
+                return new Problem(503, Reasons.Overloaded, $"{_limits.SessionsMax} nodes are connected; this seed takes no more.", Retryable: true, RetryAfterMilliseconds: 5000);
+            }
+
+            context.Response.Headers[WirePaths.PingMilliseconds] = ((int)(1000 * Crowd / _limits.PingsPerSecond)).ToString(CultureInfo.InvariantCulture);
+
+            // Counted before the upgrade is answered: after that the node may give up and dial again.
+            long dial = Interlocked.Increment(ref _dials);
+            using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync(ProtocolVersion.SubProtocol);
+            seed.Metrics.Sessions(1);
+            var session = new NodeSession(socket, BatchedUpgrade.Of(context), peer, _limits, _time)
+            {
+                Dial = dial, Run = LaneRouter.RunOf(context.Request),
+            };
+            try
+            {
+                await Run(session, context.RequestAborted);
+            }
+            finally
+            {
+                seed.Metrics.Sessions(-1);
+                await session.End();
+            }
+
+            return null;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _count);
+        }
+    }
+
+    private async Task Run(NodeSession session, CancellationToken cancellation)
+    {
+        try
+        {
+            if (await Greet(session, cancellation) is { } refusal)
+            {
+                session.Refuse(refusal, refusals);
+            }
+
+            await Listen(session, cancellation);
+            if (session.Objection is { } objection)
+            {
+                session.Hub?.NoteObjection(session, objection);
+                refusals.Note(session.Identity, "session", Reasons.BadTensors, objection);
+            }
+        }
+        catch (WireException error)
+        {
+            refusals.Note(session.Identity, "session", error.Reason, error.Detail);
+            session.Close(error.CloseStatus, error.Reason);
+        }
+        catch (WebSocketException error) when (error.WebSocketErrorCode != WebSocketError.ConnectionClosedPrematurely)
+        {
+            refusals.Note(session.Identity, "session", Reasons.Malformed, error.Message);
+            session.Leave();
+
+            // The close frame is out; ending the connection at once would take it from a node that has not read it yet.
+            await Task.Delay(LastWordTime, _time);
+        }
+        catch (Exception error) when (error is WebSocketException or OperationCanceledException or IOException or ObjectDisposedException)
+        {
+            // Gone without a word, or not speaking WebSocket: it is reported as lost below, and dials again if it lives.
+            session.Cut();
+        }
+        finally
+        {
+            session.Hub?.Leave(session);
+        }
+    }
+
+    /// <summary>Hears who it is and lets it in; or says why not.</summary>
+    private async Task<Refusal?> Greet(NodeSession session, CancellationToken cancellation)
+    {
+        WireMessage.Open open = await Opening(session, cancellation);
+        session.Software = open.Software;
+        if (ProtocolVersion.Negotiate(open.Versions) is not { } version)
+        {
+            return ProtocolVersion.Unsupported(open.Versions);
+        }
+
+        long began = _time.GetTimestamp();
+        TimeSpan patience = seed.Lanes.Queue.UndecidedMax;
+        if (session.Run is not { Length: 0 })
+        {
+            await seed.Lanes.WaitForLeaderAsync(patience, cancellation);
+        }
+
+        (session.Hub, Refusal? noLane) = seed.Lanes.Find(session.Run, session.Client);
+        if (session.Hub is not { } hub)
+        {
+            return noLane;
+        }
+
+        if (await hub.TermsAsync(session.Identity, patience - _time.GetElapsedTime(began), cancellation) is not { } terms)
+        {
+            // A node that names no lane must not take the end of the queue's last run for that of its own.
+            bool hasOtherLane = seed.Lanes.Find(session.Run, session.Client).Hub != hub && session.Run is null;
+            return (hasOtherLane ? null : hub.NotLeading) ?? SessionHub.LeaderChanges;
+        }
+
+        if (terms.Refusal?.Invoke(session.Identity) is { } notYet)
+        {
+            return notYet;
+        }
+
+        if (version < terms.VersionMin)
+        {
+            return ProtocolVersion.Unsupported(open.Versions, terms.VersionMin);
+        }
+
+        try
+        {
+            if (await _recorder.Register(session.Identity, open.Boot, session.Dial, hub.LastDials, cancellation) is not { } incarnation)
+            {
+                return SessionHub.Overtaken;
+            }
+
+            session.Incarnation = incarnation;
+        }
+        catch (MalformedInputException error)
+        {
+            return new Refusal(Reasons.SiteNumberTaken, error.Message, Retryable: false);
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            refusals.Failed($"the registration of {session.Identity.Name}", error);
+            return new Refusal(Reasons.StoreUnavailable, "the seed cannot reach its store.", Retryable: true, RetryAfterMilliseconds: 1000);
+        }
+
+        // Cluster membership must outlast a concurrent run, so that run's session never carries it.
+        bool isMember = string.IsNullOrEmpty(session.Run) && open.Channels?.Contains(ConnectionChannel.Name) == true
+            && seed.Cluster.MemberRefusal(session.Identity) is null;
+        Func<PeerIdentity, ChannelQueue, IChannelEnd>? cluster = isMember ? seed.Cluster.Attach : null;
+        Refusal? refusal = hub.Enter(session, terms, terms.Welcome with
+        {
+            Version = version,
+            Client = session.Client,
+            Incarnation = session.Incarnation,
+            Channel = cluster is null ? null : ConnectionChannel.Name,
+            Description = terms.Description?.Invoke(),
+            HeartbeatMilliseconds = Math.Max(terms.Welcome.HeartbeatMilliseconds, (int)(1000 * Crowd / _limits.GreetingsPerSecond)),
+        });
+        if (refusal is null && cluster is not null)
+        {
+            session.Open(ConnectionChannel.Of(outgoing => cluster(session.Identity, outgoing)));
+        }
+
+        return refusal;
+    }
+
+    private async Task<WireMessage.Open> Opening(NodeSession session, CancellationToken cancellation)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        patience.CancelAfter(_limits.OpenTimeout);
+        return await session.Receive(patience.Token) switch
+        {
+            WireMessage.Open open => open,
+            null => throw new WireException(Reasons.Malformed, "the session was closed before its first message."),
+            _ => throw new WireException(Reasons.UnknownType, "the first message of a session is open."),
+        };
+    }
+
+    private async Task Listen(NodeSession session, CancellationToken cancellation)
+    {
+        while (await session.Receive(cancellation) is { } message)
+        {
+            if (session.IsClosing || session.Terms is not { } terms)
+            {
+                continue;
+            }
+
+            if (message is not WireMessage.FromNode node)
+            {
+                throw new WireException(Reasons.UnknownType, "a session has one open, its first message.");
+            }
+
+            SessionHub hub = session.Hub!;
+            if (node.Message is AggregatorMessage.Hello hello)
+            {
+                hub.Greet(session, hello);
+            }
+
+            await session.Pace(cancellation);
+            if (node.Message is AggregatorMessage.UpdateReady offer)
+            {
+                await TakeOffer(session, hub, terms, offer, node.Enclosed);
+            }
+
+            // An aggregator that has ended refuses nobody: its seed is about to say to all who leads next.
+            if (await hub.Deliver(terms, new RunInput.FromClient(session.Client, session.Incarnation, node.Message)) == TellResult.Full)
+            {
+                const string Busy = "the aggregator has more to do than it can; connect again.";
+                session.Refuse(new Refusal(Reasons.Overloaded, Busy, Retryable: true, RetryAfterMilliseconds: 1000), refusals);
+            }
+        }
+    }
+
+    /// <summary>What can be done of an offer on the thread of its session, the aggregator need not do on its turn.</summary>
+    private async Task TakeOffer(
+        NodeSession session, SessionHub hub, LeaderTerms terms, AggregatorMessage.UpdateReady offer, EnclosedBody? enclosed)
+    {
+        // What nobody asked for, or what is decided upon, costs no signature.
+        if (terms.Receipts is { } receipts && hub.Tasks.Judge(session.Client, offer.Key, offer.Note.Body, out UploadReceipt? decided) is null && decided is null)
+        {
+            receipts.Check(session.Client, offer);
+        }
+
+        if (enclosed is not null && await hub.Enclosed.Take(session.Peer, offer, enclosed) is { } problem)
+        {
+            refusals.Note(session.Identity, "session", problem.Reason, problem.Detail);
+        }
+    }
+}

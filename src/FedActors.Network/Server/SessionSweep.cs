@@ -1,0 +1,52 @@
+namespace FedActors.Network.Server;
+
+/// <summary>At intervals, ends the connections whose certificates are no longer valid, and drops updates that can no longer count.</summary>
+internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) : IDisposable
+{
+    private ITimer? _timer;
+
+    public void Start() => _timer = seed.Time.CreateTimer(_ => Sweep(), null, seed.Limits.SweepInterval, seed.Limits.SweepInterval);
+
+    public void Dispose() => _timer?.Dispose();
+
+    private void Sweep()
+    {
+        try
+        {
+            foreach (SessionHub hub in seed.Lanes.Hubs)
+            {
+                foreach (NodeSession session in hub.Open.Where(session => !session.IsClosing))
+                {
+                    IsValid(session.Peer, refusal => session.Refuse(refusal, refusals));
+                }
+
+                if (hub.NotLeading is null)
+                {
+                    hub.Spool.DropBefore(hub.Tasks.OldestRound);
+                }
+            }
+
+            seed.Cluster.Recheck(member => IsValid(member, refusal => seed.Cluster.NoteRefusal(member.Identity, refusal.Reason, refusal.Detail)));
+        }
+        catch (Exception error)
+        {
+            // The next sweep tries again; a timer's exception would end the process.
+            refusals.Failed("the sweep of sessions", error);
+        }
+    }
+
+    private bool IsValid(Peer peer, Action<Refusal> refuse)
+    {
+        CertificateVerdict verdict = seed.Kit.Anchors.Check(peer.Certificate, expected: null, seed.Time.GetUtcNow());
+        if (!verdict.IsTrusted)
+        {
+            refuse(new Refusal(verdict.Reason, verdict.Sentence, Retryable: false));
+            if (verdict.Reason == Reasons.CertificateRevoked)
+            {
+                seed.Cluster.Revoked?.Invoke(peer.Identity);
+            }
+        }
+
+        return verdict.IsTrusted;
+    }
+}

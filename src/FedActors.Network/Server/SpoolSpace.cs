@@ -1,0 +1,30 @@
+namespace FedActors.Network.Server;
+
+/// <summary>The bytes that the spools of all lanes hold together, within the seed's limits. Safe for many threads.</summary>
+internal sealed class SpoolSpace(ServerLimits limits)
+{
+    private long _disk;
+    private long _memory;
+
+    public long DiskBytes => Volatile.Read(ref _disk);
+
+    public bool TryTakeMemory(long bytes) => bytes <= limits.MemoryUpdateBytesMax && TryTake(ref _memory, bytes, limits.MemoryUpdatesBytesMax);
+
+    public bool TryTakeDisk(long bytes) => TryTake(ref _disk, bytes, limits.SpoolBytesMax);
+
+    /// <summary>Counts a file that is on the disk already, whatever the limit.</summary>
+    public void TakeDisk(long bytes) => Interlocked.Add(ref _disk, bytes);
+
+    public void Return(long bytes, bool inMemory) => Interlocked.Add(ref inMemory ? ref _memory : ref _disk, -bytes);
+
+    private static bool TryTake(ref long used, long bytes, long most)
+    {
+        if (Interlocked.Add(ref used, bytes) <= most)
+        {
+            return true;
+        }
+
+        Interlocked.Add(ref used, -bytes);
+        return false;
+    }
+}

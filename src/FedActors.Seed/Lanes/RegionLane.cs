@@ -1,0 +1,147 @@
+namespace FedActors.Seed.Lanes;
+
+/// <summary>
+/// The queue's lane in a region: it trains the parent's runs one after the other. A region names no lane to its parent, so it takes part in
+/// the run of the parent's queue or, while that is idle, in the oldest concurrent run.
+/// </summary>
+internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, StopRequest stop)
+{
+    private static readonly TimeSpan RetryAfterFailure = TimeSpan.FromSeconds(1);
+
+    private readonly SeedOptions _options = term.Seed.Options;
+    private readonly FederationStore _store = term.Seed.Store;
+
+    // Whether the nodes have been told of a run's end; otherwise they are told what the region waits for.
+    private bool _hasEndedRun;
+    private bool _hasServed;
+
+    /// <returns>The last run, if the seed is to exit after it; null if the seed stops because of the parent's run.</returns>
+    public async Task<RunScope?> RunAsync()
+    {
+        try
+        {
+            return await FollowAsync(LastLed());
+        }
+        catch (Exception error) when (!term.Over.IsCancellationRequested)
+        {
+            HostExit exit = error is MalformedInputException or RunAbandonedException ? HostExit.Refused : HostExit.Failed;
+            stop.Ask($"the region cannot train what the run above wants: {error.Message}", exit);
+            return null;
+        }
+    }
+
+    private async Task<RunScope> FollowAsync(LastRun? last)
+    {
+        for (; ; last = null)
+        {
+            RunBrief brief = await NextAsync(last?.Run.Name);
+
+            // The last model of a run that has ended in the parent arrives as soon as the region asks to take part.
+            bool isToEnd = last is not null && await above.HasEndedAsync(last, brief, term.Over);
+            string name = isToEnd ? last!.Run.Name : brief.Run;
+            try
+            {
+                RunScope run = await (isToEnd
+                    ? LeadAsync(new PlannedRun(last!.Run), last.Brief)
+                    : LeadAsync(PlanOf(brief), RegionCentres.ForCentres(brief, _options.Federation)));
+                if (_options.ExitWhenRunEnds)
+                {
+                    return run;
+                }
+
+                await Task.Delay(run.End!.Reason == RunEndReason.Failed ? RetryAfterFailure : TimeSpan.Zero, term.Over);
+            }
+            catch (RunAbandonedException misfit) when (!_options.ExitWhenRunEnds && HasServedBefore(name))
+            {
+                above.PassOver(name, misfit.Message);
+            }
+        }
+    }
+
+    private async Task<RunScope> LeadAsync(PlannedRun plan, RunBrief brief)
+    {
+        var run = new RunScope(term, lane, plan with { Asking = options => RegionCentres.Asking(_options, options) });
+        _hasEndedRun = false;
+        try
+        {
+            await run.RunAsync([new TrainStep(above, brief)]);
+            _hasEndedRun = _hasServed = true;
+            return run;
+        }
+        catch (RunAbandonedException)
+        {
+            run.CloseSessions(Lane.NotYet($"this region passes over run {run.Name}", retryMilliseconds: 500));
+            lane.Progress.Exports.End(RunOutcome.Stopped, model: "");
+            throw;
+        }
+    }
+
+    private PlannedRun PlanOf(RunBrief brief)
+    {
+        try
+        {
+            FederationOptions options = above.OptionsOf(brief);
+            return new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) };
+        }
+        catch (Exception error) when (error is MalformedInputException or ArgumentException)
+        {
+            throw new RunAbandonedException(HostFailure.MessageOf(error));
+        }
+    }
+
+    private Task<RunBrief> NextAsync(string? last)
+    {
+        string? reported = null;
+        return above.NextAsync(last, detail =>
+        {
+            if (detail != reported)
+            {
+                reported = detail;
+                ReportWait(detail.TrimEnd('.'));
+            }
+        }, term.Over);
+    }
+
+    private void ReportWait(string detail)
+    {
+        lane.Log.Event(LogLevel.Information, "above-waiting", $"the region waits for the run above: {detail}", ("reason", detail));
+        if (!_hasEndedRun)
+        {
+            term.WhileLeading(() =>
+            {
+                string waits = $"this region waits for the run above: {detail}";
+                lane.Progress.Wait(new RunNotice.NothingAbove(detail));
+                lane.Tables.Tell(new RunBrief(lane.Progress.RunId, RunStage.Wait) { Detail = waits });
+                lane.Sessions.StepDown(Lane.NotYet(waits, retryMilliseconds: 500));
+            });
+        }
+    }
+
+    /// <summary>Whether the region's file has fitted another run. If not, the file is probably wrong.</summary>
+    private bool HasServedBefore(string run)
+    {
+        try
+        {
+            return _hasServed || _store.Runs.All().Any(known => known.RunId != run && _store.LastEntry(known.RunId) is not null);
+        }
+        catch (IOException)
+        {
+            // The lease reports a store that does not answer, which ends no seed.
+            return true;
+        }
+    }
+
+    private LastRun? LastLed()
+    {
+        try
+        {
+            return LastRun.Of(_store);
+        }
+        catch (Exception error) when (error is IOException or MalformedInputException)
+        {
+            lane.Log.Event(LogLevel.Warning, "above-last-run",
+                $"the run that this region has led last cannot be read, and is not gone on with if it is over: {error.Message}", ("reason", error.Message));
+            return null;
+        }
+    }
+}

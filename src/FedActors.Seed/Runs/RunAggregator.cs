@@ -1,0 +1,100 @@
+namespace FedActors.Seed.Runs;
+
+/// <summary>The present aggregator of a run. Each step with rounds starts one, which replaces the one before.</summary>
+internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
+{
+    private readonly Lock _gate = new();
+    private AggregatorHost? _host;
+
+    // What the aggregators that have stepped down still ask of the store.
+    private Task _work = Task.CompletedTask;
+
+    /// <summary>What an aggregator of this lane works with. A step adds what it wants to observe.</summary>
+    public AggregatorHostOptions OptionsFor(FederationOptions rounds, SeedTask task) => new()
+    {
+        Run = run,
+        Tree = term.Seed.Tree,
+        Federation = rounds,
+        Task = task,
+        Store = term.Seed.Store,
+        Self = term.Seed.Self,
+        ModelsKept = term.Seed.Options.ModelsKept,
+        UpdateStore = lane.Sessions.Spool,
+        StackDirectory = term.Seed.Options.State,
+        Links = new TracedLinks(lane.Sessions, lane.Progress.Exports),
+        Clock = term.Seed.Clock,
+        OpenBook = term.Seed.OpenBook,
+        Identity = term.Seed.Identity,
+        Chosen = lane.Choose,
+        Stepped = (before, next, step) => lane.Sessions.Step = new OfferedStep(before, next, step),
+        Fenced = term.Seed.Resign,
+    };
+
+    /// <summary>Starts an aggregator and lets nodes in.</summary>
+    /// <param name="refuse">Why a node must wait, or null if it may join. Without it all may.</param>
+    public AggregatorHost Start(AggregatorHostOptions options, Func<PeerIdentity, Refusal?>? refuse = null)
+    {
+        AggregatorHost? started = null;
+        term.WhileLeading(() =>
+        {
+            _ = StopAsync("the run's next step begins");
+            started = new AggregatorHost(options, term.Epoch);
+            _gate.Read(() => _host = started);
+            lane.Sessions.Lead(TermsOf(started, options) with { Refusal = refuse });
+        });
+        return started!;
+    }
+
+    /// <summary>An operator may want something else of the run now.</summary>
+    public void LookForWish() => _gate.Read(() => _host)?.LookForWish();
+
+    /// <summary>The aggregator is silent from now on.</summary>
+    /// <returns>Completes when it asks nothing more of the store.</returns>
+    public Task StopAsync(string reason)
+    {
+        lock (_gate)
+        {
+            _host?.StepDown(reason);
+            (_work, _host) = (Task.WhenAll(_work, _host?.Ended ?? Task.CompletedTask), null);
+            return _work;
+        }
+    }
+
+    private LeaderTerms TermsOf(AggregatorHost host, AggregatorHostOptions options)
+    {
+        (FederationOptions federation, SeedTask task, SeedServices seed) = (options.Federation, options.Task, term.Seed);
+        (RunOptions rounds, ServerLimits limits) = (federation.Run, seed.Options.Limits);
+        return new LeaderTerms
+        {
+            Aggregator = host.Actor,
+            Receipts = host.Receipts,
+            MembersMin = rounds.MembersMin,
+            Description = () => lane.Tables.DescriptionDigest,
+            Shape = task.Shape,
+            Compression = rounds.Local.Compression,
+            IsMasked = rounds.Encryption is not null,
+            IsEncrypted = rounds.Encryption?.Kind == SecAggKind.Paillier
+                || (rounds.Encryption is not null && rounds.Privacy is { AdaptiveClip.Enabled: true } or { Noise: NoiseKind.Skellam }),
+            NamesStrategy = rounds.Local.Strategy is not null || (rounds.Versions is { } versions && (versions.Mixes || rounds.Encryption is not null)),
+            StalenessMax = rounds.LatenessMax,
+            Welcome = new WelcomeTerms
+            {
+                Version = 1,
+                Client = default,
+                Incarnation = default,
+                Epoch = term.Epoch,
+                RunId = rounds.RunId,
+                Tensors = [],
+                Seeds = [seed.Address, .. seed.Options.Seeds.Where(other => other != seed.Address)],
+                Rest = task.Rest,
+                Kept = task.Kept,
+                Design = federation.DrawsUpdates ? null : federation.Model.Design,
+                HeartbeatMilliseconds = (int)federation.Clients.HeartbeatInterval.TotalMilliseconds,
+                UploadBytesMax = limits.UploadBytesMax,
+                ChunkBytesMax = limits.ChunkBytesMax,
+                EnclosedBytesMax = limits.EnclosedBytesMax,
+                UpdateDtype = rounds.Local.Compression.PlainValues == ValueCode.Float16 ? "float16" : "float32",
+            }.Describing(task.Shape, task.Strategy),
+        };
+    }
+}

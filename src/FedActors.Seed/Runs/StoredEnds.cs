@@ -1,0 +1,47 @@
+namespace FedActors.Seed.Runs;
+
+/// <summary>Finds out from the store whether and how a run has ended, without starting its aggregator.</summary>
+internal static class StoredEnds
+{
+    public const string StoppedDetail = "an operator stopped the run";
+
+    /// <summary>How the run has ended under these options; null if it has rounds to train. A run that has failed is tried again.</summary>
+    public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
+    {
+        RoundRecord? last = store.LastEntry(known.RunId)?.Open(store.Name);
+        (RunEndReason Reason, string Detail)? end = (last is null ? null : StoppingCriteria.Met(run, last))
+            ?? (known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : last is null ? null : SpentBudget(store, run, now));
+        return end is var (reason, detail) ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
+    }
+
+    /// <summary>An end after the last committed round, as far as the store can say which that is.</summary>
+    public static RunEnd AtLastRound(FederationStore store, string run, RunEndReason reason, string detail)
+    {
+        try
+        {
+            RoundRecord? last = store.LastEntry(run)?.Open(store.Name);
+            return new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? store.Runs.Find(run)?.InitialModel ?? default, detail);
+        }
+        catch (Exception error) when (error is IOException or MalformedInputException)
+        {
+            return new RunEnd(reason, 0, default, $"{detail}, and its rounds cannot be read: {error.Message.TrimEnd('.')}");
+        }
+    }
+
+    private static (RunEndReason, string)? SpentBudget(FederationStore store, RunOptions run, Instant now)
+    {
+        if (run.TimeBudget is { } budget && now - store.ReadEntries(run.RunId, 1, 1)[0].Open(store.Name).StartedAt >= budget)
+        {
+            return (RunEndReason.TimeSpent, $"the time budget of {budget.TotalSeconds:0.#} s is spent");
+        }
+
+        if (run.Privacy is not { } privacy)
+        {
+            return null;
+        }
+
+        // Reading needs no lease.
+        var ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId, store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population));
+        return StoppingCriteria.SpentPrivacy(privacy, ledger.Standing) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
+    }
+}

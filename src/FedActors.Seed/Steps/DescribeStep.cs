@@ -1,0 +1,166 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>
+/// Has the sites describe their tables, and merges their columns, categories and classes into one schema. A run with committed rounds keeps
+/// the schema that it began with.
+/// </summary>
+/// <param name="isAgain">Whether the sites have described their tables for this run before.</param>
+internal sealed class DescribeStep(bool isAgain = false) : IRunStep
+{
+    // A run that waits for several sites begins with them. If one is enough, people start the others a moment later.
+    private static readonly TimeSpan QuietOfSeveral = TimeSpan.FromMilliseconds(100), QuietOfOne = TimeSpan.FromSeconds(1.5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    private string? _conflict;
+
+    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        if (run.Store.LastEntry(run.Name) is not null && run.Store.Runs.Find(run.Name) is { } known)
+        {
+            Use(run, TableTraining.AsBegun(run.Options, known));
+            Schema? stored = StoredColumns.SchemaOf(known).Schema;
+            run.Columns = new AgreedColumns(stored, stored?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true);
+            return;
+        }
+
+        const string First = "the sites agree on the columns of their tables first; connect again.";
+        run.CloseSessions(new Refusal(Reasons.ColumnsFirst, First, Retryable: true, RetryAfterMilliseconds: 300));
+        (IReadOnlyList<ReportedTable> sites, SchemaDraft? draft) = await GatherAsync(run, cancellation);
+        if (draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null)
+        {
+            Use(run, TableTraining.WithoutTables(run.Options));
+        }
+
+        run.Columns = draft is null ? ByPosition(run, sites) : ColumnsOf(run, sites, draft);
+    }
+
+    /// <summary>A run without tables has other defaults.</summary>
+    private static void Use(RunScope run, FederationOptions options)
+    {
+        if (options != run.Options)
+        {
+            run.Present(options);
+        }
+    }
+
+    /// <summary>Waits for the sites, and until their tables fit together.</summary>
+    private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync(RunScope run, CancellationToken cancellation)
+    {
+        (TableRegistry tables, TimeProvider time) = (run.Lane.Tables, TimeProvider.System);
+        var heard = new SemaphoreSlim(0);
+        run.Term.WhileLeading(() =>
+        {
+            tables.Heard = () => heard.Release();
+            tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = run.Options.Run.Encryption is not null }, isAgain);
+        });
+        (int count, long changed) = (0, time.GetTimestamp());
+        while (true)
+        {
+            (int membersMin, int uploadsMin) = run.Lane.Progress.Quorum;
+            int needed = Math.Max(membersMin, uploadsMin);
+            IReadOnlyList<ReportedTable> sites = tables.Present;
+            (count, changed) = sites.Count == count ? (count, changed) : (sites.Count, time.GetTimestamp());
+            TimeSpan quiet = (needed > 1 ? QuietOfSeveral : QuietOfOne) - time.GetElapsedTime(changed);
+            if (sites.Count == 0 || sites.Count + tables.Decisions.RefusedByPolicy < needed)
+            {
+                run.Wait(new RunNotice.TablesMissing(sites.Count, needed, uploadsMin > membersMin, [.. tables.Misfits.Take(5)]));
+            }
+            else if (tables.Decisions.Any(Acceptance.Considering)
+                || (tables.Decisions.Any(Acceptance.Waiting) && needed == 1 && !run.Lane.Progress.IsQuorumGiven))
+            {
+                // A run that does not say how many sites it needs begins with all that are there, also those that have yet to decide.
+                run.Wait(new RunNotice.DecisionsPending(sites.Count));
+            }
+            else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
+            {
+                return (sites, draft);
+            }
+
+            await heard.WaitAsync(quiet > TimeSpan.Zero ? quiet : PollInterval, cancellation);
+        }
+    }
+
+    /// <param name="draft">Null if no site has described a table.</param>
+    private bool TryMerge(RunScope run, IReadOnlyList<ReportedTable> sites, out SchemaDraft? draft)
+    {
+        try
+        {
+            (string, SiteTable)[] described = [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
+            draft = described.Length == 0 ? null : new SchemaMerge(described, run.Options.Data.Schema).Run();
+            ModelFit.Require(run.Options, draft?.Schema);
+            return true;
+        }
+        catch (AgreementException error)
+        {
+            run.Wait(new RunNotice.TablesDiffer(error.Message));
+            if (error.Message != _conflict)
+            {
+                _conflict = error.Message;
+                run.Log.Event(LogLevel.Error, "columns", $"nothing is trained yet: {_conflict}", ("reason", _conflict));
+                run.Brief(new RunBrief(run.Name, RunStage.Wait) { Detail = _conflict, IsRefused = true });
+            }
+
+            draft = null;
+            return false;
+        }
+    }
+
+    private static AgreedColumns ByPosition(RunScope run, IReadOnlyList<ReportedTable> sites)
+    {
+        string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
+        run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
+            ? $"{string.Join(", ", silent)}: the policy lets out no names of columns, so that tables are taken by position as data.declared "
+                + "describes them, each scaled by its own rows. A wrong order is not noticed. "
+                + "Add columns and column-sums to node.policy.metrics, or write data.schema into the run's file"
+            : "no site has a table; data are taken by position, as data.declared describes them");
+        return new AgreedColumns(null);
+    }
+
+    private static AgreedColumns ColumnsOf(RunScope run, IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
+    {
+        LogDraft(run, sites, draft);
+        if (draft.Schema.Picture is not null)
+        {
+            return new AgreedColumns(draft.Schema);
+        }
+
+        ReportedTable[] giving = [.. sites.Where(site => site.Table is { GivesSums: true })];
+        if (giving.Length >= Math.Max(1, QuorumChange.MaskedMin(run.Options.Run)))
+        {
+            return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };
+        }
+
+        string cause = giving.Length == 0 ? "no site gives sums over its rows" : "too few sites give sums over their rows to mask them";
+        run.Log.Event(LogLevel.Warning, "columns", $"{cause}: each scales numbers by its own, and the model is worse where sites differ. "
+            + "A site gives them if it has node.policy.cell-min rows and allows column-sums in node.policy.metrics. "
+            + "Otherwise write data.schema with means and deviations.");
+        return AgreedColumns.Unscaled(draft);
+    }
+
+    private static void LogDraft(RunScope run, IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
+    {
+        (Schema schema, IReadOnlyList<string> classes) = (draft.Schema, draft.Schema.Label.Classes);
+        string inputs = schema.Picture is { } picture ? $"pictures of {picture}" : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
+        string answer = schema.Label.IsClass
+            ? $"the classes {string.Join(", ", classes.Take(10))}{(classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\""
+            : $"the number \"{schema.Label.Name}\"";
+        run.Log.Event(LogLevel.Information, "columns", $"{sites.Count(site => site.Table is not null)} sites agree on {inputs} and {answer}",
+            ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
+        IEnumerable<string> unknown = run.Options.Data.RequestForSites.Ignored
+            .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
+            .Select(name => $"the run ignores \"{name}\", but no site offers such a column. "
+                + "If the name is wrong, the model uses the column that was meant");
+        foreach (string note in draft.Notes.Concat(unknown))
+        {
+            run.Log.Event(LogLevel.Warning, "columns", note);
+        }
+
+        if (string.Join(", ", sites.Where(site => !site.HasTable).Select(site => site.Site)) is { Length: > 0 } others)
+        {
+            run.Log.Event(LogLevel.Warning, "columns",
+                $"{others}: of an earlier release, or without a table. Such nodes take their columns by position and scale them by their own rows; "
+                    + $"upgrade them, or make sure that their columns stand in this order: {string.Join(", ", schema.FeatureNames.Take(50))}",
+                ("nodes", others));
+        }
+    }
+}

@@ -1,0 +1,158 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>
+/// Scores the exported model of a run that masks its updates. Each site evaluates the model on its test rows and reports only that it has
+/// done so; one masked round then adds up the results. A failure here does not fail the run.
+/// </summary>
+internal sealed class ScoreStep : IRunStep
+{
+    // Evaluating a million rows takes seconds. A site that has left with the run is not waited for longer than the others took.
+    private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
+
+    /// <summary>Whether a run that has ended so has scores to add up which the store lacks.</summary>
+    public static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
+        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && ScoresRun.Follows(run) && NamedScores(store, run.Name) is null
+        && StoredScores.Of(run.Name, end.CommittedRounds, store.Runs.All(), store) is null;
+
+    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        try
+        {
+            if (IsDue(run.Store, run.Options, run.End!))
+            {
+                await ScoreAsync(run, run.Store.LastEntry(run.Name)!.Open(run.Store.Name), cancellation);
+            }
+        }
+        catch (Exception error) when (!cancellation.IsCancellationRequested)
+        {
+            LogUnknown(run, error.Message);
+        }
+
+        if (run.End!.Reason != RunEndReason.Failed)
+        {
+            await Task.Run(() => run.Term.Seed.Results.WarnOfLeak(run.Name), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static async Task ScoreAsync(RunScope run, RoundRecord last, CancellationToken cancellation)
+    {
+        // A node whose script has its own data asks for no briefs, but one that has masked metrics knows this round.
+        ClientId[] connected = [.. run.Lane.Connected];
+        ClientId[] sites = [.. connected.Where(site => last.Metrics.TestedSites is not null || run.Lane.Tables.IsAsking(site))];
+        if (connected.Length > 0 && sites.Length == 0)
+        {
+            return;
+        }
+
+        int quorum = run.Options.Run.UploadsMin;
+        JudgedModel[] results = Participants(await EvaluateAsync(run, sites, cancellation), quorum);
+        string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1 ? "the sites' models do not tell the same classes"
+            : results.Length < quorum ? $"only {Figures.Count(results.Length, "site")} can say it, and run.uploads-min is {quorum}"
+            : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites can say it" : null;
+        if (problem is null)
+        {
+            await AddAsync(run, last, results, cancellation);
+        }
+        else if (results.Length > 0)
+        {
+            LogUnknown(run, problem);
+        }
+    }
+
+    /// <param name="sites">The nodes that were in the run at its end; none if this seed has led only since then.</param>
+    private static async Task<JudgedModel[]> EvaluateAsync(RunScope run, ClientId[] sites, CancellationToken cancellation)
+    {
+        (TableRegistry tables, RunOptions options) = (run.Lane.Tables, run.Options.Run);
+        var heard = new SemaphoreSlim(0);
+        run.Term.WhileLeading(() =>
+        {
+            run.Term.Seed.Router.SetNeedsSites(run.Lane.Sessions, true);
+            run.CloseSessions(TableRegistry.ScoresFirst);
+            tables.Heard = () => heard.Release();
+            tables.Judge(new RunBrief(run.Name, RunStage.Judge));
+        });
+        long began = TimeProvider.System.GetTimestamp();
+        bool hasQuorum = false;
+        TimeSpan limit = sites.Length == 0 ? ReturnMax
+            : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline : EvaluateMax;
+        while (true)
+        {
+            IReadOnlyDictionary<ClientId, JudgedModel> results = tables.Judged;
+            TimeSpan passed = TimeProvider.System.GetElapsedTime(began);
+            if (results.Count >= options.UploadsMin && !hasQuorum && !options.IsEvaluation)
+            {
+                (hasQuorum, limit) = (true, passed + (passed > OthersMin ? passed : OthersMin));
+            }
+
+            if ((sites.Length > 0 && sites.All(results.ContainsKey)) || passed >= limit)
+            {
+                return [.. results.Values];
+            }
+
+            await heard.WaitAsync(limit - passed, cancellation);
+        }
+    }
+
+    /// <summary>The sites that have counts of answers; if they are too few, those that have named metrics, without their counts.</summary>
+    private static JudgedModel[] Participants(JudgedModel[] results, int quorum)
+    {
+        JudgedModel[] scored = [.. results.Where(each => each.HasScores)], named = [.. results.Where(each => each.HasMetrics)];
+        return scored.Length >= Math.Max(quorum, SecAggSetting.CohortMin) || named.Length <= scored.Length ? scored
+            : [.. named.Select(each => each with { Classes = 0, Outputs = 0 })];
+    }
+
+    private static async Task AddAsync(RunScope run, RoundRecord last, JudgedModel[] results, CancellationToken cancellation)
+    {
+        FederationOptions scores = ScoresRun.For(run.Options, last.Round.Value, run.Term.Epoch, results[0].Classes, results[0].Outputs,
+            results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
+        AggregatorHost host = run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)), run.Lane.Tables.RefusalOfScores);
+        run.Brief(new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !results[0].HasScores });
+        RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
+        if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
+        {
+            throw new IOException($"adding it up has ended early: {end.Detail}");
+        }
+
+        if (results[0].HasScores)
+        {
+            SummedScores summed = ScoreDigits.Read(totals.Values) ?? throw new IOException("the sites' parts do not belong together");
+            Publish(run, (last.Best?.Round ?? last.Round).Value, PublishedScores.Of(summed, scores.CellMin));
+        }
+
+        if (NamedScores(run.Store, run.Name) is { } named)
+        {
+            run.Lane.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
+            run.Log.Event(LogLevel.Information, "model",
+                $"run {run.Name}: {MetricWords.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
+                ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
+        }
+    }
+
+    private static void Publish(RunScope run, int round, PublishedScores found)
+    {
+        if (found.Metrics is not { } metrics)
+        {
+            run.Log.Event(LogLevel.Warning, "model",
+                $"run {run.Name}: the figures of the model of round {round} are withheld: they rest on too few test rows (cell-min)",
+                ("run", run.Name), ("round", round), ("sites", found.Sites));
+            return;
+        }
+
+        run.Lane.Progress.Exports.Judge(round, metrics);
+        string rows = $"{MetricWords.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
+        run.Log.Event(LogLevel.Information, "model",
+            $"run {run.Name}: the model of round {round} has {MetricWords.All(metrics)} on {rows}, "
+                + $"added up under masks{MetricWords.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
+            ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples), ("accuracy", metrics.Accuracy),
+            ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2), ("worstFrom", found.WorstFrom),
+            ("isApproximate", metrics.IsApproximate));
+    }
+
+    /// <summary>The metrics of the sites' scripts, once they are added up.</summary>
+    private static PooledMetrics? NamedScores(FederationStore store, string run) =>
+        store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store.Runs.All(), store) : null;
+
+    private static void LogUnknown(RunScope run, string reason) => run.Log.Event(LogLevel.Warning, "model",
+        $"run {run.Name}: how good the last model is over all sites is not known: {reason}", ("run", run.Name), ("reason", reason));
+}
