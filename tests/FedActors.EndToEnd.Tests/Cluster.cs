@@ -1,3 +1,4 @@
+using FedActors.Core.Edges;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
@@ -74,6 +75,10 @@ internal sealed class Cluster : IDisposable
 
     /// <summary>Starts the node of that number, from 0, or starts it again.</summary>
     public Site Node(int number, params string[] settings) => Keep(HostedSite.Node(Log, $"node-{number}", NodeKit(number), settings));
+
+    /// <summary>The same in a program that has a trainer of its own.</summary>
+    public Site NodeWith(ITrainer trainer, int number, params string[] settings) =>
+        Keep(HostedSite.Node(Log, $"node-{number}", NodeKit(number), settings, trainer));
 
     /// <summary>The same as a process of its own, which can be killed.</summary>
     public HostProcess NodeProcess(int number, params string[] settings) => Keep(HostProcess.Node(Log, $"node-{number}", NodeKit(number), settings));

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using FedActors.Core.Edges;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Hosts;
 using FedActors.Node.Hosting;
@@ -42,11 +43,12 @@ internal sealed class HostedSite : Site
     }
 
     /// <summary>Starts a node with the configuration of a kit.</summary>
-    public static HostedSite Node(ClusterLog log, string name, string kit, params string[] settings) => new(log, name, (lines, stop) =>
+    /// <param name="trainer">The program's own; null for what the file describes.</param>
+    public static HostedSite Node(ClusterLog log, string name, string kit, string[] settings, ITrainer? trainer = null) => new(log, name, (lines, stop) =>
     {
-        NodeOptions options = NodeProgram.Read(Path.Combine(kit, "node.conf"), ["node.log.format=json", .. settings]);
+        NodeOptions options = NodeProgram.Read(Path.Combine(kit, "node.conf"), ["node.log.format=json", .. settings], trainer is not null);
         using var said = new HostLog(options.Log, lines, TimeProvider.System);
-        return NodeProgram.TakePart(options, said, stop);
+        return NodeProgram.TakePart(options, said, stop, trainer: trainer);
     });
 
     /// <inheritdoc/>

@@ -72,6 +72,30 @@ public sealed class ScriptSettingsClusterTests
         Assert.Equal(10 * (8 * 9 / 2), Weight(cluster, cluster.Operator(), "first"));
     }
 
+    [Fact]
+    public void Concurrent_runs_have_scripts_and_state_of_their_own_which_outlive_the_node()
+    {
+        using var cluster = new Cluster(Run.Replace("rounds = 2", "rounds = 4", StringComparison.Ordinal));
+        string[] own = [.. Prepare(cluster), "node.training-slots=2"];
+        string directory = Path.GetDirectoryName(cluster.RunFile)!, kit = cluster.Operator();
+        File.AppendAllText(Path.Combine(directory, "train.py"), """
+
+                while task.round == 3 and not __import__("os").path.exists("again"):
+                    __import__("time").sleep(0.05)
+            """);
+        Site seed = cluster.Seed(), node = cluster.Node(0, own);
+        OperatorCommand.Ask("start", cluster.RunFile, "--now", "--set", "name=beside", "--set", "model.settings.own.step=20", "--kit", kit);
+        node.Until("task", _ => node.Said("task").Count(line => line.Int("round") == 2) == 2);
+        node.Terminate();
+        node.End();
+
+        File.WriteAllText(Path.Combine(directory, "again"), "");
+        cluster.Node(0, own);
+        seed.Until("run-ended", _ => seed.Said("run-ended").Length == 2);
+
+        Assert.Equal((10 * 10, 200 * 10), (Weight(cluster, kit, "first"), Weight(cluster, kit, "beside")));
+    }
+
     /// <summary>Writes the script and the first model, and returns a node's settings.</summary>
     private static string[] Prepare(Cluster cluster)
     {

@@ -151,8 +151,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
         else if (!_closing.IsCancellationRequested)
         {
-            Tidy(node, reason);
-            node.Log.Event(LogLevel.Information, "run-ended", reason, ("detail", reason));
+            Close(node, reason);
         }
 
         queue.Training.Forget(run);
@@ -197,7 +196,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
                 NodeContext node = ContextOf(lane.Name, queue.Stop);
                 if (await node.Exit.AskAsync(-1, _closing.Token) is { Stage: RunStage.Ended } ended)
                 {
-                    Tidy(node, ended.Detail ?? "");
+                    Close(node, ended.Detail ?? "the run has ended");
                 }
             }
         }
@@ -207,7 +206,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    private static void Tidy(NodeContext node, string end)
+    /// <summary>Removes the files of a run that has ended, and logs the end.</summary>
+    private static void Close(NodeContext node, string end)
     {
         try
         {
@@ -218,6 +218,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         {
             LogNotTidied(node.Log, error);
         }
+
+        node.Log.Event(LogLevel.Information, "run-ended", end, ("detail", end));
     }
 
     private static void LogNotTidied(ILogger log, Exception error) =>

@@ -26,6 +26,14 @@ public sealed partial class SitePageTests : IDisposable
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task The_page_shows_each_run_that_waits()
+    {
+        _site.Submit(Request("heart"));
+        _site.Approvals.Submit(Request("lungs"), lane: "lungs");
+        Says(await _browser.GetStringAsync(_link, Stop), "Waiting for your decision: heart", "Waiting for your decision: lungs");
+    }
+
+    [Fact]
     public async Task The_link_opens_the_sites_page_whose_buttons_approve_and_withdraw()
     {
         SiteRequest request = _site.Submit(Request("heart", "ward in (icu)"));

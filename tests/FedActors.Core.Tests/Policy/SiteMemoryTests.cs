@@ -11,6 +11,20 @@ public sealed class SiteMemoryTests
     private bool _diskWorks = true;
 
     [Fact]
+    public void A_repeated_task_is_no_further_round_although_another_run_has_begun_one_meanwhile()
+    {
+        SiteMemory memory = Memory();
+        Assert.True(memory.Begin("a", new RoundNumber(1), 2));
+        Assert.True(memory.Begin("b", new RoundNumber(1), 2));
+        Assert.True(memory.Begin("a", new RoundNumber(1), 2));
+        Assert.False(memory.Begin("a", new RoundNumber(2), 2));
+
+        _today = _today.AddDays(1);
+        Assert.True(memory.Begin("c", new RoundNumber(1), 1));
+        Assert.False(memory.Begin("a", new RoundNumber(1), 1));
+    }
+
+    [Fact]
     public void Rounds_of_a_day_are_counted_once_each_over_all_runs_and_lives()
     {
         SiteMemory memory = Memory();

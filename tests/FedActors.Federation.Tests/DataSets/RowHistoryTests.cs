@@ -93,6 +93,34 @@ public sealed class RowHistoryTests : IDisposable
     }
 
     [Fact]
+    public void Of_runs_that_are_admitted_at_once_and_differ_by_a_few_rows_only_one_gets_its_rows()
+    {
+        RowHistory shared = History;
+        RowHistory.RowClaim?[] claims = [.. Enumerable.Range(0, 4).AsParallel().Select(few => shared.Claim(Rows(few, 100), $"age >= {few}"))];
+
+        RowHistory.RowClaim first = Assert.Single(claims.OfType<RowHistory.RowClaim>());
+        Assert.Null(shared.Usable(Rows(4, 100), "age >= 4"));
+
+        // The run has ended without an answer.
+        first.Dispose();
+        Assert.NotNull(shared.Usable(Rows(4, 100), "age >= 4"));
+    }
+
+    [Fact]
+    public void A_run_under_way_counts_for_sparse_columns_before_its_first_update()
+    {
+        static TableProfile Profile(long rows, long present, double mean) => new()
+        {
+            Source = "t.csv", Rows = rows,
+            Columns = [new ColumnProfile("troponin", ColumnKind.Number) { Present = present, Mean = mean, Quantiles = [1, 90] }],
+        };
+        RowHistory shared = History;
+        using RowHistory.RowClaim? claim = shared.Claim(Rows(0, 100), null);
+        shared.Steady(Rows(0, 100), Profile(100, 41, 39.3));
+        Assert.Equal(39.3, shared.Steady(Rows(30, 100), Profile(70, 40, 38.7)).Columns.Single().Mean);
+    }
+
+    [Fact]
     public void A_damaged_record_is_not_taken_for_none()
     {
         History.Add(Rows(0, 100), null);

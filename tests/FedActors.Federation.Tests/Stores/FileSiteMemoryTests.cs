@@ -63,6 +63,18 @@ public sealed class FileSiteMemoryTests : IDisposable
         Assert.Single(_troubles);
     }
 
+    [Fact]
+    public void Runs_that_were_each_allowed_a_task_cannot_exceed_the_sites_total_together()
+    {
+        var policy = new SitePolicy { TotalEpsilonMax = new SpentPrivacy(2.5).Epsilon(1e-5), TotalDelta = 1e-5 };
+        SiteMemory memory = FileSiteMemory.Open(_directory["state"], () => default, _troubles.Add, policy);
+
+        int allowed = Enumerable.Range(0, 8).AsParallel()
+            .Count(run => run % 2 == 0 ? memory.Spend(1) : memory.Reveal($"{run}", new RoundNumber(1), inverseSquare: 1));
+
+        Assert.Equal((2, 2.0), (allowed, Open().Spent.InverseSquares));
+    }
+
     public void Dispose() => _directory.Dispose();
 
     private SiteMemory Open() => FileSiteMemory.Open(_directory["state"], () => new DateOnly(2026, 11, 23), _troubles.Add);
