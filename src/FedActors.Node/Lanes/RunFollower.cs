@@ -1,6 +1,6 @@
 using FedActors.Learning.Processes;
 
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Lanes;
 
 /// <summary>
 /// Follows the briefs of one lane, step by step: it decides on the run, describes the site's data, adds up columns, trains on rows that

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Lanes;
 
 /// <summary>Runs all lanes of a node, the queue's on the caller's thread, and decides when the node ends.</summary>
 internal sealed class NodeLanes(NodeContext node)

@@ -1,7 +1,7 @@
 using FedActors.Learning.Models;
 using FedActors.Learning.Processes;
 
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>Holds the model of a site's script against the one that a seed knows from its first model file.</summary>
 internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IFollowingFit

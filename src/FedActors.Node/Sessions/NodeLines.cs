@@ -1,6 +1,6 @@
 using System.Diagnostics;
 
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>Says what a node does: one line a task, and who it is connected to.</summary>
 /// <param name="omitsEnd">Whether the run's end is no news here: the run itself follows its sums, and a concurrent lane logs its own end.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>
 /// Has a run's models judged at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>A node's model that can take the tensors of a run in place of its own.</summary>
 internal interface IFollowingFit : IModelFit

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Lanes;
 
 /// <summary>Applies the schema and model of a run's brief to this site's data.</summary>
 internal static class LocalSchema

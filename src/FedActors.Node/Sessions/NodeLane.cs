@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>
 /// What a node follows by itself: the queue's runs one after the other, or one concurrent run. A concurrent run keeps its finished update,

@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Lanes;
 
 /// <summary>
 /// Asks the seeds which runs are led beside the queue, and follows each on a thread of its own until it ends. What goes wrong in one of

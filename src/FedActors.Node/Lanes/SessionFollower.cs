@@ -1,4 +1,4 @@
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Lanes;
 
 /// <summary>The queue's lane at a node whose data need no schema: it stays in whichever run the site accepts.</summary>
 internal static class SessionFollower

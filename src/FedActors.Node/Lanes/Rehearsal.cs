@@ -1,6 +1,6 @@
 using FedActors.Hocon;
 
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Lanes;
 
 /// <summary>
 /// Does what a run asks of a node once before the run, while the node waits for other sites: dials, trains and keeps an update. The code is compiled then when all sites

@@ -1,6 +1,6 @@
 using FedActors.Actors;
 
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>What the parts of one lane share. The properties with <c>required</c> are the same for all lanes of the node.</summary>
 /// <param name="Stop">Ends this lane only.</param>

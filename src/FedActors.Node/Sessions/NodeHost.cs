@@ -1,7 +1,7 @@
 using FedActors.Actors;
 using FedActors.Learning.Processes;
 
-namespace FedActors.Node.Hosting;
+namespace FedActors.Node.Sessions;
 
 /// <summary>A node's part in one run: its client's actor, its training thread, and its link to whichever seed leads.</summary>
 internal sealed class NodeHost : IAsyncDisposable
