@@ -10,8 +10,6 @@ public sealed class StructureTests
 
         "Core",
 
-        "Node",
-
         "Seed",
 
     ];
