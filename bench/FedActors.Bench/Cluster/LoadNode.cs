@@ -1,10 +1,11 @@
 using System.Diagnostics;
+using FedActors.Actors;
 using FedActors.Cluster.Membership;
 using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Identity;
+using FedActors.Core.Policy;
 using FedActors.Federation.Hosts;
-using FedActors.Actors;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
 
@@ -35,11 +36,11 @@ internal sealed class LoadNode : IAsyncDisposable
         _transport = new PeerTransport(new SiteCredentials(kit)) { Cluster = _membership };
         _link = new NodeLink(new NodeLinkOptions { Seeds = plan.Seeds, Software = "bench" }, _transport, OnLink);
         _exit = plan.HasExit ? new SwitchedExit(_link, _transport, plan, kitDirectory, () => fleet.UsesExit) : null;
-        var machine = new ClientMachine(Id, LoadPlan.Examples, new ClientOptions { RetryDelay = TimeSpan.FromMilliseconds(500), RetryDelayMax = TimeSpan.FromSeconds(5) })
+        ClientMachine machine = new SiteSecurity
         {
             Secrets = SystemRandomness.Instance,
             Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
-        };
+        }.CreateClient(Id, LoadPlan.Examples, new ClientOptions { RetryDelay = TimeSpan.FromMilliseconds(500), RetryDelayMax = TimeSpan.FromSeconds(5) });
         var executor = new ClientExecutor(machine, (IClientPort?)_exit ?? _link, ground, OnEffect);
         _client = (Member?.Tree ?? ActorTree.Local).StartClient("bench", executor, new ActorLimits(work, MailboxMax, fleet.NoteFailure));
         _probed = new ProbedRef(_client, (asked, answered) => _fleet.OnAnswered?.Invoke(asked, answered));

@@ -2,8 +2,9 @@ using System.Diagnostics;
 using FedActors.Bench.Harness;
 using FedActors.Core.Edges;
 using FedActors.Core.Privacy.Accounting;
-using FedActors.Core.Privacy.Noise;
 using FedActors.Federation.Hosts;
+using FedActors.Security.Accounting;
+using FedActors.Security.Noise;
 
 namespace FedActors.Bench.Privacy;
 

@@ -1,4 +1,6 @@
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
+using FedActors.Security.Masks;
 
 namespace FedActors.Bench.SecureAggregation;
 

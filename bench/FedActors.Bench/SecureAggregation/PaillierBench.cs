@@ -1,6 +1,8 @@
 using System.Numerics;
 using FedActors.Bench.Harness;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Masks;
+using FedActors.Security.Paillier;
 
 namespace FedActors.Bench.SecureAggregation;
 

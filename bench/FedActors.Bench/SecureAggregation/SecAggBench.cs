@@ -3,6 +3,7 @@ using System.Globalization;
 using FedActors.Bench.Harness;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
+using FedActors.Security.Masks;
 
 namespace FedActors.Bench.SecureAggregation;
 

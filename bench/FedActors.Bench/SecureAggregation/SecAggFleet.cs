@@ -5,6 +5,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
+using FedActors.Security.Masks;
 
 namespace FedActors.Bench.SecureAggregation;
 

@@ -1,6 +1,8 @@
 using System.Diagnostics;
 using FedActors.Core.Edges;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
+using FedActors.Security.Masks;
 
 namespace FedActors.Bench.SecureAggregation;
 

@@ -10,6 +10,12 @@ internal readonly record struct FoldOutcome(
 {
     public bool IsFolded => Verdict == FoldResult.Folded;
 
+    /// <summary>Why the update was refused, with a fix if there is one; null if it was folded.</summary>
+    public string? Refusal => IsFolded ? null
+        : Verdict is FoldResult.ValueNotFinite or FoldResult.ValueOutOfRange
+            ? $"{Message} Lower training.learning-rate, or raise run.update-value-max."
+        : Message;
+
     internal static FoldOutcome Folded => new(FoldResult.Folded, "");
 
     internal static FoldOutcome BadValues(int index, float value, int count, float bound) => new(

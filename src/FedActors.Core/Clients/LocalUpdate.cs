@@ -41,6 +41,12 @@ public sealed record FinishedUpdate(RoundNumber Round, Sha256Digest Model, ulong
     /// <summary>The ring of a region's masked sum; null where that is in the clear, and for a centre's update.</summary>
     internal RingEncoding? Ring { get; init; }
 
+    internal static FinishedUpdate For(ClientMessage.TrainTask task, LocalUpdate.Ready update) =>
+        new(task.TrainedFor, task.TrainedFrom, task.RunSeed, task.Local, update)
+        {
+            Run = task.Terms?.RunId, Scale = task.Region?.Scale, Ring = task.SumRing,
+        };
+
     /// <summary>Whether this is what the task asks for; which attempt and which slot ask makes no difference.</summary>
     public bool Answers(ClientMessage.TrainTask task) =>
         Round == task.TrainedFor && Model == task.TrainedFrom && RunSeed == task.RunSeed && Local == task.Local && Run == task.Terms?.RunId && Scale == task.Region?.Scale

@@ -107,18 +107,7 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
                     // Our trouble, not the update's fault: its sender is asked for it again.
                     Run(host, () => new RoundInput.Folded(order, _work.Fold(order)), end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
                     break;
-                case RoundEffect.TakeReply take:
-                    Run(host, () => _work.Masked().Take(take.Plan, take.Slot, take.Reply),
-                        end => new RoundInput.ReplyTaken(take.Plan.Round, take.Plan.Attempt, take.Slot, take.Reply.Stage, Why(end), IsEnough: false));
-                    break;
-                case RoundEffect.EndStage stage:
-                    Run(host, () => _work.Masked().End(stage.Plan, stage.Stage), end => new RoundInput.StageEnded(stage.Plan.Round, stage.Plan.Attempt, stage.Stage, Why(end), []));
-                    break;
-                case RoundEffect.Charge charge: AskStore(host, charge.Plan.Round, () => _work.Charge(charge), () => _work.NotCharged(charge)); break;
-                case RoundEffect.ConfirmLead confirm:
-                    AskStore(host, confirm.Round, () => new RoundInput.LeadConfirmed(ports.Journal.IsLedIn(options.RunId, confirm.Epoch) ? CommitOutcome.Committed : CommitOutcome.Fenced),
-                        () => new RoundInput.LeadConfirmed(CommitOutcome.Unknown));
-                    break;
+                case RoundEffect.SumStep step: Run(host, () => _work.Perform(step), end => NotPerformed(step, Why(end))); break;
                 case RoundEffect.Close close: Run(host, () => new RoundInput.Closed(_work.Close(close.Plan)), end => NotClosed(close.Plan.Round, end)); break;
                 case RoundEffect.Commit commit: AskStore(host, commit.Record.Round, () => _work.Commit(commit), () => new RoundInput.Committed(CommitOutcome.Unknown)); break;
                 case RoundEffect.TakeModel take: Run(host, () => _work.TakeModel(take), end => new RoundInput.ModelTaken(take.Digest, Why(end))); break;
@@ -168,6 +157,16 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
     });
 
     // What becomes of work that did not end well.
+
+    private RoundInput NotPerformed(RoundEffect.SumStep step, string reason)
+    {
+        if (step.StoreRound is { } round)
+        {
+            Report(new RunEvent.JournalTrouble(round, reason));
+        }
+
+        return _work.Sum.Failed(step, reason);
+    }
 
     /// <summary>Ends the aggregator where the model is gone for good: without it no attempt at the round can be closed.</summary>
     private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) => end.Error is MalformedInputException && !_work.HasModel

@@ -16,14 +16,14 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
     private ModelVector? _model;
     private ModelVector? _next;
     private bool _isModelPresent = true;
-    private PrivacyLedger? _ledger;
 
-    // The attempt, and what its updates go into: one of these, or the updates of a rule.
     private RoundEffect.OpenSum? _attempt;
     private bool _isOpen;
     private IReadOnlyList<TensorShape> _buffers = [];
-    private ModelSum? _sum;
-    private MaskedSum? _masked;
+
+    /// <summary>What updates are added to, unless a robust rule keeps them.</summary>
+    public ISumWork Sum { get; } =
+        options.Sum.CreateWork(new SumPorts(ports.Journal, ports.Ranges, ports.Ledger, ports.Secrets, ports.OpenBook));
 
     /// <summary>d; 0 before the run's model is there.</summary>
     public int Dimension { get; private set; }
@@ -62,15 +62,12 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         bool hasRegions = (first?.CentresBehind ?? last?.CentresBehind) is not null;
         ParticipationBook? known = last is null || !(options.KeepsBook || hasRegions) ? null : ParticipationBook.Of(ports.Journal, options.RunId);
         Sha256Digest model = ports.Models.Put(_model);
-        if (options.Privacy is { } privacy)
-        {
-            _ledger = new PrivacyLedger(privacy, options.CohortSize, options.RunId, ports.Ledger!.Read(privacy.Population));
-        }
+        PrivacyStanding? budget = Sum.Load();
 
         // The rounds whose late updates may still count.
         IReadOnlyList<RoundRecord>? recent = last is null || options.RoundsRecalled == 0 ? null
             : ports.Journal.Read(options.RunId, Math.Max(1, last.Round.Value + 1 - options.RoundsRecalled), options.RoundsRecalled);
-        return new RunInput.Start(epoch, model, last, first?.StartedAt, ports.Wish?.Invoke() ?? RunWish.Run, _ledger?.Standing, recent, known)
+        return new RunInput.Start(epoch, model, last, first?.StartedAt, ports.Wish?.Invoke() ?? RunWish.Run, budget, recent, known)
         {
             Closed = options.IsRegion ? _region.Left(options.RunId) : null,
         };
@@ -88,33 +85,28 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
             return;
         }
 
-        _masked = attempt.Masked is { } task ? new MaskedSum(task, ports.OpenBook!(), attempt.Centres) : null;
-        if (_masked is not null || _ruled is not null)
+        if (_ruled is not null)
         {
-            _ruled?.Open(Dimension, attempt.Scale);
-        }
-        else if (_sum is null)
-        {
-            // A region sends its ring, which must hold the whole sum.
-            _sum = new ModelSum(Dimension, attempt.Scale) { Buffers = options.IsRegion ? [] : _buffers };
+            _ruled.Open(Dimension, attempt.Scale);
         }
         else
         {
-            _sum.Reset(attempt.Scale);
+            // A region sends its ring, which must hold the whole sum.
+            Sum.Open(attempt, Dimension, options.IsRegion ? [] : _buffers);
         }
 
         _isOpen = true;
     }
 
-    /// <summary>The masked sum of the open attempt, which takes the answers of its stages.</summary>
-    public MaskedSum Masked()
+    /// <summary>Performs an effect of the sum protocol.</summary>
+    public RoundInput Perform(RoundEffect.SumStep step)
     {
         OpenSum();
-        return _masked ?? throw new InvalidOperationException("the attempt is not one of secure aggregation");
+        return Sum.Perform(step);
     }
 
     /// <summary>Whether no update that broke off in the middle has spoilt the sum.</summary>
-    private bool IsIntact => _masked?.IsIntact ?? (_ruled is not null || _sum!.IsIntact);
+    private bool IsIntact => _ruled is not null || Sum.IsIntact;
 
     /// <summary>Checks an update and adds it.</summary>
     public AdmissionResult Fold(FoldOrder order)
@@ -133,7 +125,7 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
 
         try
         {
-            refusal ??= _masked is { } masked ? masked.Fold(order.Key.Slot, body) : Refusal(Add(order, body));
+            refusal ??= _ruled is not null ? _ruled.Keep(order, body).Refusal : Sum.Add(order, body);
         }
         catch (Exception error) when (error is not (OutOfMemoryException or InvariantBrokenException))
         {
@@ -156,44 +148,7 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         return AdmissionResult.Added;
     }
 
-    private FoldOutcome Add(FoldOrder order, IUpdateSource body) =>
-        _ruled is not null ? _ruled.Keep(order, body)
-        : TooLong(body) ?? (order.IsRegion ? _sum!.Add(body, order.Weight, ports.Ranges) : _sum!.Fold(body, order.Weight, ports.Ranges));
-
-    private static string? Refusal(FoldOutcome outcome) => outcome.IsFolded ? null
-        : outcome.Verdict is FoldResult.ValueNotFinite or FoldResult.ValueOutOfRange ? $"{outcome.Message} Lower training.learning-rate, or raise run.update-value-max."
-        : outcome.Message;
-
-    /// <summary>The noise hides a centre only up to the clip bound, so that the bound is not left to the centres' word.</summary>
-    private FoldOutcome? TooLong(IUpdateSource body)
-    {
-        if (_attempt!.Privacy is not { } privacy || body.Length != Dimension)
-        {
-            return null;
-        }
-
-        double norm = Math.Sqrt(Reductions.NormSquared(body));
-        return norm <= privacy.ClipNorm * (1 + SumNoise.ClipTolerance) ? null : new FoldOutcome(
-            FoldResult.TooLong, $"The update's norm is {norm:R}; the round's clip bound is {privacy.ClipNorm:R}. The centre has not clipped it.");
-    }
-
-    // The sum is charged to the privacy budget and becomes the next model.
-
-    /// <summary>The entry first, then the noise: a release that nobody saw the end of is counted too.</summary>
-    public RoundInput.Charged Charge(RoundEffect.Charge charge)
-    {
-        PrivacyDraw draw = _ledger!.Next(charge.Plan.Round, charge.Plan.Attempt, charge.Epoch);
-        CommitOutcome outcome = ports.Ledger!.Append(draw);
-        if (outcome == CommitOutcome.Committed)
-        {
-            _ledger.Add(draw);
-        }
-
-        return new RoundInput.Charged(outcome, draw, _ledger.Standing);
-    }
-
-    public RoundInput.Charged NotCharged(RoundEffect.Charge charge) =>
-        new(CommitOutcome.Unknown, _ledger!.Next(charge.Plan.Round, charge.Plan.Attempt, charge.Epoch), _ledger.Standing);
+    // The sum becomes the next model.
 
     /// <summary>Makes, stores and measures the next model.</summary>
     public CloseResult Close(RoundPlan plan)
@@ -207,7 +162,9 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         ModelVector model = Present(plan);
         _ruled?.Combine(plan, model);
         IClosedSum sum = _ruled?.Sum ?? ExactSum();
-        double? nextClip = AddNoise(plan, sum);
+
+        // Before the digest: that of a sum without its noise would disclose the sum.
+        double? nextClip = Sum.Release(plan);
 
         // A rounded step starts from the model before, and a round that closes in place writes over that.
         ModelVector? before = options.Download.IsPlain ? null : ports.ClosesInPlace ? model.Copy() : model;
@@ -238,15 +195,14 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
 
         return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure)
         {
-            MetricSums = (sum as SecAggSum)?.MetricSums,
+            MetricSums = (sum as IOpenedSum)?.MetricSums,
         };
     }
 
-    /// <summary>The exact sum, unmasked where updates are masked.</summary>
     private IClosedSum ExactSum()
     {
         OpenSum();
-        return _masked is null ? _sum! : _masked.Unmask(ports.Ranges);
+        return Sum.Total();
     }
 
     /// <summary>The model the round started from; read again where an attempt that was not committed has written over it.</summary>
@@ -262,26 +218,6 @@ internal sealed class RoundWork(RunOptions options, AggregatorPorts ports)
         }
 
         return _model!;
-    }
-
-    /// <summary>
-    /// Adds the noise of a private round to its sum, unless the centres have done so. The sum's digest is taken after it, because that of the bare sum would betray it.
-    /// </summary>
-    /// <returns>The next round's clip bound, where that follows how many updates were within it.</returns>
-    private double? AddNoise(RoundPlan plan, IClosedSum closed)
-    {
-        if (closed is SecAggSum { WithinClip: { } bits })
-        {
-            return AdaptiveClip.Next(options.Privacy!.AdaptiveClip, plan.Privacy!.ClipNorm, bits, plan.Privacy.Denominator);
-        }
-
-        if (plan.Privacy is not { Mechanism: PrivacyMechanism.Central } privacy)
-        {
-            return null;
-        }
-
-        SumNoise.AddTo(_sum!, privacy, ports.Secrets!);
-        return plan.UnclippedCount is { } within ? SumNoise.NextClipNorm(privacy, options.Privacy!.AdaptiveClip, within, closed.Count, ports.Secrets!) : null;
     }
 
     public RoundInput.Committed Commit(RoundEffect.Commit commit) => _receipts.Commit(commit);

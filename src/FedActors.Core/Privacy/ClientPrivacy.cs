@@ -42,29 +42,8 @@ public sealed record ClientPrivacy
     /// </summary>
     public double AccountedRate(int cohort) => Mechanism == PrivacyMechanism.Distributed ? 1 : SamplingRate(cohort);
 
-    public PrivacyEvent.SampledGaussian Releases(int cohort, long rounds) => new(NoiseMultiplier, AccountedRate(cohort), rounds);
-
-    public IPrivacyAccountant CreateAccountant() => Accountant == AccountantKind.Rdp ? new RdpAccountant() : new PldAccountant();
-
-    /// <summary>The same with the least noise that keeps <see cref="EpsilonMax"/> over so many rounds.</summary>
-    /// <exception cref="ArgumentException">No noise is enough.</exception>
-    public ClientPrivacy Calibrated(int cohort, long rounds) => this with
-    {
-        NoiseMultiplier = NoiseCalibration.NoiseMultiplier(
-            CreateAccountant(), multiplier => [(this with { NoiseMultiplier = multiplier }).Releases(cohort, rounds)], EpsilonMax, Delta),
-    };
-
     /// <summary>sigma_b, where the clip bound is adapted.</summary>
     public double CountNoise(int cohort) => AdaptiveClip.CountNoise ?? cohort / 20.0;
-
-    /// <summary>The multiplier of the noise on the sum: more than <see cref="NoiseMultiplier"/> where the count takes its part of the budget.</summary>
-    /// <remarks>z_delta = (z^-2 - (2 sigma_b)^-2)^(-1/2), Andrew et al. 2021, theorem 1.</remarks>
-    public double SumMultiplier(int cohort) => AdaptiveClip.Enabled
-        ? Privacy.AdaptiveClip.SumNoiseMultiplier(NoiseMultiplier, CountNoise(cohort))
-        : NoiseMultiplier;
-
-    public RoundPrivacy ForRound(double clipNorm, int cohort) => new(
-        Mechanism, clipNorm, SumMultiplier(cohort), AdaptiveClip.Enabled ? CountNoise(cohort) : null, cohort, Noise);
 
     /// <summary>Why these settings contradict themselves, as a sentence that begins with the setting's name; null where they do not.</summary>
     public string? Validate(int cohort)

@@ -5,19 +5,10 @@ namespace FedActors.Core.Randomness;
 /// them all. Never for real runs.
 /// </summary>
 /// <param name="round">The round, or any other number that tells streams apart.</param>
-internal sealed class SeededSecrets(ulong seed, int round, int slot, RandomPurpose purpose = RandomPurpose.PrivacyNoise) : ISecretRandomness
+internal class SeededSecrets(ulong seed, int round, int slot, RandomPurpose purpose = RandomPurpose.PrivacyNoise) : ISecretRandomness
 {
     private readonly Lock _gate = new();
     private SeededRandom? _stream;
-    private int _keys;
-
-    /// <summary>Where keys of these bytes leave what they agree on for the other end; null where each end computes it.</summary>
-    public KnownAgreements? Agreements { get; init; }
-
-    internal int Slot => slot;
-
-    /// <summary>How many key pairs were drawn before this one.</summary>
-    internal int CountKey() => _keys++;
 
     public void Fill(Span<byte> destination)
     {

@@ -22,9 +22,9 @@ internal static class RegionBody
         var body = GC.AllocateUninitializedArray<float>(checked((int)LengthFor(sum.Dimension)));
         Span<long> whole = MemoryMarshal.Cast<float, long>(body.AsSpan());
         (whole[0], whole[1]) = (sum.Count, sum.TotalWeight);
-        if (sum is SecAggSum unmasked)
+        if (sum is IOpenedSum opened)
         {
-            unmasked.Read(0, whole[2..]);
+            opened.Read(0, whole[2..]);
         }
         else
         {

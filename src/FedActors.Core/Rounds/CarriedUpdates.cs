@@ -3,20 +3,19 @@ namespace FedActors.Core.Rounds;
 /// <summary>The late updates of earlier rounds that go into this one, as far as the cohort leaves room in the sum.</summary>
 internal sealed class CarriedUpdates
 {
-    private readonly RoundPlan _plan;
+    private readonly RoundMachine _round;
     private readonly RoundSetting _setting;
     private readonly List<AcceptedUpdate> _updates = [];
     private readonly Dictionary<TaskKey, RoundInput.CarriedUpdate> _offers = [];
     private readonly HashSet<TaskKey> _folding = [];
     private long _room;
 
-    public CarriedUpdates(RoundPlan plan, RoundSetting setting)
+    public CarriedUpdates(RoundMachine round, RoundSetting setting)
     {
-        _plan = plan;
-        _setting = setting;
+        (_round, _setting) = (round, setting);
 
         // What the cohort may bring stays free for it, so that latecomers never crowd out those who were asked.
-        _room = plan.Scale.WeightTotalMax - plan.Slots.Sum(slot => setting.WeightOf(slot.ExamplesMax));
+        _room = round.Plan.Scale.WeightTotalMax - round.Plan.Slots.Sum(slot => setting.WeightOf(slot.ExamplesMax));
     }
 
     /// <summary>Those in the sum, once all are settled, by the rounds they were made for.</summary>
@@ -33,55 +32,76 @@ internal sealed class CarriedUpdates
     /// <summary>What was said of the update made for that task; only for those that were taken in.</summary>
     public UpdateNote NoteOf(TaskKey key) => _offers[key].Note;
 
-    public bool IsFolding(ClientId client, Sha256Digest body) =>
-        _updates.Exists(update => update.Client == client && update.Body == body && _folding.Contains(update.Key));
+    /// <summary>Whether that body, or with null any body of the client, still has to be folded.</summary>
+    public bool IsFolding(ClientId client, Sha256Digest? body) =>
+        _updates.Exists(update => update.Client == client && (body is null || update.Body == body) && _folding.Contains(update.Key));
 
-    /// <summary>Whether any body of that client still has to be folded.</summary>
-    public bool IsFolding(ClientId client) => _updates.Exists(update => update.Client == client && _folding.Contains(update.Key));
-
-    /// <summary>Whether this body is wanted until the attempt has ended: to be folded, or to be folded again in the next one.</summary>
-    public bool Holds(ClientId client, Sha256Digest body) => _updates.Exists(update => update.Client == client && update.Body == body);
-
-    /// <summary>Whether any body of that client is wanted until the attempt has ended.</summary>
-    public bool Holds(ClientId client) => _updates.Exists(update => update.Client == client);
+    /// <summary>Whether that body, or with null any body of the client, is needed: to be folded now, or again in the next attempt.</summary>
+    public bool Holds(ClientId client, Sha256Digest? body) =>
+        _updates.Exists(update => update.Client == client && (body is null || update.Body == body));
 
     /// <summary>What an attempt that has failed leaves for the next one: what was counted here, and what was on its way into the sum.</summary>
     public IEnumerable<LateUpdate> Left => _updates.Select(update => _offers[update.Key]).Select(
         offer => new LateUpdate(offer.Key, offer.Client, offer.Incarnation, offer.Note, offer.WasCounted || !_folding.Contains(offer.Key)));
 
-    /// <summary>Whether that one was told before that it counts.</summary>
-    public bool WasCounted(TaskKey key) => _offers.TryGetValue(key, out RoundInput.CarriedUpdate? offer) && offer.WasCounted;
-
-    /// <summary>Takes one in and says what it weighs; null where the sum has no room for it.</summary>
-    public long? Add(RoundInput.CarriedUpdate input)
+    /// <summary>Has a late update folded at a discounted weight, or refuses it.</summary>
+    /// <param name="isVersion">Whether the run has versions instead of rounds, so that the update is not reported as late.</param>
+    public void Admit(RoundInput.CarriedUpdate input, bool isVersion)
     {
-        int staleness = _plan.Round.Value - input.Key.Round.Value;
-        long weight = _setting.WeightOf(input.Note.Examples, staleness);
-        if (weight > Math.Min(_room, _plan.Scale.WeightMax))
+        Invariant.Require(_round.Phase == RoundPhase.Collecting);
+        long weight = _setting.WeightOf(input.Note.Examples, staleness: _round.Plan.Round.Value - input.Key.Round.Value);
+        string? invalid = _round.Receipts.Validate(input.Note, model: null);
+        if (invalid is not null || weight > Math.Min(_room, _round.Plan.Scale.WeightMax))
         {
-            return null;
+            string reason = invalid ?? "the round has no room for it beside its own cohort";
+            UpdateAnswer outcome = invalid is null ? UpdateAnswer.RefusedLate : UpdateAnswer.RefusedInvalid;
+            _round.Emit(new RoundEffect.DropBody(input.Client, input.Note.Body));
+            _round.Emit(new RoundEffect.Send(input.Client, input.Incarnation, new ClientMessage.Answer(input.Key, outcome, reason)));
+            Report(input.Key, input.Client, isCounted: false, reason, isVersion);
+            return;
         }
 
         _room -= weight;
         _folding.Add(input.Key);
         _offers[input.Key] = input;
         _updates.Add(new AcceptedUpdate(input.Key, input.Client, input.Incarnation, input.Note.Examples, weight, input.Note.Body));
-        return weight;
+        _round.Fold(input.Key, input.Client, input.Note, weight);
     }
 
-    /// <summary>One was folded or not; says whose incarnation is to be told.</summary>
-    public Incarnation Settle(FoldOrder order, bool counted)
+    public void OnFolded(FoldOrder order, AdmissionResult result, bool isVersion)
     {
         int index = _updates.FindIndex(update => update.Key == order.Key && update.Client == order.Client);
         Invariant.Require(index >= 0);
         Incarnation incarnation = _updates[index].Incarnation;
+        bool isCounted = result.Kind == AdmissionOutcome.Added, isMissing = result.Kind == AdmissionOutcome.BodyMissing;
         _folding.Remove(order.Key);
-        if (!counted)
+        if (!isCounted)
         {
             _room += order.Weight;
             _updates.RemoveAt(index);
         }
 
-        return incarnation;
+        UpdateAnswer outcome = isCounted ? UpdateAnswer.CountedLate : isMissing ? UpdateAnswer.BodyMissing : UpdateAnswer.RefusedLate;
+        var answer = new ClientMessage.Answer(order.Key, outcome, isMissing ? null : result.Detail);
+        _round.Emit(new RoundEffect.Send(order.Client, incarnation, answer));
+
+        // A missing body decides nothing, and an update that a failed attempt had counted was reported then.
+        if (!isMissing && !(isCounted && _offers[order.Key].WasCounted))
+        {
+            Report(order.Key, order.Client, isCounted, result.Detail, isVersion);
+        }
     }
+
+    /// <summary>The round is committed, so no further attempt needs the bodies.</summary>
+    public void DropBodies()
+    {
+        foreach (AcceptedUpdate update in Counted)
+        {
+            _round.Emit(new RoundEffect.DropBody(update.Client, update.Body));
+        }
+    }
+
+    private void Report(TaskKey key, ClientId client, bool isCounted, string? detail, bool isVersion) => _round.Report(isVersion
+        ? new RunEvent.SlotEnded(key, client, isCounted ? SlotOutcome.Counted : SlotOutcome.Refused, detail)
+        : new RunEvent.UpdateLate(key, client, isCounted));
 }

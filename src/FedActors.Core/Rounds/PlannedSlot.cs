@@ -9,4 +9,18 @@ namespace FedActors.Core.Rounds;
 /// <param name="Region">What its centres are, where it is a region; null for a centre.</param>
 public readonly record struct PlannedSlot(
     ClientId Client, Incarnation Incarnation, long ExamplesMax, LocalTraining? Local = null, SlotBudget? Budget = null, DeferredUpdate? Deferred = null,
-    RoundNumber? LastCounted = null, RegionSize? Region = null);
+    RoundNumber? LastCounted = null, RegionSize? Region = null)
+{
+    /// <summary>Why an update with that note does not fit this slot, as a sentence; null if it does.</summary>
+    internal string? Validate(UpdateNote note) => note.Validate(ExamplesMax) ?? (Region, note.Region) switch
+    {
+        (null, null) => null,
+        (null, _) => "a centre was asked, and the update is that of a region",
+        (_, null) => "a region was asked, and the update is that of a centre",
+        var (announced, brought) => brought.Validate(announced.WeightTotal),
+    };
+
+    /// <summary>The slot after its client has restarted. A region keeps its room: its new leader may not know all its sites yet.</summary>
+    internal PlannedSlot Restarted(Incarnation incarnation, long examples) =>
+        this with { Incarnation = incarnation, ExamplesMax = Region is null ? Math.Min(ExamplesMax, Math.Max(examples, 1)) : ExamplesMax };
+}

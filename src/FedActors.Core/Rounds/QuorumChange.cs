@@ -13,9 +13,8 @@ internal sealed record QuorumChange(int? MembersMin, int? UploadsMin)
     /// <summary>The fewest sites whose updates can be masked together; 1 if the run has no masks.</summary>
     public static int MaskedMin(RunOptions run)
     {
-        RoundPrivacy? privacy = RoundPlanner.PrivacyOf(run, run.ClipNorm);
         int sites = 1;
-        while (sites < run.MaskedMax && run.Encryption?.ValidateFor(sites, Math.Min(run.UploadsMin, sites), run.ClipNorm, privacy) is not null)
+        while (sites < run.MaskedMax && run.Sum.ValidateCohort(sites, run.ClipNorm) is not null)
         {
             sites++;
         }

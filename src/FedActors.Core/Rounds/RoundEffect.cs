@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>Everything a run's machines ask of their host; performed in order.</summary>
 public abstract record RoundEffect
 {
-    private RoundEffect()
+    private protected RoundEffect()
     {
     }
 
@@ -16,13 +16,14 @@ public abstract record RoundEffect
     /// <summary>Start an empty sum for this attempt; the sum of any earlier attempt is thrown away.</summary>
     /// <param name="Centres">How many updates each slot's masked body is the sum of, where some are regions; else null.</param>
     public sealed record OpenSum(
-        RoundNumber Round, int Attempt, FixedPointScale Scale, RoundPrivacy? Privacy = null, MaskedTask? Masked = null, IReadOnlyList<int>? Centres = null) : RoundEffect;
-
-    /// <summary>Look at a client's answer in a stage of secure aggregation; answered by <see cref="RoundInput.ReplyTaken"/>.</summary>
-    public sealed record TakeReply(RoundPlan Plan, int Slot, SecAggReply Reply) : RoundEffect;
-
-    /// <summary>End a stage of secure aggregation; answered by <see cref="RoundInput.StageEnded"/>.</summary>
-    public sealed record EndStage(RoundPlan Plan, SecAggStage Stage) : RoundEffect;
+        RoundNumber Round, int Attempt, FixedPointScale Scale, RoundPrivacy? Privacy = null, MaskedTask? Masked = null,
+        IReadOnlyList<int>? Centres = null) : RoundEffect
+    {
+        internal static OpenSum For(RoundPlan plan) => new(
+            plan.Round, plan.Attempt, plan.Scale, plan.Privacy, plan.Masked,
+            plan.Masked is not null && plan.Slots.Any(slot => slot.Region is not null)
+                ? [.. plan.Slots.Select(slot => slot.Region?.Centres ?? 1)] : null);
+    }
 
     /// <summary>Check the update and add it; answered by <see cref="RoundInput.Folded"/>.</summary>
     public sealed record Fold(FoldOrder Order) : RoundEffect;
@@ -32,12 +33,6 @@ public abstract record RoundEffect
 
     /// <summary>Whatever that client has put down will not be needed: it is no member any more.</summary>
     public sealed record DropBodies(ClientId Client) : RoundEffect;
-
-    /// <summary>Write into the privacy ledger that noise is about to be drawn; answered by <see cref="RoundInput.Charged"/>.</summary>
-    public sealed record Charge(RoundPlan Plan, Epoch Epoch) : RoundEffect;
-
-    /// <summary>Find out from the journal whether this aggregator may still commit; answered by <see cref="RoundInput.LeadConfirmed"/>.</summary>
-    public sealed record ConfirmLead(RoundNumber Round, Epoch Epoch) : RoundEffect;
 
     /// <summary>Make, store and measure the next model; answered by <see cref="RoundInput.Closed"/> or <see cref="RoundInput.CloseFailed"/>.</summary>
     public sealed record Close(RoundPlan Plan) : RoundEffect;
@@ -71,4 +66,29 @@ public abstract record RoundEffect
 
     /// <summary>The run is over; nothing more will happen.</summary>
     public sealed record StopRun(RunEnd End) : RoundEffect;
+
+    /// <summary>An effect of the sum protocol, which performs it itself. The round and its executor only pass it on.</summary>
+    public abstract record SumStep : RoundEffect
+    {
+        /// <summary>The round, if the step uses a store, so that a failure is reported as the store's; else null.</summary>
+        internal virtual RoundNumber? StoreRound => null;
+    }
+
+    /// <summary>Look at a client's answer in a stage of secure aggregation; answered by <see cref="RoundInput.ReplyTaken"/>.</summary>
+    public sealed record TakeReply(RoundPlan Plan, int Slot, SecAggReply Reply) : SumStep;
+
+    /// <summary>End a stage of secure aggregation; answered by <see cref="RoundInput.StageEnded"/>.</summary>
+    public sealed record EndStage(RoundPlan Plan, SecAggStage Stage) : SumStep;
+
+    /// <summary>Write into the privacy ledger that noise is about to be drawn; answered by <see cref="RoundInput.Charged"/>.</summary>
+    public sealed record Charge(RoundPlan Plan, Epoch Epoch) : SumStep
+    {
+        internal override RoundNumber? StoreRound => Plan.Round;
+    }
+
+    /// <summary>Find out from the journal whether this aggregator may still commit; answered by <see cref="RoundInput.LeadConfirmed"/>.</summary>
+    public sealed record ConfirmLead(RoundNumber Round, Epoch Epoch) : SumStep
+    {
+        internal override RoundNumber? StoreRound => Round;
+    }
 }

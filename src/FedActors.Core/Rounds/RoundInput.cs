@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>Everything that can happen to one attempt at a round.</summary>
 public abstract record RoundInput
 {
-    private RoundInput()
+    private protected RoundInput()
     {
     }
 
@@ -21,23 +21,6 @@ public abstract record RoundInput
 
     /// <summary>A client's update has been handed over on the data path.</summary>
     public sealed record UpdateReady(TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note) : RoundInput;
-
-    /// <summary>A client answered in a stage of secure aggregation.</summary>
-    public sealed record Replied(TaskKey Key, ClientId Client, Incarnation Incarnation, SecAggReply Reply) : RoundInput;
-
-    /// <summary>A client's answer was looked at.</summary>
-    /// <param name="Refusal">Which rule it broke, as a sentence; null where none.</param>
-    /// <param name="IsEnough">Whether the stage, one of the last two, can end with what has come.</param>
-    public sealed record ReplyTaken(RoundNumber Round, int Attempt, int Slot, SecAggStage Stage, string? Refusal, bool IsEnough) : RoundInput;
-
-    /// <summary>A stage of secure aggregation has ended.</summary>
-    /// <param name="Refusal">Why the attempt cannot go on, as a sentence; null where it can.</param>
-    /// <param name="Asks">What each slot is asked in the next stage.</param>
-    public sealed record StageEnded(
-        RoundNumber Round, int Attempt, SecAggStage Stage, string? Refusal, IReadOnlyList<(int Slot, SecAggAsk Ask)> Asks) : RoundInput;
-
-    /// <summary>The present stage of secure aggregation has taken long enough.</summary>
-    public sealed record StageDue : RoundInput;
 
     /// <summary>A straggler's update from an earlier round is to be counted here, at a discounted weight.</summary>
     /// <param name="Incarnation">Which life of it offered it.</param>
@@ -60,15 +43,6 @@ public abstract record RoundInput
 
     /// <summary>An update was checked and, if it passed, added to the sum.</summary>
     public sealed record Folded(FoldOrder Order, AdmissionResult Answer) : RoundInput;
-
-    /// <summary>The privacy ledger answered.</summary>
-    /// <param name="Outcome">Whether the entry is durable.</param>
-    /// <param name="Standing">How the budget stands now.</param>
-    public sealed record Charged(CommitOutcome Outcome, PrivacyDraw Draw, PrivacyStanding Standing) : RoundInput;
-
-    /// <summary>The journal said whether this aggregator may commit.</summary>
-    /// <param name="Outcome">What it would answer to an append, if that were the next round's.</param>
-    public sealed record LeadConfirmed(CommitOutcome Outcome) : RoundInput;
 
     /// <summary>The next model is made, stored and measured.</summary>
     public sealed record Closed(CloseResult Result) : RoundInput;
@@ -99,4 +73,33 @@ public abstract record RoundInput
 
     /// <summary>Give the attempt up.</summary>
     public sealed record Abandon(string Reason) : RoundInput;
+
+    /// <summary>An input for the sum protocol. The round only passes it on.</summary>
+    public abstract record ForSum : RoundInput;
+
+    /// <summary>A client answered in a stage of secure aggregation.</summary>
+    public sealed record Replied(TaskKey Key, ClientId Client, Incarnation Incarnation, SecAggReply Reply) : ForSum;
+
+    /// <summary>A client's answer was looked at.</summary>
+    /// <param name="Refusal">Which rule it broke, as a sentence; null where none.</param>
+    /// <param name="IsEnough">Whether the stage, one of the last two, can end with what has come.</param>
+    public sealed record ReplyTaken(RoundNumber Round, int Attempt, int Slot, SecAggStage Stage, string? Refusal, bool IsEnough) : ForSum;
+
+    /// <summary>A stage of secure aggregation has ended.</summary>
+    /// <param name="Refusal">Why the attempt cannot go on, as a sentence; null where it can.</param>
+    /// <param name="Asks">What each slot is asked in the next stage.</param>
+    public sealed record StageEnded(
+        RoundNumber Round, int Attempt, SecAggStage Stage, string? Refusal, IReadOnlyList<(int Slot, SecAggAsk Ask)> Asks) : ForSum;
+
+    /// <summary>The present stage of secure aggregation has taken long enough.</summary>
+    public sealed record StageDue : ForSum;
+
+    /// <summary>The privacy ledger answered.</summary>
+    /// <param name="Outcome">Whether the entry is durable.</param>
+    /// <param name="Standing">How the budget stands now.</param>
+    public sealed record Charged(CommitOutcome Outcome, PrivacyDraw Draw, PrivacyStanding Standing) : ForSum;
+
+    /// <summary>The journal said whether this aggregator may commit.</summary>
+    /// <param name="Outcome">What it would answer to an append, if that were the next round's.</param>
+    public sealed record LeadConfirmed(CommitOutcome Outcome) : ForSum;
 }

@@ -2,233 +2,138 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// One attempt at one round: ask the cohort, take updates until enough are in or the deadline has come, close, commit. Read it from
-/// <see cref="Begin"/> downwards. A pure machine: no clock, no socket, no randomness; effects are performed by whoever hosts it.
+/// <see cref="Begin"/> downwards. The machine is pure: it has no clock, socket or randomness, and its host performs its effects.
 /// </summary>
 public sealed class RoundMachine
 {
     private readonly RoundSetting _setting;
-    private readonly RoundSlots _slots;
-    private readonly CarriedUpdates _carried;
+    private readonly ISumSteps _sum;
+    private readonly RoundTasks _tasks;
+
+    // Null, unless the run has versions instead of rounds.
+    private readonly UpdateBuffer? _buffer;
     private List<RoundEffect> _effects = [];
-    private int _folding;
     private bool _deadlineCame;
-
-    private readonly MaskedStages? _masked;
-    private (SecAggStage Stage, IReadOnlyList<(int Slot, SecAggAsk Ask)> Asks) _opening;
-    private bool _isLeadConfirmed;
-
-    private RoundInput.Charged? _charged;
-
-    private RoundReceipts? _receipts;
 
     /// <summary>A machine for the given plan; nothing happens before <see cref="Begin"/>.</summary>
     public RoundMachine(RoundPlan plan, RoundSetting setting)
     {
-        Plan = plan;
-        _setting = setting;
-        _slots = new RoundSlots();
-        _slots.Extend(plan);
-        _carried = new CarriedUpdates(plan, setting);
-        _masked = plan.Masked is null ? null : new MaskedStages();
+        (Plan, _setting) = (plan, setting);
+        Slots.Extend(plan);
+        Carried = new CarriedUpdates(this, setting);
+        Receipts = new ReceiptCollector(setting.Options.RunId, setting.Options.Receipts);
+        _sum = setting.Options.Sum.CreateSteps(this);
+        _buffer = setting.Options.Versions is null || _sum.HidesUpdates ? null : new UpdateBuffer(this, setting.Options.Deadline);
+        int cohort = _buffer is null ? plan.Slots.Count : plan.UploadsWanted;
+        var terms = new RunTerms(setting.Options.RunId, cohort, plan.UploadsMin, Privacy: null, setting.Options.Receipts);
+        _tasks = new RoundTasks(setting, _sum.Promise(terms));
     }
 
     /// <summary>What this attempt sets out to do.</summary>
-    public RoundPlan Plan { get; private set; }
+    public RoundPlan Plan { get; internal set; }
 
-    /// <summary>Where it stands.</summary>
-    public RoundPhase Phase { get; private set; } = RoundPhase.Collecting;
+    public RoundPhase Phase { get; internal set; } = RoundPhase.Collecting;
 
-    /// <summary>Why it failed, once it has.</summary>
+    /// <summary>Why the attempt failed, once it has.</summary>
     public string? FailureReason { get; private set; }
 
     /// <summary>The record, from the moment it is sent to the journal.</summary>
     public RoundRecord? Record { get; private set; }
 
-    /// <summary>How each slot stands.</summary>
-    public SlotOutcome OutcomeOf(int slot) => _slots.OutcomeOf(slot);
+    internal RoundSetting Setting => _setting;
 
-    /// <summary>The update taken from that slot, or null.</summary>
-    public UpdateNote? NoteOf(int slot) => _slots.NoteOf(slot);
+    internal RoundSlots Slots { get; } = new();
 
-    /// <summary>Whether an update for this slot would still be taken, or was taken already.</summary>
-    public bool Takes(TaskKey key) =>
-        Plan.Has(key)
-        && (_slots.OutcomeOf(key.Slot) is SlotOutcome.Folding or SlotOutcome.Counted or SlotOutcome.Refused
-            || (Phase == RoundPhase.Collecting && _slots.IsOpen(key.Slot) && HasRoom));
+    /// <summary>The late updates of earlier rounds that count in this one.</summary>
+    internal CarriedUpdates Carried { get; }
 
-    /// <summary>The late updates of earlier rounds in this one, once all are settled.</summary>
-    internal CarriedUpdates Carried => _carried;
+    internal ReceiptCollector Receipts { get; }
 
-    /// <summary>How long the slots of an ended attempt took.</summary>
-    internal IEnumerable<SlotTime> Times => _slots.Times(_deadlineCame);
+    /// <summary>How many updates are being added to the sum.</summary>
+    internal int Folding { get; private set; }
 
-    /// <summary>Whether this body still has to be folded: it must not be thrown away before.</summary>
-    internal bool IsFolding(ClientId client, Sha256Digest body) =>
-        _carried.IsFolding(client, body)
-        || (_slots.Find(client) is { } slot && _slots.OutcomeOf(slot) == SlotOutcome.Folding && _slots.NoteOf(slot)!.Body == body);
-
-    /// <summary>Whether any body of that client still has to be folded.</summary>
-    internal bool IsFolding(ClientId client) =>
-        _carried.IsFolding(client) || (_slots.Find(client) is { } slot && _slots.OutcomeOf(slot) == SlotOutcome.Folding);
-
-    /// <summary>Whether this body may be wanted again before the attempt has ended: it must not be thrown away.</summary>
-    internal bool Holds(ClientId client, Sha256Digest body) => IsFolding(client, body) || _carried.Holds(client, body);
-
-    /// <summary>Whether any body of that client may be wanted again before the attempt has ended.</summary>
-    internal bool Holds(ClientId client) => IsFolding(client) || _carried.Holds(client);
-
-    /// <summary>Whether that client is in the cohort.</summary>
-    public bool Asks(ClientId client) => _slots.Find(client) is not null;
-
-    /// <summary>Whether that client was asked and may still deliver.</summary>
-    public bool Awaits(ClientId client) =>
-        _slots.Find(client) is { } slot && (_slots.IsOpen(slot) || _slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
-
-    /// <summary>Whether an update can be taken now: a buffer takes no more than it is wide, those included that are being added.</summary>
-    internal bool HasRoom => !IsVersion || Counted + _folding < Plan.UploadsWanted;
-
-    /// <summary>Whether that client can train from this version: it was not asked yet, and has brought nothing that an earlier attempt had asked for.</summary>
-    internal bool MayInvite(ClientId client) => !Asks(client) && _carried.Find(Plan.Round, client) is null;
-
-    private bool IsVersion => _setting.Options.Versions is not null && !IsMasked;
-
-    private bool IsMasked => _masked is not null;
-
-    /// <summary>The updates in the sum that make it complete.</summary>
-    private int Counted => _slots.CountedSlots + (IsVersion ? _carried.CountedUpdates : 0);
+    private Instant Now => Slots.Now;
 
     /// <summary>Broadcast: opens the sum and sends every slot its task.</summary>
     public void Begin(Instant now, List<RoundEffect> effects)
     {
-        _effects = effects;
-        _slots.Now = now;
-        int[]? centres = IsMasked && Plan.Slots.Any(slot => slot.Region is not null) ? [.. Plan.Slots.Select(slot => slot.Region?.Centres ?? 1)] : null;
-        _effects.Add(new RoundEffect.OpenSum(Plan.Round, Plan.Attempt, Plan.Scale, Plan.Privacy, Plan.Masked, centres));
-        _effects.Add(new RoundEffect.Report(new RunEvent.RoundStarted(Plan)));
+        (Slots.Now, _effects) = (now, effects);
+        Emit(RoundEffect.OpenSum.For(Plan));
+        Report(new RunEvent.RoundStarted(Plan));
         for (int slot = 0; slot < Plan.Slots.Count; slot++)
         {
-            Ask(slot, now);
+            Ask(slot);
         }
 
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Deadline, Plan.Deadline - now));
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Resend, _setting.Options.ResendInterval));
-        if (IsMasked)
+        Emit(new RoundEffect.SetTimer(RunTimer.Deadline, Plan.Deadline - now));
+        Emit(new RoundEffect.SetTimer(RunTimer.Resend, _setting.Options.ResendInterval));
+        _sum.Begin();
+        if (Plan.Slots.Count == 0 && _buffer is null)
         {
-            BeginMasking();
-        }
-
-        if (Plan.Slots.Count == 0 && !IsVersion)
-        {
-            // Nobody was drawn. A private round is released all the same, as noise: to leave it out would tell that nobody was.
+            // A round for which nobody was drawn closes all the same: to skip it would disclose that.
             StopTaking();
         }
     }
 
-    /// <summary>One thing that happened; what is to be done is added to <paramref name="effects"/>.</summary>
+    /// <summary>Takes one input and adds what is to be done to <paramref name="effects"/>.</summary>
     public void Step(Instant now, RoundInput input, List<RoundEffect> effects)
     {
-        _effects = effects;
-        _slots.Now = now;
+        (Slots.Now, _effects) = (now, effects);
         switch (input)
         {
-            case RoundInput.Invited invited: OnInvited(now, invited); break;
-            case RoundInput.NobodyLeft: OnNobodyLeft(); break;
             case RoundInput.Accepted accepted: OnAccepted(accepted); break;
             case RoundInput.Declined declined: OnDeclined(declined); break;
-            case RoundInput.UpdateReady ready: OnUpdateReady(ready); break;
-            case RoundInput.Replied replied: OnReply(replied); break;
-            case RoundInput.ReplyTaken taken: OnReplyTaken(taken); break;
-            case RoundInput.StageEnded ended: OnStageEnded(ended); break;
-            case RoundInput.StageDue: OnStageDue(); break;
-            case RoundInput.CarriedUpdate carried: OnCarried(carried); break;
-            case RoundInput.Greeted greeted: OnGreeted(now, greeted); break;
+            case RoundInput.Greeted greeted: OnGreeted(greeted); break;
             case RoundInput.MemberLost lost: OnMemberLost(lost); break;
-            case RoundInput.ResendDue: OnResendDue(now); break;
-            case RoundInput.DeadlineDue: OnDeadline(now); break;
-            case RoundInput.Folded folded: OnFolded(now, folded); break;
-            case RoundInput.Charged charged: OnCharged(charged); break;
-            case RoundInput.LeadConfirmed confirmed: OnLeadConfirmed(confirmed); break;
-            case RoundInput.Closed closed: OnClosed(now, closed.Result); break;
-            case RoundInput.CloseFailed { MayPass: true } failed when Phase == RoundPhase.Closing: CloseLater(failed.Reason); break;
-            case RoundInput.CloseFailed failed when Phase == RoundPhase.Closing: Fail(failed.Reason); break;
-            case RoundInput.CloseFailed: break;
+            case RoundInput.ResendDue: OnResendDue(); break;
+            case RoundInput.UpdateReady ready: OnUpdateReady(ready); break;
+            case RoundInput.Folded folded: OnFolded(folded.Order, folded.Answer); break;
+            case RoundInput.DeadlineDue: OnDeadline(); break;
+            case RoundInput.Closed closed: OnClosed(closed.Result); break;
+            case RoundInput.CloseFailed failed: OnCloseFailed(failed); break;
             case RoundInput.Committed committed: OnCommitted(committed); break;
-            case RoundInput.HandedUp { Outcome: not CommitOutcome.Committed } up when Phase == RoundPhase.Closing: OnNotTaken(up.Outcome); break;
-            case RoundInput.HandedUp: _effects.Add(new RoundEffect.Report(new RunEvent.WaitingForAbove(Plan.Round))); break;
-            case RoundInput.NextGiven next:
-                Invariant.Require(Phase == RoundPhase.Closing);
-                Plan = Plan with { ModelAbove = next.Model };
-                _effects.Add(Closing());
-                break;
-            // Appending twice is safe: the journal knows the record again.
-            case RoundInput.AskAgain when Phase == RoundPhase.Committing: _effects.Add(new RoundEffect.Commit(Record!, _receipts)); break;
-            case RoundInput.AskAgain when Phase is RoundPhase.Closing or RoundPhase.Charging: StartClosing(); break;
-            case RoundInput.AskAgain: break;
+            case RoundInput.AskAgain: OnAskAgain(); break;
             case RoundInput.Abandon abandon: Abandon(abandon.Reason); break;
+
+            // Optional features.
+            case RoundInput.ForSum: _sum.Step(input); break;
+            case RoundInput.CarriedUpdate late: Carried.Admit(late, isVersion: _buffer is not null); break;
+            case RoundInput.Invited invited: _buffer!.Invite(invited.Slots); break;
+            case RoundInput.NobodyLeft: _buffer!.OnNobodyLeft(); break;
+            case RoundInput.HandedUp or RoundInput.NextGiven: HandUpSteps.Step(this, input); break;
             default: throw new InvariantBrokenException($"A round has no step for {input.GetType().Name}.");
         }
     }
 
-    // The cohort is asked; members answer, go, and come back.
+    // 1. The cohort is asked. Clients answer, leave and come back.
 
-    private void Ask(int slot, Instant now)
+    internal void Ask(int slot)
     {
-        _slots.SetAsked(slot);
-        SendTask(slot, now);
+        Slots.SetAsked(slot);
+        Send(slot, _tasks.For(Plan, slot, Now));
     }
 
-    private void SendTask(int slot, Instant now)
-    {
-        PlannedSlot planned = Plan.Slots[slot];
-        _effects.Add(new RoundEffect.Send(planned.Client, planned.Incarnation, new ClientMessage.TrainTask(
-            Plan.KeyOf(slot), Plan.Model, Plan.TaskAbove?.RunSeed ?? _setting.Options.Seed, Plan.LocalOf(slot), Plan.Deadline - now,
-            planned.Budget is not { } budget ? null : budget.TrainUntil > now ? budget.TrainUntil - now : TimeSpan.Zero,
-            Plan.Masked, Terms(), planned.Deferred, LastCounted: planned.LastCounted)
-        {
-            After = _setting.Link,
-            Region = planned.Region is not { } region ? null : new RegionOrder(Plan.Scale, planned.ExamplesMax, region.WeightTotal),
-        }));
-    }
-
-    private RunTerms Terms()
-    {
-        RunOptions options = _setting.Options;
-        PrivacyTerms? privacy = Plan.Privacy is not { } round ? null : new PrivacyTerms(
-            PrivacyUnit.Client, round.Mechanism, round.ClipNorm, options.Privacy!.NoiseMultiplier, options.Privacy.EpsilonMax, options.Privacy.Delta,
-            options.Privacy.PopulationSize);
-
-        // How many were drawn is what secret sampling hides: told is how many are expected.
-        bool isDrawn = Plan.Privacy?.Mechanism == PrivacyMechanism.Central;
-        int cohort = isDrawn ? options.CohortSize : IsVersion ? Plan.UploadsWanted : Plan.Slots.Count;
-        return new RunTerms(
-            options.RunId, cohort, isDrawn ? options.UploadsMin : Plan.UploadsMin, privacy, options.Receipts);
-    }
-
-    private void OnResendDue(Instant now)
+    private void OnResendDue()
     {
         if (Phase is not (RoundPhase.Collecting or RoundPhase.Draining or RoundPhase.Unmasking))
         {
             return;
         }
 
-        if (IsMasked)
+        _sum.Resend();
+        foreach (int slot in Slots.Asked())
         {
-            AskStageAgain();
+            Send(slot, _tasks.For(Plan, slot, Now));
         }
 
-        foreach (int slot in _slots.Asked())
-        {
-            SendTask(slot, now);
-        }
-
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Resend, _setting.Options.ResendInterval));
+        Emit(new RoundEffect.SetTimer(RunTimer.Resend, _setting.Options.ResendInterval));
     }
 
     private void OnAccepted(RoundInput.Accepted input)
     {
-        if (Plan.Has(input.Key, input.Client, input.Incarnation) && _slots.OutcomeOf(input.Key.Slot) == SlotOutcome.Asked)
+        if (Plan.Has(input.Key, input.Client, input.Incarnation) && Slots.OutcomeOf(input.Key.Slot) == SlotOutcome.Asked)
         {
-            _slots.SetTraining(input.Key.Slot);
+            Slots.SetTraining(input.Key.Slot);
         }
     }
 
@@ -239,28 +144,32 @@ public sealed class RoundMachine
             return;
         }
 
-        if (!_slots.IsOpen(input.Key.Slot))
+        bool wasOpen = Slots.IsOpen(input.Key.Slot);
+        if (wasOpen)
         {
-            // Its update is in, and it signs or reveals nothing.
-            LeaveStages(input.Key.Slot);
-            return;
+            End(input.Key.Slot, SlotOutcome.Declined, input.Reason);
         }
 
-        End(input.Key.Slot, SlotOutcome.Declined, input.Reason);
-        LeaveStages(input.Key.Slot);
-        CloseIfSettled();
+        _sum.Leave(input.Key.Slot);
+        if (wasOpen)
+        {
+            CloseIfSettled();
+        }
     }
 
     private void OnMemberLost(RoundInput.MemberLost input)
     {
-        if (_slots.Find(input.Client) is not { } slot || Plan.Slots[slot].Incarnation != input.Incarnation)
+        if (Slots.Find(input.Client) is { } slot && Plan.Slots[slot].Incarnation == input.Incarnation)
         {
-            return;
+            Slots.SetLost(slot, true);
+            Lose(slot);
         }
+    }
 
-        _slots.SetLost(slot, true);
-        LeaveStages(slot);
-        if (_slots.IsOpen(slot))
+    private void Lose(int slot)
+    {
+        _sum.Leave(slot);
+        if (Slots.IsOpen(slot))
         {
             DropOut(slot);
             CloseIfSettled();
@@ -269,188 +178,132 @@ public sealed class RoundMachine
 
     private void DropOut(int slot) => End(slot, SlotOutcome.DroppedOut, "the member was lost");
 
-    /// <summary>A client that is back, perhaps in a new life, goes on with its slot; one that does not know of its task is told again.</summary>
-    private void OnGreeted(Instant now, RoundInput.Greeted input)
+    /// <summary>A client that is back, perhaps after a restart, resumes its slot. If it does not know its task, it is asked again.</summary>
+    private void OnGreeted(RoundInput.Greeted input)
     {
-        if (_slots.Find(input.Client) is not { } slot)
+        if (Slots.Find(input.Client) is not { } slot)
         {
             return;
         }
 
+        SlotOutcome outcome = Slots.OutcomeOf(slot);
         bool isRestarted = Plan.Slots[slot].Incarnation != input.Incarnation;
-        bool isOpen = Phase == RoundPhase.Collecting && _slots.IsOpen(slot);
-        if (isRestarted && IsMasked)
+        bool isOpen = Phase == RoundPhase.Collecting && Slots.IsOpen(slot);
+
+        // The scale of the sum has room for no more examples than the client announced at first.
+        bool fits = input.Examples >= 1 && input.Examples <= Plan.Slots[slot].ExamplesMax;
+        if (isRestarted && (!_sum.AllowsRejoin || (isOpen && !fits)))
         {
-            // Its secrets died with its earlier life.
-            LeaveStages(slot);
-            if (isOpen)
+            Lose(slot);
+        }
+        else if (outcome == SlotOutcome.Counted && input.IsBack)
+        {
+            _sum.Return(slot);
+        }
+        else if (isOpen || outcome == SlotOutcome.Folding)
+        {
+            Rebind(slot, input);
+            bool isAtWork = !isRestarted && input.Working == Plan.KeyOf(slot);
+            switch (outcome)
             {
-                DropOut(slot);
-                CloseIfSettled();
+                case SlotOutcome.Asked when isAtWork: Slots.SetTraining(slot); break;
+                case SlotOutcome.Asked when isRestarted || input.IsBack: Ask(slot); break;
+                // It had acknowledged the task, but has declined or forgotten it since, and that message is lost.
+                case SlotOutcome.Training when !isAtWork: Ask(slot); break;
             }
-
-            return;
         }
-
-        if (IsMasked && input.IsBack && _slots.OutcomeOf(slot) == SlotOutcome.Counted)
-        {
-            ReturnToStage(slot);
-        }
-
-        if (isRestarted && isOpen && !Fits(slot, input.Examples))
-        {
-            DropOut(slot);
-            CloseIfSettled();
-        }
-        else if (isOpen || _slots.OutcomeOf(slot) == SlotOutcome.Folding)
+        else if (outcome == SlotOutcome.DroppedOut && Phase == RoundPhase.Collecting && fits && _sum.AllowsRejoin)
         {
             Rebind(slot, input);
-            AskAgainIfNeeded(slot, isRestarted, input, now);
-        }
-        else if (!IsMasked && Phase == RoundPhase.Collecting && _slots.OutcomeOf(slot) == SlotOutcome.DroppedOut && Fits(slot, input.Examples))
-        {
-            Rebind(slot, input);
-            _effects.Add(new RoundEffect.Report(new RunEvent.SlotReopened(Plan.KeyOf(slot), input.Client)));
-            Ask(slot, now);
+            Report(new RunEvent.SlotReopened(Plan.KeyOf(slot), input.Client));
+            Ask(slot);
         }
     }
-
-    private void AskAgainIfNeeded(int slot, bool isRestarted, RoundInput.Greeted input, Instant now)
-    {
-        bool isAtWork = !isRestarted && input.Working == Plan.KeyOf(slot);
-        switch (_slots.OutcomeOf(slot))
-        {
-            case SlotOutcome.Asked when isAtWork: _slots.SetTraining(slot); break;
-            case SlotOutcome.Asked when isRestarted || input.IsBack: Ask(slot, now); break;
-            // It had acknowledged the task: it has declined or forgotten it since, and what it said is lost.
-            case SlotOutcome.Training when !isAtWork: Ask(slot, now); break;
-        }
-    }
-
-    /// <summary>Whether the sum has room for a client that now announces so many examples.</summary>
-    private bool Fits(int slot, long examples) => examples >= 1 && examples <= Plan.Slots[slot].ExamplesMax;
 
     private void Rebind(int slot, RoundInput.Greeted input)
     {
-        _slots.SetLost(slot, false);
-        PlannedSlot planned = Plan.Slots[slot];
-        if (planned.Incarnation != input.Incarnation)
+        Slots.SetLost(slot, false);
+        if (Plan.Slots[slot].Incarnation != input.Incarnation)
         {
-            // A region's new leader may not have heard of all its centres yet.
-            long examplesMax = planned.Region is null ? Math.Min(planned.ExamplesMax, Math.Max(input.Examples, 1)) : planned.ExamplesMax;
-            Plan = Plan.With(slot, planned with { Incarnation = input.Incarnation, ExamplesMax = examplesMax });
+            Plan = Plan.With(slot, Plan.Slots[slot].Restarted(input.Incarnation, input.Examples));
         }
     }
 
-    // Updates are admitted and folded into the sum: the cohort's own, and late ones of earlier rounds.
+    // 2. Updates are admitted and folded into the sum.
 
-    /// <summary>Admission: the right client, for the first time, with a weight it may claim. What is in the body is checked by the fold.</summary>
+    /// <summary>Admission: the right client, for the first time, with a weight that it may claim. The fold checks the body.</summary>
     private void OnUpdateReady(RoundInput.UpdateReady input)
     {
         if (!Plan.Has(input.Key, input.Client, input.Incarnation))
         {
-            AnswerOffer(input, UpdateAnswer.RefusedUnknownTask, null);
+            AnswerWithoutFold(input, UpdateAnswer.RefusedUnknownTask, null);
         }
-        else if (Phase == RoundPhase.Collecting && _slots.IsOpen(input.Key.Slot))
+        else if (Phase == RoundPhase.Collecting && Slots.IsOpen(input.Key.Slot))
         {
-            Admit(input.Key.Slot, input);
+            Admit(input.Key.Slot, input.Note);
         }
-        else if (_slots.AnswerOf(input.Key.Slot, input.Note.Body) is { } answer)
+        else if (Slots.AnswerOf(input.Key.Slot, input.Note.Body) is { } answer)
         {
-            AnswerOffer(input, answer.Outcome, answer.Detail);
+            AnswerWithoutFold(input, answer.Outcome, answer.Detail);
         }
     }
 
-    /// <summary>An offer that leads to no fold: its body is of no use, unless a fold under way waits for the very same one.</summary>
-    private void AnswerOffer(RoundInput.UpdateReady input, UpdateAnswer outcome, string? detail)
+    private void AnswerWithoutFold(RoundInput.UpdateReady input, UpdateAnswer outcome, string? detail)
     {
         if (!Holds(input.Client, input.Note.Body))
         {
-            _effects.Add(new RoundEffect.DropBody(input.Client, input.Note.Body));
+            Emit(new RoundEffect.DropBody(input.Client, input.Note.Body));
         }
 
-        Answer(input.Key, input.Client, input.Incarnation, outcome, detail);
+        Emit(new RoundEffect.Send(input.Client, input.Incarnation, new ClientMessage.Answer(input.Key, outcome, detail)));
     }
 
-    private void Admit(int slot, RoundInput.UpdateReady input)
+    private void Admit(int slot, UpdateNote note)
     {
-        if ((input.Note.Validate(Plan.Slots[slot].ExamplesMax) ?? ValidateRegion(Plan.Slots[slot].Region, input.Note.Region) ?? ValidateReceipt(input.Note, Plan.Model)) is { } reason)
+        PlannedSlot planned = Plan.Slots[slot];
+        if ((planned.Validate(note) ?? Receipts.Validate(note, Plan.Model)) is { } reason)
         {
-            Refuse(slot, input.Client, input.Note, reason);
+            Refuse(slot, note, reason);
             CloseIfSettled();
             return;
         }
 
-        _slots.SetFolding(slot, input.Note, input.Incarnation);
-        _folding++;
-        long weight = Plan.Slots[slot].Deferred?.Weight ?? input.Note.Region?.Weight ?? _setting.WeightOf(input.Note.Examples);
-        _effects.Add(new RoundEffect.Fold(OrderOf(input.Key, input.Client, input.Note, weight)));
+        Slots.SetFolding(slot, note, planned.Incarnation);
+        Fold(Plan.KeyOf(slot), planned.Client, note, planned.Deferred?.Weight ?? note.Region?.Weight ?? _setting.WeightOf(note.Examples));
     }
 
-    private static string? ValidateRegion(RegionSize? announced, RegionShare? brought) =>
-        announced is null != brought is null ? $"{(announced is null ? "a centre" : "a region")} was asked, and the update is that of {(brought is null ? "a centre" : "a region")}"
-        : brought?.Validate(announced!.WeightTotal);
-
-    /// <summary>Why an offer's receipt cannot be admitted, as a sentence; null where it can. The signature is checked by the fold.</summary>
-    private string? ValidateReceipt(UpdateNote note, Sha256Digest? model) => _setting.Options.Receipts == ReceiptDemand.Off ? null
-        : note.Seal is null && _setting.Options.Receipts == ReceiptDemand.Required
-            ? "the update came without a receipt, and run.receipts is required; the site must have a certificate and a version that signs"
-        : note.Seal is { } seal && model is { } asked && seal.Model != asked
-            ? $"the receipt names model {seal.Model.Short}; the task was to start from {asked.Short}"
-        : null;
-
-    private SignedReceipt? ReceiptOf(TaskKey key, ClientId client, UpdateNote note) =>
-        _setting.Options.Receipts == ReceiptDemand.Off || note.Seal is not { } seal ? null
-        : new SignedReceipt(seal.ReceiptOf(_setting.Options.RunId, key, client, note), seal);
-
-    private void OnCarried(RoundInput.CarriedUpdate input)
+    internal void Fold(TaskKey key, ClientId client, UpdateNote note, long weight)
     {
-        Invariant.Require(Phase == RoundPhase.Collecting);
-        if (ValidateReceipt(input.Note, model: null) is { } flaw)
+        Folding++;
+        Emit(new RoundEffect.Fold(new FoldOrder(Plan.Round, Plan.Attempt, key, client, note.Body, weight)
         {
-            _effects.Add(new RoundEffect.DropBody(input.Client, input.Note.Body));
-            EndCarried(input.Key, input.Client, input.Incarnation, UpdateAnswer.RefusedInvalid, flaw, isNews: true);
-            return;
-        }
-
-        if (_carried.Add(input) is { } weight)
-        {
-            _folding++;
-            _effects.Add(new RoundEffect.Fold(OrderOf(input.Key, input.Client, input.Note, weight)));
-            return;
-        }
-
-        _effects.Add(new RoundEffect.DropBody(input.Client, input.Note.Body));
-        EndCarried(input.Key, input.Client, input.Incarnation, UpdateAnswer.RefusedLate, "the round has no room for it beside its own cohort", isNews: true);
+            Receipt = Receipts.ReceiptOf(key, client, note),
+            IsRegion = note.Region is not null,
+        }));
     }
 
-    private FoldOrder OrderOf(TaskKey key, ClientId client, UpdateNote note, long weight) =>
-        new(Plan.Round, Plan.Attempt, key, client, note.Body, weight) { Receipt = ReceiptOf(key, client, note), IsRegion = note.Region is not null };
-
-    private void OnFolded(Instant now, RoundInput.Folded input)
+    private void OnFolded(FoldOrder order, AdmissionResult result)
     {
-        FoldOrder order = input.Order;
         if (order.Into != Plan.Round || order.Attempt != Plan.Attempt || Phase is not (RoundPhase.Collecting or RoundPhase.Draining))
         {
             return;
         }
 
-        if (input.Answer.Kind == AdmissionOutcome.SumLost)
+        if (result.Kind == AdmissionOutcome.SumLost)
         {
-            // Nothing that is folded from now on would count, and waiting for the deadline would not mend it. The next attempt begins with an
-            // empty sum, and what is trained answers it.
-            Fail($"the sum was lost while the update of {order.Client} was added: {input.Answer.Detail}");
+            // No later fold would count. The next attempt starts with an empty sum, and clients answer it without training again.
+            Fail($"the sum was lost while the update of {order.Client} was added: {result.Detail}");
             return;
         }
 
-        _folding--;
+        Folding--;
         if (Plan.Has(order.Key))
         {
-            OnOwnFolded(now, order, input.Answer);
+            OnSlotFolded(order.Key.Slot, order.Weight, result);
         }
         else
         {
-            OnCarriedFolded(order, input.Answer);
+            Carried.OnFolded(order, result, isVersion: _buffer is not null);
         }
 
         if (Phase == RoundPhase.Draining)
@@ -463,268 +316,169 @@ public sealed class RoundMachine
         }
     }
 
-    private void OnOwnFolded(Instant now, FoldOrder order, AdmissionResult answer)
+    private void OnSlotFolded(int slot, long weight, AdmissionResult result)
     {
-        int slot = order.Key.Slot;
-        Invariant.Require(_slots.OutcomeOf(slot) == SlotOutcome.Folding);
-        Incarnation incarnation = Plan.Slots[slot].Incarnation;
-        switch (answer.Kind)
+        Invariant.Require(Slots.OutcomeOf(slot) == SlotOutcome.Folding);
+        switch (result.Kind)
         {
             case AdmissionOutcome.Added:
-                _slots.SetWeight(slot, order.Weight);
+                Slots.SetWeight(slot, weight);
                 End(slot, SlotOutcome.Counted, null);
-                Answer(order.Key, order.Client, incarnation, UpdateAnswer.Counted, null);
+                Answer(slot, UpdateAnswer.Counted);
                 break;
-            case AdmissionOutcome.Refused:
-                Refuse(slot, order.Client, _slots.NoteOf(slot)!, answer.Detail!);
-                break;
-            case AdmissionOutcome.BodyMissing:
-                OnBodyMissing(now, slot, order.Client);
-                break;
+            case AdmissionOutcome.Refused: Refuse(slot, Slots.NoteOf(slot)!, result.Detail!); break;
+            case AdmissionOutcome.BodyMissing: OnBodyMissing(slot); break;
         }
     }
 
-    /// <summary>The slot is open again: its client is asked for the body, if it is still there and the round still takes updates.</summary>
-    private void OnBodyMissing(Instant now, int slot, ClientId client)
+    /// <summary>The slot is open again. Its client is asked for the body, if it is still there and the round still takes updates.</summary>
+    private void OnBodyMissing(int slot)
     {
-        _slots.SetTraining(slot);
-        if (_slots.IsLost(slot))
+        Slots.SetTraining(slot);
+        if (Slots.IsLost(slot))
         {
             DropOut(slot);
-            return;
         }
-
-        if (Phase == RoundPhase.Draining)
+        else if (Phase == RoundPhase.Draining)
         {
-            Answer(Plan.KeyOf(slot), client, Plan.Slots[slot].Incarnation, UpdateAnswer.BodyMissing, null);
+            Answer(slot, UpdateAnswer.BodyMissing);
             Straggle(slot);
         }
-        else if (_slots.DeliveredBy(slot) != Plan.Slots[slot].Incarnation)
+        else if (Slots.DeliveredBy(slot) != Plan.Slots[slot].Incarnation)
         {
-            // The client has restarted since and knows nothing of the task.
-            Ask(slot, now);
+            // The client has restarted since and does not know the task.
+            Ask(slot);
         }
         else
         {
-            Answer(Plan.KeyOf(slot), client, Plan.Slots[slot].Incarnation, UpdateAnswer.BodyMissing, null);
+            Answer(slot, UpdateAnswer.BodyMissing);
         }
     }
 
-    private void OnCarriedFolded(FoldOrder order, AdmissionResult answer)
+    private void Refuse(int slot, UpdateNote note, string reason)
     {
-        Incarnation incarnation = _carried.Settle(order, answer.Kind == AdmissionOutcome.Added);
-        if (answer.Kind == AdmissionOutcome.BodyMissing)
-        {
-            // Nothing has been decided: offered again with its body, it is as late as it was.
-            Answer(order.Key, order.Client, incarnation, UpdateAnswer.BodyMissing, null);
-            return;
-        }
-
-        UpdateAnswer outcome = answer.Kind == AdmissionOutcome.Added ? UpdateAnswer.CountedLate : UpdateAnswer.RefusedLate;
-        EndCarried(order.Key, order.Client, incarnation, outcome, answer.Detail, outcome != UpdateAnswer.CountedLate || !_carried.WasCounted(order.Key));
-    }
-
-    private void EndCarried(TaskKey key, ClientId client, Incarnation incarnation, UpdateAnswer outcome, string? detail, bool isNews)
-    {
-        Answer(key, client, incarnation, outcome, detail);
-        if (isNews)
-        {
-            bool isCounted = outcome == UpdateAnswer.CountedLate;
-            _effects.Add(new RoundEffect.Report(IsVersion
-                ? new RunEvent.SlotEnded(key, client, isCounted ? SlotOutcome.Counted : SlotOutcome.Refused, detail)
-                : new RunEvent.UpdateLate(key, client, isCounted)));
-        }
-    }
-
-    private void Refuse(int slot, ClientId client, UpdateNote note, string reason)
-    {
-        _slots.SetNote(slot, note);
+        Slots.SetNote(slot, note);
         End(slot, SlotOutcome.Refused, reason);
-        _effects.Add(new RoundEffect.DropBody(client, note.Body));
-        Answer(Plan.KeyOf(slot), client, Plan.Slots[slot].Incarnation, UpdateAnswer.RefusedInvalid, reason);
+        Emit(new RoundEffect.DropBody(Plan.Slots[slot].Client, note.Body));
+        Answer(slot, UpdateAnswer.RefusedInvalid, reason);
     }
 
-    // Enough updates are in, or none can come any more.
+    // 3. Enough updates are in, or no more can come.
 
-    private void OnDeadline(Instant now)
+    private void OnDeadline()
     {
-        if (Phase == RoundPhase.Collecting && !WaitsLonger(now))
+        if (Phase == RoundPhase.Collecting && _buffer?.ExtendDeadline() != true)
         {
             _deadlineCame = true;
             StopTaking();
         }
     }
 
-    /// <summary>Close: enough updates are in, or none can come any more.</summary>
-    private void CloseIfSettled()
+    internal void CloseIfSettled()
     {
-        if (_masked is { Stage: not SecAggStage.Masking } && _slots.OpenSlots > 0)
-        {
-            return;
-        }
-
-        if (Phase == RoundPhase.Collecting && (Counted >= Plan.UploadsWanted || (!IsVersion && _slots.OpenSlots == 0 && _folding == 0)))
+        bool isSettled = _buffer?.IsFull ?? (Slots.CountedSlots >= Plan.UploadsWanted || (Slots.OpenSlots == 0 && Folding == 0));
+        if (Phase == RoundPhase.Collecting && isSettled && (Slots.OpenSlots == 0 || _sum.Pending is null))
         {
             StopTaking();
         }
     }
 
-    private void StopTaking()
+    internal void StopTaking()
     {
         Phase = RoundPhase.Draining;
-        _effects.Add(new RoundEffect.CancelTimer(RunTimer.Deadline));
-        _effects.Add(new RoundEffect.CancelTimer(RunTimer.Resend));
-        if (_masked is { Stage: not SecAggStage.Masking })
+        CancelTimers();
+        if (_sum.Pending is { } pending)
         {
-            Fail($"secure aggregation was at stage {_masked.Stage} when nobody could be waited for any more; no masked body had been sent. {_slots.Describe(Plan)}");
+            Fail($"{pending} {Slots.Describe(Plan)}");
             return;
         }
 
-        foreach (int slot in _slots.Open())
+        StraggleAll();
+        CloseIfDrained();
+    }
+
+    private void StraggleAll()
+    {
+        foreach (int slot in Slots.Open())
         {
             Straggle(slot);
         }
-
-        CloseIfDrained();
     }
 
     private void Straggle(int slot)
     {
-        if (IsVersion)
+        if (_buffer is not null)
         {
-            _slots.End(slot, SlotOutcome.GoesOn, null);
+            Slots.End(slot, SlotOutcome.GoesOn, null);
             return;
         }
 
         End(slot, SlotOutcome.Straggler, null);
         if (_setting.Options.Late == LateUpdatePolicy.Refuse)
         {
-            PlannedSlot planned = Plan.Slots[slot];
-            _effects.Add(new RoundEffect.Send(planned.Client, planned.Incarnation, new ClientMessage.Cancel(Plan.KeyOf(slot))));
+            Send(slot, new ClientMessage.Cancel(Plan.KeyOf(slot)));
         }
     }
 
     private void CloseIfDrained()
     {
-        if (_folding > 0)
+        if (Folding > 0)
         {
             return;
         }
 
-        if (IsVersion ? Counted < Plan.UploadsMin : !_slots.Reach(Plan.UploadsMin))
+        if (_buffer?.HasQuorum ?? Slots.Reach(Plan.UploadsMin))
         {
-            Fail($"{Counted} of {Plan.Slots.Count} asked centres delivered; the quorum is {Plan.UploadsMin}. {_slots.Describe(Plan)}");
+            _sum.Close();
             return;
         }
 
-        StartClosing();
+        int counted = _buffer?.Counted ?? Slots.CountedSlots;
+        Fail($"{counted} of {Plan.Slots.Count} asked centres delivered; the quorum is {Plan.UploadsMin}. {Slots.Describe(Plan)}");
     }
 
-    // The sum is charged to the privacy budget, made into the next model, and committed.
+    // 4. The sum becomes the next model, and the round is committed.
 
-    /// <summary>Noise is drawn anew for every try at closing, so that every try is charged, before it is drawn.</summary>
-    private void StartClosing()
+    /// <summary>Called by the sum protocol when the sum may be used; for a plain sum, at once.</summary>
+    internal void MakeModel()
     {
-        if (IsMasked)
-        {
-            GoOnUnmasking();
-            return;
-        }
-
-        Phase = Plan.Privacy is null ? RoundPhase.Closing : RoundPhase.Charging;
-        _effects.Add(Plan.Privacy is null ? Closing() : new RoundEffect.Charge(Plan, _setting.Epoch));
+        Phase = RoundPhase.Closing;
+        Emit(HandUpSteps.IsDue(Plan) ? HandUpSteps.EffectOf(this) : new RoundEffect.Close(Plan));
     }
 
-    /// <summary>The sum becomes the next model; that of a region goes up, and what the run above asks next says what became of it.</summary>
-    private RoundEffect Closing()
+    private void OnCloseFailed(RoundInput.CloseFailed failed)
     {
-        if (Plan is not { TaskAbove: not null, ModelAbove: null })
+        if (Phase == RoundPhase.Closing && failed.MayPass)
         {
-            return new RoundEffect.Close(Plan);
+            // A store that takes no model now only costs time: the sum waits.
+            Report(new RunEvent.JournalTrouble(Plan.Round, failed.Reason));
+            Emit(new RoundEffect.SetTimer(RunTimer.Retry, _setting.Options.RetryDelay));
         }
-
-        RoundRecord closed = RecordOf(new CloseResult(default, default, 0, Evaluation: null), _slots.Now);
-        return new RoundEffect.HandUp(Plan, RoundRecordFactory.NoteOf(Plan, _slots), new ClosedRound(closed, _receipts));
-    }
-
-    private void OnCharged(RoundInput.Charged charged)
-    {
-        if (Phase != RoundPhase.Charging)
+        else if (Phase == RoundPhase.Closing)
         {
-            return;
-        }
-
-        switch (charged.Outcome)
-        {
-            case CommitOutcome.Committed when charged.Standing.Epsilon > _setting.Options.Privacy!.EpsilonMax:
-                Fail(BudgetWords(charged.Standing.Epsilon));
-                break;
-            case CommitOutcome.Committed:
-                _charged = charged;
-                if (IsMasked)
-                {
-                    BeginOpening();
-                    break;
-                }
-
-                Phase = RoundPhase.Closing;
-                _effects.Add(new RoundEffect.Close(Plan with { UnclippedCount = Plan.Privacy!.CountNoise is null ? null : _slots.WithinClip }));
-                break;
-            default:
-                OnNotTaken(charged.Outcome);
-                break;
+            Fail(failed.Reason);
         }
     }
 
-    private string BudgetWords(double epsilon) =>
-        $"the tries at this round have spent the privacy budget: epsilon {epsilon:0.####} of {_setting.Options.Privacy!.EpsilonMax:0.####}";
-
-    private PrivacyCharge? ChargeOf(CloseResult result) => _charged is not { } charged ? null : new PrivacyCharge(
-        Plan.Privacy!.Mechanism,
-        charged.Draw.Population,
-        charged.Draw.Version,
-        charged.Standing.Epsilon,
-        _setting.Options.Privacy!.Delta,
-        _setting.Options.Privacy.Accountant,
-        charged.Draw.NoiseMultiplier,
-        charged.Draw.SamplingRate,
-        Plan.Privacy.ClipNorm,
-        result.NextClipNorm ?? Plan.Privacy.ClipNorm);
-
-    /// <summary>A store that takes no model now costs the round time and nothing else: its sum is there, and waits.</summary>
-    private void CloseLater(string reason)
+    private void OnClosed(CloseResult result)
     {
-        _effects.Add(new RoundEffect.Report(new RunEvent.JournalTrouble(Plan.Round, reason)));
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Retry, _setting.Options.RetryDelay));
+        if (Phase == RoundPhase.Closing)
+        {
+            (Record, Phase) = (RecordOf(result), RoundPhase.Committing);
+            Emit(new RoundEffect.Commit(Record, Receipts.Collected));
+        }
     }
 
-    /// <summary>Commit: the next model exists; now the round becomes a fact or does not.</summary>
-    private void OnClosed(Instant now, CloseResult result)
+    internal RoundRecord RecordOf(CloseResult result)
     {
-        if (Phase != RoundPhase.Closing)
+        if (Plan.Closed is { } byEarlierLeader)
         {
-            return;
+            Receipts.Collected = byEarlierLeader.Receipts;
+            return byEarlierLeader.Finish(_setting, result, Now);
         }
 
-        Record = RecordOf(result, now);
-        Phase = RoundPhase.Committing;
-        _effects.Add(new RoundEffect.Commit(Record, _receipts));
-    }
-
-    private RoundRecord RecordOf(CloseResult result, Instant now)
-    {
-        if (Plan.Closed is { } closed)
-        {
-            _receipts = closed.Receipts;
-            return closed.Finish(_setting, result, now);
-        }
-
-        RoundRecord record = RoundRecordFactory.Make(Plan, _setting, _slots, _carried, result, ChargeOf(result), now);
-        SignedReceipt[] receipts = [.. record.Accepted
-            .Select(update => ReceiptOf(update.Key, update.Client, Plan.Has(update.Key) ? _slots.NoteOf(update.Key.Slot)! : _carried.NoteOf(update.Key)))
-            .OfType<SignedReceipt>()];
-        _receipts = receipts.Length == 0 ? null : new RoundReceipts(receipts);
-        return record with { ReceiptsRoot = _receipts?.Root };
+        RoundRecord record = RoundRecordFactory.Make(Plan, _setting, Slots, Carried, result, _sum.ChargeOf(result), Now);
+        return Receipts.AddTo(record, key => Plan.Has(key) ? Slots.NoteOf(key.Slot)! : Carried.NoteOf(key));
     }
 
     private void OnCommitted(RoundInput.Committed committed)
@@ -736,26 +490,22 @@ public sealed class RoundMachine
 
         if (committed.Outcome != CommitOutcome.Committed)
         {
-            OnNotTaken(committed.Outcome);
+            OnNotStored(committed.Outcome);
             return;
         }
 
         Phase = RoundPhase.Committed;
-        foreach (AcceptedUpdate carried in _carried.Counted)
-        {
-            _effects.Add(new RoundEffect.DropBody(carried.Client, carried.Body));
-        }
-
-        _effects.Add(new RoundEffect.Report(new RunEvent.RoundCommitted(Record!)));
-        _effects.Add(new RoundEffect.SendToAll(new ClientMessage.RoundCommitted(Plan.Round, Record!.NextModel, Record.Hash, Record.Previous)));
-        SendReceipts(committed.Receipts);
+        Carried.DropBodies();
+        Report(new RunEvent.RoundCommitted(Record!));
+        Emit(new RoundEffect.SendToAll(new ClientMessage.RoundCommitted(Plan.Round, Record!.NextModel, Record.Hash, Record.Previous)));
+        ReceiptCollector.Send(Record, committed.Receipts, _effects);
     }
 
     /// <summary>
-    /// The store has not said yes: another aggregator leads, or nobody knows, and it is asked again for as long as this one leads. Another attempt would
-    /// have to be written by the same store, and would throw the updates away.
+    /// The store did not confirm a write. Either another aggregator leads, or the outcome is unknown and the write is repeated without
+    /// limit: a new attempt would need the same store, and would throw the updates away.
     /// </summary>
-    private void OnNotTaken(CommitOutcome outcome)
+    internal void OnNotStored(CommitOutcome outcome)
     {
         if (outcome == CommitOutcome.Fenced)
         {
@@ -763,368 +513,102 @@ public sealed class RoundMachine
         }
         else
         {
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Retry, _setting.Options.RetryDelay));
+            Emit(new RoundEffect.SetTimer(RunTimer.Retry, _setting.Options.RetryDelay));
         }
     }
 
-    private void SendReceipts(IReadOnlyList<CountersignedReceipt>? receipts)
+    private void OnAskAgain()
     {
-        if (receipts is null)
+        switch (Phase)
         {
-            return;
-        }
-
-        var lives = Record!.Accepted.ToDictionary(update => (update.Key, update.Client), update => update.Incarnation);
-        foreach (CountersignedReceipt receipt in receipts)
-        {
-            UpdateReceipt words = receipt.Signed.Receipt;
-            _effects.Add(new RoundEffect.Send(words.Client, lives[(words.Key, words.Client)], new ClientMessage.Receipted(receipt)));
+            // Appending twice is safe: the journal recognises the record.
+            case RoundPhase.Committing: Emit(new RoundEffect.Commit(Record!, Receipts.Collected)); break;
+            case RoundPhase.Closing or RoundPhase.Charging: _sum.Close(); break;
         }
     }
 
     // The attempt ends without a result.
 
-    private void Fail(string reason)
+    internal void Fail(string reason)
     {
-        if (Phase is not (RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced))
+        if (Abandon(reason))
         {
-            Abandon(reason);
-            _effects.Add(new RoundEffect.Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason)));
+            Report(new RunEvent.RoundFailed(Plan.Round, Plan.Attempt, reason));
         }
     }
 
-    /// <summary>Ends the attempt without a result; given up on request, it has not failed.</summary>
-    private void Abandon(string reason)
+    /// <summary>Ends the attempt; false if it had ended before. An attempt that is given up on request is not reported as failed.</summary>
+    private bool Abandon(string reason)
     {
         if (Phase is RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced)
-        {
-            return;
-        }
-
-        foreach (int slot in _slots.Open())
-        {
-            Straggle(slot);
-        }
-
-        Phase = RoundPhase.Failed;
-        FailureReason = reason;
-        if (IsMasked)
-        {
-            _effects.Add(new RoundEffect.CancelTimer(RunTimer.Masking));
-        }
-
-        _effects.Add(new RoundEffect.CancelTimer(RunTimer.Deadline));
-        _effects.Add(new RoundEffect.CancelTimer(RunTimer.Resend));
-    }
-
-    private void End(int slot, SlotOutcome outcome, string? detail)
-    {
-        _slots.End(slot, outcome, detail);
-        _effects.Add(new RoundEffect.Report(new RunEvent.SlotEnded(Plan.KeyOf(slot), Plan.Slots[slot].Client, outcome, detail)
-        {
-            Score = outcome == SlotOutcome.Counted && !IsMasked ? _slots.NoteOf(slot)?.Score : null,
-        }));
-    }
-
-    private void Answer(TaskKey key, ClientId client, Incarnation incarnation, UpdateAnswer outcome, string? detail) =>
-        _effects.Add(new RoundEffect.Send(client, incarnation, new ClientMessage.Answer(key, outcome, detail)));
-
-    // Versions in the place of rounds: clients are invited as they become free, every update fills the buffer whichever version it
-    // started from, and who is still at work when it is full goes on undisturbed.
-
-    private void OnInvited(Instant now, RoundInput.Invited invited)
-    {
-        Invariant.Require(IsVersion && Phase == RoundPhase.Collecting);
-        int first = Plan.Slots.Count;
-        Plan = Plan with { Slots = [.. Plan.Slots, .. invited.Slots] };
-        _slots.Extend(Plan);
-        _effects.Add(new RoundEffect.Report(new RunEvent.ClientsInvited(Plan, first)));
-        for (int slot = first; slot < Plan.Slots.Count; slot++)
-        {
-            Ask(slot, now);
-        }
-    }
-
-    /// <summary>A buffer that nobody can fill makes a version as it is; one below the quorum fails, unless nobody was asked yet.</summary>
-    private void OnNobodyLeft()
-    {
-        if (Phase == RoundPhase.Collecting && _folding == 0 && (Counted > 0 || Plan.Slots.Count > 0))
-        {
-            StopTaking();
-        }
-    }
-
-    /// <summary>The deadline is that of the buffer and nobody's own: below the quorum it is waited once more.</summary>
-    private bool WaitsLonger(Instant now)
-    {
-        if (!IsVersion || Counted >= Plan.UploadsMin)
         {
             return false;
         }
 
-        Plan = Plan with { Deadline = now + _setting.Options.Deadline };
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Deadline, _setting.Options.Deadline));
+        StraggleAll();
+        (Phase, FailureReason) = (RoundPhase.Failed, reason);
+        _sum.Abandon();
+        CancelTimers();
         return true;
     }
 
-    // Secure aggregation has stages around training: keys and shares before the bodies, signatures and revealed shares after them. Whoever
-    // misses a stage has dropped out of the attempt; with too few left the attempt fails, and nothing was revealed.
+    // Effects.
 
-    private void BeginMasking()
+    internal void Emit(RoundEffect effect) => _effects.Add(effect);
+
+    internal void Report(RunEvent happened) => Emit(new RoundEffect.Report(happened));
+
+    internal void Send(int slot, ClientMessage message) =>
+        Emit(new RoundEffect.Send(Plan.Slots[slot].Client, Plan.Slots[slot].Incarnation, message));
+
+    private void Answer(int slot, UpdateAnswer outcome, string? detail = null) =>
+        Send(slot, new ClientMessage.Answer(Plan.KeyOf(slot), outcome, detail));
+
+    internal void End(int slot, SlotOutcome outcome, string? detail)
     {
-        _masked!.Begin(SecAggStage.Advertising, Enumerable.Range(0, Plan.Slots.Count), _slots.Now);
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Masking, _setting.Options.Encryption!.StageTimeout));
+        Slots.End(slot, outcome, detail);
+        SiteScore? score = outcome == SlotOutcome.Counted && !_sum.HidesUpdates ? Slots.NoteOf(slot)?.Score : null;
+        Report(new RunEvent.SlotEnded(Plan.KeyOf(slot), Plan.Slots[slot].Client, outcome, detail) { Score = score });
     }
 
-    private void OnReply(RoundInput.Replied input)
+    private void CancelTimers()
     {
-        int slot = input.Key.Slot;
-        if (!IsMasked || !Plan.Has(input.Key, input.Client, input.Incarnation) || !_masked!.StartTaking(slot, input.Reply.Stage))
-        {
-            return;
-        }
-
-        if (_slots.OutcomeOf(slot) == SlotOutcome.Asked)
-        {
-            // Whoever sends keys has its task.
-            _slots.SetTraining(slot);
-        }
-
-        _effects.Add(new RoundEffect.TakeReply(Plan, slot, input.Reply));
+        Emit(new RoundEffect.CancelTimer(RunTimer.Deadline));
+        Emit(new RoundEffect.CancelTimer(RunTimer.Resend));
     }
 
-    private void OnReplyTaken(RoundInput.ReplyTaken input)
-    {
-        if (!IsOfThisAttempt(input.Round, input.Attempt) || input.Stage != _masked!.Stage)
-        {
-            return;
-        }
+    // What the run asks about its open round.
 
-        _masked.EndTaking(input.Slot);
-        if (input.Refusal is { } refusal)
-        {
-            MissStage(input.Slot, SlotOutcome.Refused, refusal);
-        }
+    public SlotOutcome OutcomeOf(int slot) => Slots.OutcomeOf(slot);
 
-        _masked.HasEnough |= input.IsEnough;
-        if (_masked is { HasEnough: true, IsBusy: false } && (_masked.IsOverdue || _masked.Stage == SecAggStage.Revealing))
-        {
-            // As many shares as are needed: the rest is not waited for.
-            EndStage();
-            return;
-        }
+    /// <summary>The update taken from that slot, or null.</summary>
+    public UpdateNote? NoteOf(int slot) => Slots.NoteOf(slot);
 
-        EndStageIfSettled();
-    }
+    /// <summary>Whether an update for this slot would still be taken, or was taken already.</summary>
+    public bool Takes(TaskKey key) => Plan.Has(key)
+        && (Slots.OutcomeOf(key.Slot) is SlotOutcome.Folding or SlotOutcome.Counted or SlotOutcome.Refused
+            || (Phase == RoundPhase.Collecting && Slots.IsOpen(key.Slot) && HasRoom));
 
-    private void OnStageDue()
-    {
-        if (WaitsForMore())
-        {
-            _masked!.IsOverdue = true;
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Masking, _setting.Options.Encryption!.StageTimeout));
-        }
-        else if (_masked is { IsBusy: false, Taking: 0, Stage: not (SecAggStage.Masking or SecAggStage.Done) })
-        {
-            EndStage();
-        }
-        else if (_masked is { IsBusy: false, Taking: > 0 })
-        {
-            // What has come in time counts; the stage ends when it has been looked at.
-            _masked.ForgetAll();
-        }
-    }
+    /// <summary>Whether that client is in the cohort.</summary>
+    public bool Asks(ClientId client) => Slots.Find(client) is not null;
 
-    /// <summary>
-    /// Whether the stage goes on beyond its time. Once shares are asked for, an attempt that fails has used up one of the two times that centres open a sum of the
-    /// round, so that those that are still there are waited for, at most as long as a round may take.
-    /// </summary>
-    private bool WaitsForMore() => _masked is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }
-        && _slots.Now - _masked.BeganAt < _setting.Options.Deadline;
+    /// <summary>Whether that client was asked and may still deliver.</summary>
+    public bool Awaits(ClientId client) =>
+        Slots.Find(client) is { } slot && (Slots.IsOpen(slot) || Slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
 
-    private void EndStageIfSettled()
-    {
-        if (_masked is { IsSettled: true, Stage: not (SecAggStage.Masking or SecAggStage.Done) })
-        {
-            EndStage();
-        }
-    }
+    internal bool HasRoom => _buffer?.HasRoom ?? true;
 
-    private void EndStage()
-    {
-        _masked!.IsBusy = true;
-        _effects.Add(new RoundEffect.CancelTimer(RunTimer.Masking));
-        if (_masked.Stage == SecAggStage.Revealing)
-        {
-            Phase = RoundPhase.Closing;
-            _effects.Add(Closing());
-        }
-        else
-        {
-            _effects.Add(new RoundEffect.EndStage(Plan, _masked.Stage));
-        }
-    }
+    /// <summary>Whether that client has neither been asked for this round nor delivered for it in an earlier attempt.</summary>
+    internal bool MayInvite(ClientId client) => !Asks(client) && Carried.Find(Plan.Round, client) is null;
 
-    private void OnStageEnded(RoundInput.StageEnded input)
-    {
-        if (!IsOfThisAttempt(input.Round, input.Attempt) || input.Stage != _masked!.Stage || Phase is RoundPhase.Failed or RoundPhase.Fenced)
-        {
-            return;
-        }
+    /// <summary>How long the slots of an ended attempt took.</summary>
+    internal IEnumerable<SlotTime> Times => Slots.Times(_deadlineCame);
 
-        if (input.Refusal is { } refusal)
-        {
-            Fail(refusal);
-            return;
-        }
+    /// <summary>Whether that body, or with null any body of the client, still has to be folded.</summary>
+    internal bool IsFolding(ClientId client, Sha256Digest? body = null) => Carried.IsFolding(client, body)
+        || (Slots.Find(client) is { } slot && Slots.OutcomeOf(slot) == SlotOutcome.Folding
+            && (body is null || Slots.NoteOf(slot)!.Body == body));
 
-        switch (input.Stage)
-        {
-            case SecAggStage.Advertising: BeginStage(SecAggStage.Sharing, input.Asks); break;
-            case SecAggStage.Sharing: BeginStage(SecAggStage.Masking, input.Asks); break;
-            case SecAggStage.Masking or SecAggStage.Signing:
-                _opening = (input.Stage + 1, input.Asks);
-                BeginOpening();
-                break;
-        }
-    }
-
-    /// <summary>All bodies are in, or the store had trouble on the way to the next model and is asked again.</summary>
-    private void GoOnUnmasking()
-    {
-        switch (Phase)
-        {
-            case RoundPhase.Charging: BeginOpening(); break;
-            // The sum is unmasked once; a model of it that could not be stored is made again from the same sum.
-            case RoundPhase.Closing: _effects.Add(Closing()); break;
-            default:
-                Phase = RoundPhase.Unmasking;
-                _masked!.IsBusy = true;
-                _effects.Add(new RoundEffect.EndStage(Plan, SecAggStage.Masking));
-                break;
-        }
-    }
-
-    /// <summary>
-    /// Begins one of the last two stages. Distributed noise is charged when the sum is about to be seen, which is when shares are asked for. Because centres open
-    /// a sum of one round only twice, the store must have answered before that this aggregator leads, and can commit what they open.
-    /// </summary>
-    private void BeginOpening()
-    {
-        bool isReleasing = _opening.Stage == Plan.Masked!.Setting.ReleasingStage;
-        if (_opening.Stage == SecAggStage.Revealing && Plan.Privacy is not null && _charged is null)
-        {
-            Phase = RoundPhase.Charging;
-            _effects.Add(new RoundEffect.Charge(Plan, _setting.Epoch));
-        }
-        else if (isReleasing && _charged is null && !_isLeadConfirmed)
-        {
-            Phase = RoundPhase.Charging;
-            _effects.Add(new RoundEffect.ConfirmLead(Plan.Round, _setting.Epoch));
-        }
-        else
-        {
-            Phase = RoundPhase.Unmasking;
-            BeginStage(_opening.Stage, _opening.Asks);
-        }
-    }
-
-    private void OnLeadConfirmed(RoundInput.LeadConfirmed confirmed)
-    {
-        if (Phase != RoundPhase.Charging)
-        {
-            return;
-        }
-
-        if (confirmed.Outcome == CommitOutcome.Committed)
-        {
-            _isLeadConfirmed = true;
-            BeginOpening();
-        }
-        else
-        {
-            OnNotTaken(confirmed.Outcome);
-        }
-    }
-
-    private void BeginStage(SecAggStage stage, IReadOnlyList<(int Slot, SecAggAsk Ask)> asks)
-    {
-        HashSet<int> asked = [.. asks.Select(ask => ask.Slot)];
-        foreach (int slot in _slots.Open().Where(slot => !asked.Contains(slot)).ToArray())
-        {
-            MissStage(slot, SlotOutcome.DroppedOut, "it missed a stage of secure aggregation");
-        }
-
-        _masked!.Begin(stage, stage == SecAggStage.Masking ? [] : asked, _slots.Now);
-        foreach ((int slot, SecAggAsk ask) in asks)
-        {
-            _masked.Ask(slot, ask);
-            if (_slots.IsLost(slot))
-            {
-                _masked.Forget(slot);
-                continue;
-            }
-
-            SendAsk(slot, ask);
-        }
-
-        if (stage != SecAggStage.Masking)
-        {
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Masking, _setting.Options.Encryption!.StageTimeout));
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Resend, _setting.Options.ResendInterval));
-            return;
-        }
-
-        CloseIfSettled();
-    }
-
-    /// <summary>Whoever has not answered is asked again; a body is asked for as long as its slot is open.</summary>
-    private void AskStageAgain()
-    {
-        IEnumerable<int> slots = _masked!.Stage == SecAggStage.Masking ? _slots.Open() : _masked.Expected;
-        foreach (int slot in slots.ToArray())
-        {
-            if (_masked.AskOf(slot) is { } ask)
-            {
-                SendAsk(slot, ask);
-            }
-        }
-    }
-
-    private void SendAsk(int slot, SecAggAsk ask) => _effects.Add(new RoundEffect.Send(
-        Plan.Slots[slot].Client, Plan.Slots[slot].Incarnation, new ClientMessage.Secure(Plan.KeyOf(slot), ask)));
-
-    /// <summary>A client that cannot go on with its part of the attempt: without its secrets its update cannot be in the sum.</summary>
-    private void MissStage(int slot, SlotOutcome outcome, string reason)
-    {
-        _masked!.Forget(slot);
-        if (_slots.IsOpen(slot))
-        {
-            End(slot, outcome, reason);
-            PlannedSlot planned = Plan.Slots[slot];
-            _effects.Add(new RoundEffect.Send(planned.Client, planned.Incarnation, new ClientMessage.Cancel(Plan.KeyOf(slot))));
-        }
-    }
-
-    /// <summary>A client is gone, or is back in a new life that knows none of its secrets.</summary>
-    private void LeaveStages(int slot)
-    {
-        if (IsMasked)
-        {
-            _masked!.Forget(slot);
-            EndStageIfSettled();
-        }
-    }
-
-    /// <summary>A survivor is there again in the same life: what its absence has cut off is asked again.</summary>
-    private void ReturnToStage(int slot)
-    {
-        _slots.SetLost(slot, false);
-        if (_masked!.ComeBack(slot) && _masked.AskOf(slot) is { } ask)
-        {
-            SendAsk(slot, ask);
-        }
-    }
-
-    private bool IsOfThisAttempt(RoundNumber round, int attempt) => IsMasked && round == Plan.Round && attempt == Plan.Attempt;
+    /// <summary>Whether that body, or with null any body of the client, may be needed again before the attempt ends.</summary>
+    internal bool Holds(ClientId client, Sha256Digest? body = null) => IsFolding(client, body) || Carried.Holds(client, body);
 }

@@ -331,9 +331,9 @@ public sealed class RunMachine
     /// <summary>Whether so many are enough to hide each other's updates, where they are to be hidden.</summary>
     private bool CanHide(int cohort)
     {
-        if (_options.Encryption is { } encryption && cohort != _hiding.Cohort)
+        if (_options.Encryption is not null && cohort != _hiding.Cohort)
         {
-            string? flaw = encryption.ValidateFor(cohort, Math.Min(_options.UploadsMin, cohort), _options.ClipNorm, RoundPlanner.PrivacyOf(_options, _setting.ClipNorm));
+            string? flaw = _options.Sum.ValidateCohort(cohort, _setting.ClipNorm);
             _hiding = (cohort, flaw is null);
         }
 

@@ -166,7 +166,13 @@ public sealed record RunOptions
     internal double ClipNorm => Privacy?.ClipNorm ?? Local.ClipNorm ?? 0;
 
     /// <summary>What the first round asks of each centre of a full cohort where updates are hidden and private, noise included; null where they are not both.</summary>
-    public MaskedTask? NoisyTask => RoundPlanner.NoisyTaskOf(this);
+    public MaskedTask? NoisyTask =>
+        Privacy is null ? null : SecureSum.NoisyTask(SlotsMax, FixedPointScale.For(UpdateValueMax, 1, Math.Max(1, SlotsMax)));
+
+    /// <summary>How the updates of a round are summed.</summary>
+    internal ISumProtocol Sum => Privacy is null && Encryption is null ? PlainSum.Instance : SecureSum;
+
+    private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, ClipNorm, Privacy, Encryption);
 
     /// <summary>How many clients a full round asks.</summary>
     public int SlotsMax => (int)Math.Ceiling(CohortSize * OverSelection);
@@ -194,10 +200,10 @@ public sealed record RunOptions
             return this;
         }
 
-        SecAggOptions encryption = any with { Dimension = dimension };
-        return encryption.ValidateFor(MaskedMax, Math.Min(UploadsMin, MaskedMax), ClipNorm, RoundPlanner.PrivacyOf(this, ClipNorm)) is { } flaw
-            ? throw new MalformedInputException("aggregation.encryption", flaw)
-            : this with { Encryption = encryption };
+        RunOptions sized = this with { Encryption = any with { Dimension = dimension } };
+        return sized.Sum.ValidateCohort(MaskedMax, ClipNorm) is { } error
+            ? throw new MalformedInputException("aggregation.encryption", error)
+            : sized;
     }
 
     /// <summary>Checks every bound.</summary>
@@ -242,7 +248,7 @@ public sealed record RunOptions
         Require(Encryption is null || Late == LateUpdatePolicy.Refuse, "late", Late, "refuse where updates are masked: their masks are those of one round");
         Require(Encryption is null || Privacy?.Mechanism != PrivacyMechanism.Central, "privacy.mechanism", "central", "distributed where updates are masked");
         Require(Encryption is not null || Privacy?.Mechanism != PrivacyMechanism.Distributed, "privacy.mechanism", "distributed", "central where updates are not masked: a share of the noise hides no single update");
-        string? hiding = Encryption?.ValidateFor(MaskedMax, Math.Min(UploadsMin, MaskedMax), ClipNorm, RoundPlanner.PrivacyOf(this, ClipNorm));
+        string? hiding = Sum.ValidateCohort(MaskedMax, ClipNorm);
         Require(hiding is null, "aggregation.encryption", hiding ?? "", "a cohort that can hide its members");
         if (Selection.ValidateFor(this) is { } refused)
         {

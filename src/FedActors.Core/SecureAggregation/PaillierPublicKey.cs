@@ -19,18 +19,10 @@ public sealed class PaillierPublicKey
     /// <summary>Lengths are multiples of this, so that halves and exponents are whole bytes.</summary>
     public const int BitsStep = 16;
 
-    private readonly BigInteger _residue;
-    private readonly Lazy<(OddModulus Square, FixedPower Blinding)> _powers;
-
     internal PaillierPublicKey(BigInteger modulus, BigInteger residue)
     {
-        (Modulus, Square, _residue) = (modulus, modulus * modulus, residue);
+        (Modulus, Square, Residue) = (modulus, modulus * modulus, residue);
         Bits = (int)modulus.GetBitLength();
-        _powers = new Lazy<(OddModulus, FixedPower)>(() =>
-        {
-            var square = new OddModulus(Square);
-            return (square, new FixedPower(square, _residue, Bits / 2));
-        });
     }
 
     public BigInteger Modulus { get; }
@@ -40,6 +32,8 @@ public sealed class PaillierPublicKey
     public int CipherLength => CipherLengthOf(Bits);
 
     internal BigInteger Square { get; }
+
+    internal BigInteger Residue { get; }
 
     public static int CipherLengthOf(int bits) => bits / 4;
 
@@ -67,21 +61,8 @@ public sealed class PaillierPublicKey
     {
         var bytes = new byte[LengthOf(Bits)];
         Write(Modulus, bytes.AsSpan(0, Bits / 8));
-        Write(_residue, bytes.AsSpan(Bits / 8));
+        Write(Residue, bytes.AsSpan(Bits / 8));
         return bytes;
-    }
-
-    /// <summary>Encrypts a number afresh: the same number never looks the same twice.</summary>
-    public BigInteger Encrypt(BigInteger plain, ISecretRandomness randomness)
-    {
-        if (plain.Sign < 0 || plain >= Modulus)
-        {
-            throw new ArgumentOutOfRangeException(nameof(plain), "A number to encrypt is from 0 to below the modulus.");
-        }
-
-        // (n + 1)^m is 1 + m n modulo n^2, so that only the blinding is a power.
-        (OddModulus square, FixedPower blinding) = _powers.Value;
-        return square.MultiplyOut(blinding.ToRandom(randomness), (1 + (plain * Modulus)) % Square);
     }
 
     /// <summary>The cipher text of the sum modulo n.</summary>
@@ -99,14 +80,20 @@ public sealed class PaillierPublicKey
 }
 
 /// <summary>
-/// Many numbers of <see cref="SumField"/> in one cipher text: each lies in a field wide enough for the sum over the whole cohort. The field above them holds a
+/// Many numbers of <see cref="NumberBits"/> bits in one cipher text: each lies in a field wide enough for the sum over the whole cohort. The field above them holds a
 /// tag, by which whoever decrypts knows whose numbers are in the sum.
 /// </summary>
 public readonly record struct PaillierPacking
 {
+    /// <summary>The width of the prime field in which encrypted sums are shared.</summary>
+    internal const int NumberBits = 61;
+
+    /// <summary>Sums stay below this size, so that their signs can be told.</summary>
+    internal const double SizeEnd = 1L << (NumberBits - 1);
+
     public PaillierPacking(int keyBits, int summands)
     {
-        FieldBits = SumField.Bits + (int)((BigInteger)summands).GetBitLength();
+        FieldBits = NumberBits + (int)((BigInteger)summands).GetBitLength();
         PerCipher = ((keyBits - 1) / FieldBits) - 1;
     }
 
@@ -117,35 +104,4 @@ public readonly record struct PaillierPacking
     public int PerCipher { get; }
 
     public int CiphersFor(int numbers) => (numbers + PerCipher - 1) / PerCipher;
-
-    /// <summary>The plain text of one cipher text.</summary>
-    internal BigInteger Pack(ReadOnlySpan<ulong> numbers, int cipher, ulong tag)
-    {
-        int begin = cipher * PerCipher, end = Math.Min(numbers.Length, begin + PerCipher);
-        BigInteger packed = (BigInteger)tag << (FieldBits * (PerCipher - (end - begin)));
-        for (int i = end - 1; i >= begin; i--)
-        {
-            packed = (packed << FieldBits) + numbers[i];
-        }
-
-        return packed;
-    }
-
-    /// <summary>Writes the sums of one cipher text's fields to their places, each modulo p.</summary>
-    /// <param name="packed">The plain text of a sum of cipher texts.</param>
-    /// <returns>The sum of the tags, modulo p.</returns>
-    internal ulong Unpack(BigInteger packed, int cipher, Span<ulong> numbers)
-    {
-        BigInteger mask = (BigInteger.One << FieldBits) - 1;
-        int begin = cipher * PerCipher;
-        for (int i = 0; i < PerCipher; i++, packed >>= FieldBits)
-        {
-            if (begin + i < numbers.Length)
-            {
-                numbers[begin + i] = (ulong)((packed & mask) % SumField.Prime);
-            }
-        }
-
-        return (ulong)(packed % SumField.Prime);
-    }
 }

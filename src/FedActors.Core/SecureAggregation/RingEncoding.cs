@@ -70,9 +70,9 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     /// <summary>The same for the field in which encrypted sums are shared, which is somewhat smaller than the ring.</summary>
     public SecAggException? ValidateField(int cohort) =>
-        cohort * (TermSizeMax + NoiseMax + 1) < SumField.SizeEnd && cohort * (double)WeightMax < SumField.SizeEnd ? Validate(cohort) : new(
+        cohort * (TermSizeMax + NoiseMax + 1) < PaillierPacking.SizeEnd && cohort * (double)WeightMax < PaillierPacking.SizeEnd ? Validate(cohort) : new(
             SecAggRule.RingTooSmall,
-            $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could leave the field of {SumField.Bits} bits in which encrypted "
+            $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could leave the field of {PaillierPacking.NumberBits} bits in which encrypted "
             + "sums are shared; take a smaller weight, or a coarser scale.");
 
     /// <summary>Writes a client's vector: the update's elements, then its weight.</summary>

@@ -131,4 +131,15 @@ public sealed record RevealedShares(
 
 /// <summary>A share of one secret of one client, in the clear.</summary>
 /// <param name="Owner">The slot of the client whose secret it is.</param>
-public sealed record RevealedShare(int Owner, byte[] Bytes);
+public sealed record RevealedShare(int Owner, byte[] Bytes)
+{
+    internal const int Length = 32;
+}
+
+/// <summary>The shares of both secrets of one client, sealed for one neighbour and bound to setting, cohort, sender and receiver.</summary>
+/// <param name="Slot">The other end: the receiver on the way to the server, the sender on the way to the neighbour.</param>
+/// <param name="Bytes">Cipher text and a tag of 16 bytes, <see cref="Length"/> bytes in all.</param>
+public sealed record SealedShare(int Slot, byte[] Bytes)
+{
+    public const int Length = (2 * RevealedShare.Length) + 16;
+}

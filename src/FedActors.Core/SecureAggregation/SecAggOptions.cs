@@ -6,9 +6,6 @@ public sealed record SecAggOptions
     /// <summary>The ring that masked bodies live in: four bytes an element, as many as a float takes.</summary>
     public const int RingBits = 32;
 
-    // Noise leaves so many standard deviations once in 10^15 draws; where it does, it wraps around, which costs accuracy and no privacy.
-    private const double DeviationsMax = 8;
-
     public SecAggKind Kind { get; init; } = SecAggKind.SecaggPlus;
 
     /// <summary>The share of a cohort that may drop out, in [0, 1).</summary>
@@ -28,97 +25,6 @@ public sealed record SecAggOptions
 
     /// <summary>The greatest weight that counts: examples beyond it do not. One byte less of it is one bit more for values.</summary>
     public long WeightMax { get; init; } = 1000;
-
-    /// <summary>The task of one attempt.</summary>
-    /// <param name="clip">The bound on an update's norm, and hence on each of its elements.</param>
-    /// <param name="privacy">What the sum owes to privacy; null for no noise.</param>
-    /// <param name="finest">The scale of the same round in the clear: encrypted sums have it too, masked ones live in a smaller ring.</param>
-    /// <param name="centres">How many updates are in the whole sum, where those who are asked are regions; null for one of each.</param>
-    /// <exception cref="ArgumentException">No setting keeps what is promised for such a cohort.</exception>
-    public MaskedTask TaskFor(
-        string runId, RoundNumber round, int attempt, Sha256Digest model, int cohort, int quorum, double clip, RoundPrivacy? privacy,
-        int finest = RingEncoding.ExponentMax, int? centres = null)
-    {
-        RoundPrivacy? shared = privacy is { Mechanism: PrivacyMechanism.Distributed } ? privacy : null;
-        GraphParameters graph = GraphOf(cohort);
-        int colluders = GraphParameters.Corrupt(cohort, CorruptionRate);
-        int survivors = SurvivorsOf(cohort, quorum);
-        int least = Math.Max(quorum, Math.Max(graph.Threshold + 1, colluders + 2)), honest = survivors - colluders;
-        var setting = new SecAggSetting
-        {
-            RunId = runId,
-            Round = round,
-            Attempt = attempt,
-            Model = model,
-            Dimension = Dimension,
-            Encoding = EncodingFor(MathF.BitIncrement((float)clip), centres ?? cohort, honest, privacy, finest),
-            CohortMax = cohort,
-            Degree = graph.Degree,
-            Threshold = graph.Threshold,
-
-            // Each survivor brings its share of the noise: with fewer there would be less of it than is accounted.
-            SurvivorsMin = shared is null ? least : survivors,
-            ColludersMax = colluders,
-            KeyBits = Kind == SecAggKind.Paillier ? KeyBits : 0,
-            CountsClip = shared?.CountNoise is not null,
-        };
-        setting.ThrowIfInvalid();
-        return new MaskedTask(
-            setting,
-            shared is null ? null : NoiseShare.OfUpdate(shared, setting.Encoding.Exponent, Dimension, honest),
-            shared?.Noise ?? default,
-            shared is null ? null : NoiseShare.OfCount(shared, honest));
-    }
-
-    /// <summary>How many survivors bring the whole noise where each adds a share of it.</summary>
-    public int SurvivorsOf(int cohort, int quorum) =>
-        Math.Max(Math.Max(quorum, cohort - (int)Math.Ceiling((cohort * DropoutRate) - 1e-9)), GraphParameters.Corrupt(cohort, CorruptionRate) + 2);
-
-    /// <summary>How many neighbours each client of such a cohort has, or how many hold keys, and how many of them give a secret or the sum back.</summary>
-    public GraphParameters GraphOf(int cohort) => Kind switch
-    {
-        SecAggKind.Secagg => GraphParameters.For(cohort, Math.Max(DropoutRate, 1e-6), CorruptionRate, sigma: int.MaxValue),
-        SecAggKind.Paillier => GraphParameters.ForHolders(cohort, DropoutRate, GraphParameters.Corrupt(cohort, CorruptionRate)),
-        _ => GraphParameters.For(cohort, DropoutRate, CorruptionRate),
-    };
-
-    /// <summary>Why no task keeps what is promised for such a cohort, as a sentence; null where one does.</summary>
-    /// <param name="privacy">What the sum owes to privacy; null for no noise.</param>
-    public string? ValidateFor(int cohort, int quorum, double clip, RoundPrivacy? privacy)
-    {
-        try
-        {
-            (this with { Dimension = Math.Max(1, Dimension) }).TaskFor("flaw", new RoundNumber(1), 1, default, cohort, quorum, clip, privacy);
-            return null;
-        }
-        catch (ArgumentException flaw)
-        {
-            // The name of a parameter is of no use to an operator.
-            return flaw.Message.Split(" (Parameter")[0];
-        }
-    }
-
-    /// <summary>The finest scale at which sums and their noise stay in the ring and the noise can be drawn exactly.</summary>
-    private RingEncoding EncodingFor(float bound, int cohort, int honest, RoundPrivacy? privacy, int finest)
-    {
-        long weightMax = privacy is null ? WeightMax : 1;
-        int exponent = Kind == SecAggKind.Paillier ? finest : RingEncoding.For(RingBits, bound, weightMax, cohort).Exponent;
-        for (; ; exponent--)
-        {
-            long deviation = privacy is { Mechanism: PrivacyMechanism.Distributed } ? NoiseShare.OfUpdate(privacy, exponent, Dimension, honest) : 0;
-            var encoding = new RingEncoding(Kind == SecAggKind.Paillier ? 64 : RingBits, bound, weightMax, exponent, (long)(DeviationsMax * deviation));
-            SecAggException? flaw = Kind == SecAggKind.Paillier ? encoding.ValidateField(cohort) : encoding.Validate(cohort);
-            if (flaw is null && deviation <= Privacy.Noise.DiscreteGaussian.StddevMax)
-            {
-                return encoding;
-            }
-
-            if (exponent < -RingBits)
-            {
-                throw new ArgumentException(flaw?.Found);
-            }
-        }
-    }
 }
 
 /// <summary>How updates are hidden: who shares secrets with whom.</summary>

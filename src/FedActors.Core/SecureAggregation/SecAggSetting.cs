@@ -1,3 +1,5 @@
+using System.Buffers.Binary;
+
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>
@@ -146,17 +148,20 @@ public sealed record SecAggSetting
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         byte[] run = System.Text.Encoding.UTF8.GetBytes(RunId);
         hash.AppendData("fedactors/secagg/1/setting"u8);
-        hash.AppendData(CohortContext.Bytes(run.Length));
+        Span<byte> bytes = stackalloc byte[SHA256.HashSizeInBytes];
+        BinaryPrimitives.WriteInt32LittleEndian(bytes, run.Length);
+        hash.AppendData(bytes[..sizeof(int)]);
         hash.AppendData(run);
-        hash.AppendData(CohortContext.Bytes(Model));
+        Model.CopyTo(bytes);
+        hash.AppendData(bytes);
 
         // What masks of an update alone have no use for is not part of their digest, which is that of releases before there was such a thing.
         long[] more = MetricSlots > 0 ? [KeyBits, CountsClip ? 1 : 0, MetricSlots] : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
         foreach (long number in (long[])[Round.Value, Attempt, Dimension, Encoding.RingBits, BitConverter.SingleToInt32Bits(Encoding.ValueMax),
             Encoding.WeightMax, Encoding.Exponent, Encoding.NoiseMax, CohortMax, Degree, Threshold, SurvivorsMin, ColludersMax, .. more])
         {
-            hash.AppendData(CohortContext.Bytes(unchecked((int)number)));
-            hash.AppendData(CohortContext.Bytes((int)(number >> 32)));
+            BinaryPrimitives.WriteInt64LittleEndian(bytes, number);
+            hash.AppendData(bytes[..sizeof(long)]);
         }
 
         return new Sha256Digest(hash.GetHashAndReset());

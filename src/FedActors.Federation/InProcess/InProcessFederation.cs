@@ -153,7 +153,8 @@ internal sealed class InProcessFederation : IDisposable
 
     private IInbox<ClientInput> SpawnClient(ClientId id, IInbox<RunInput> aggregator)
     {
-        var machine = new ClientMachine(id, _task.ExamplesOf(id), _clientOptions) { Secrets = SystemRandomness.Instance, Trust = _sites.Of(id) };
+        ClientMachine machine = new SiteSecurity { Secrets = SystemRandomness.Instance, Trust = _sites.Of(id) }
+            .CreateClient(id, _task.ExamplesOf(id), _clientOptions);
         var port = new InProcessPort(id, Only, aggregator, _models, _updateStore);
         var limits = new ActorLimits(_aggregatorWork, MailboxLeast, Failed);
         RunMailbox<ClientInput> actor = ActorTree.Local.StartClient($"{_run.RunId}~site{id.Value}", new ClientExecutor(machine, port, _ground), limits);

@@ -105,7 +105,7 @@ internal sealed record SealedEntry([property: Range(0, WireLimits.SlotMax)] int 
 }
 
 /// <summary>A share of one client's secret, in the clear.</summary>
-internal sealed record RevealedEntry([property: Range(0, WireLimits.SlotMax)] int Owner, [property: Length(SecretShare.Length, SecretShare.Length)] byte[] Share)
+internal sealed record RevealedEntry([property: Range(0, WireLimits.SlotMax)] int Owner, [property: Length(RevealedShare.Length, RevealedShare.Length)] byte[] Share)
 {
     public static IReadOnlyList<RevealedEntry> Of(IReadOnlyList<RevealedShare> shares) => [.. shares.Select(share => new RevealedEntry(share.Owner, share.Bytes))];
 

@@ -93,7 +93,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _finished = new FileFinishedUpdates(
             lane.PathOf("finished", options), Setting(options, trainer.Examples, number), trouble => log.Event(LogLevel.Warning, "finished-update", trouble));
         _receipts = ledgers.Receipts(options);
-        var machine = new ClientMachine(number, trainer.Examples, options.Federation.Clients, Claims(options, task))
+        ClientMachine machine = new SiteSecurity
         {
             Secrets = SystemRandomness.Instance,
             Trust = TrustOf(kit),
@@ -101,7 +101,7 @@ internal sealed class NodeHost : IAsyncDisposable
             Metrics = _link.Metrics,
             Memory = ledgers.Memory(options),
             Dimension = task.Shape.Dimension,
-        };
+        }.CreateClient(number, trainer.Examples, options.Federation.Clients, Claims(options, task));
         var models = new SiteModels(centre with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models")) { Card = task.Card, Rest = task.Rest };
         _review = new ModelReview(models, _link, log, TimeProvider.System);
 

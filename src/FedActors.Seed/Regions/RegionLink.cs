@@ -44,15 +44,15 @@ internal sealed class RegionLink : IAsyncDisposable
                     Downloads = Path.Combine(state, "downloads"),
                 },
                 transport, OnLink);
-            var machine = new ClientMachine(
-                kit.Identity.Client!.Value, examples: 0, run.Clients, new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind]))
+            ClientMachine machine = new SiteSecurity
             {
-                IsRegion = true,
                 Secrets = SystemRandomness.Instance,
                 Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
                 Memory = FileSiteMemory.Open(state, () => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime), trouble => log.Event(LogLevel.Warning, "above-memory", trouble)),
                 Dimension = task.Shape.Dimension,
-            };
+            }.CreateClient(
+                kit.Identity.Client!.Value, examples: 0, run.Clients,
+                new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind]), isRegion: true);
             var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask($"the region's part in the run above has broken: {cause.Message}", HostExit.Failed));
             RunMailbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);
             bridge.Connect(aggregator, client);

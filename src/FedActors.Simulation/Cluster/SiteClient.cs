@@ -19,13 +19,12 @@ internal sealed class SiteClient : IClientPort, ITrainingService
         Region = cluster.Regions.Count == 0 ? null : cluster.Regions[client.Value].FirstRun.Leader;
         _transfers = new SiteTransfers(cluster, this, process.Device);
         _random = new SeededRandom(run.Options.Seed, process.Stream, client.Value, RandomPurpose.Schedule);
-        _machine = new ClientMachine(client, run.Task.ExamplesOf(client), run.Client, Claims(run))
+        _machine = new SiteSecurity
         {
-            IsRegion = Region is not null,
-            Secrets = new SeededSecrets(run.Options.Seed, process.Stream, client.Value, RandomPurpose.Keys) { Agreements = cluster.Agreements },
+            Secrets = new SimulatedKeys(run.Options.Seed, process.Stream, client.Value, cluster.Agreements),
             Trust = cluster.Sites.Of(client),
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
-        };
+        }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run), isRegion: Region is not null);
         // What a region had finished, its centres still have.
         IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);

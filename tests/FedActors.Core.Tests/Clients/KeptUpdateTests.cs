@@ -1,9 +1,11 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
+using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Rounds;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Clients;
 
@@ -16,11 +18,11 @@ public sealed class KeptUpdateTests : ClientMachineCase, IDisposable
     private readonly List<ClientEffect> _effects = [];
     private readonly ClientMachine _machine;
 
-    public KeptUpdateTests() => _machine = new ClientMachine(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero, RetriesMax = 2 })
+    public KeptUpdateTests() => _machine = new SiteSecurity
     {
         Secrets = new SeededSecrets(1, 0, 0),
         Trust = _sites.Of(new ClientId(0)),
-    };
+    }.CreateClient(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero, RetriesMax = 2 });
 
     public void Dispose() => _sites.Dispose();
 

@@ -7,6 +7,9 @@ using FedActors.Core.Randomness;
 using FedActors.Core.Receipts;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Rounds;
+using FedActors.Security.Keys;
+using FedActors.Security.Masks;
+using FedActors.Security.Sums;
 
 namespace FedActors.Core.Tests.Clients;
 
@@ -20,11 +23,11 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     private readonly ClientMachine _machine;
     private SecAggReply? _keys;
 
-    public MaskedClientTests() => _machine = new ClientMachine(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero })
+    public MaskedClientTests() => _machine = new SiteSecurity
     {
         Secrets = new SeededSecrets(1, 0, 0),
         Trust = _sites.Of(new ClientId(0)),
-    };
+    }.CreateClient(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero });
 
     public void Dispose() => _sites.Dispose();
 
@@ -77,7 +80,7 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     {
         var setting = MaskedTask().Masked!;
         using var client = new SecAggClient(setting.Setting, 0, new SeededSecrets(2, 0, 0), _sites.Of(new ClientId(0)), _sites.OpenBook());
-        var order = new MaskingOrder(Update, 100, client, new ShareInbox(default, []), setting, new SeededSecrets(2, 0, 0));
+        var order = new UpdateMasking(Update, 100, client, new ShareInbox(default, []), setting, new SeededSecrets(2, 0, 0));
 
         Assert.Null(order.Run(out string? refusal));
         Assert.StartsWith("secure aggregation, rule WrongStage", refusal, StringComparison.Ordinal);
@@ -163,12 +166,12 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
         Assert.True(memory.Reveal("run", new RoundNumber(1)));
         Assert.True(memory.Reveal("run", new RoundNumber(1)));
         Assert.False(memory.Reveal("run", new RoundNumber(1)));
-        var machine = new ClientMachine(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero })
+        ClientMachine machine = new SiteSecurity
         {
             Secrets = new SeededSecrets(1, 0, 0),
             Trust = _sites.Of(new ClientId(0)),
             Memory = memory,
-        };
+        }.CreateClient(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero });
         var effects = new List<ClientEffect>();
 
         machine.Step(new ClientInput.FromAggregator(MaskedTask(attempt: 3)), effects);
@@ -183,12 +186,12 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
         var memory = new SiteMemory(() => new DateOnly(2026, 11, 23));
         Assert.True(memory.Reveal("first", new RoundNumber(7), Samples.Digest("model")));
         Assert.True(memory.Reveal("second", new RoundNumber(1), Samples.Digest("model")));
-        var machine = new ClientMachine(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero })
+        ClientMachine machine = new SiteSecurity
         {
             Secrets = new SeededSecrets(1, 0, 0),
             Trust = _sites.Of(new ClientId(0)),
             Memory = memory,
-        };
+        }.CreateClient(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero });
         var effects = new List<ClientEffect>();
 
         machine.Step(new ClientInput.FromAggregator(MaskedTask()), effects);
@@ -200,12 +203,12 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     public void Centre_that_reveals_nothing_more_says_so_although_its_update_is_in()
     {
         var memory = new SiteMemory(() => new DateOnly(2026, 11, 23));
-        var machine = new ClientMachine(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero })
+        ClientMachine machine = new SiteSecurity
         {
             Secrets = new SeededSecrets(1, 0, 0),
             Trust = _sites.Of(new ClientId(0)),
             Memory = memory,
-        };
+        }.CreateClient(new ClientId(0), 100, new ClientOptions { HeartbeatInterval = TimeSpan.Zero });
         var effects = new List<ClientEffect>();
         machine.Step(new ClientInput.FromAggregator(MaskedTask()), effects);
         machine.Step(new ClientInput.FromAggregator(new ClientMessage.Answer(KeyOf(1), UpdateAnswer.Counted, null)), effects);

@@ -10,6 +10,7 @@ using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Rounds;
 using FedActors.Core.Vectors;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Clients;
 
@@ -236,13 +237,13 @@ public sealed class PolicyClientTests : IDisposable
     private static T Sent<T>(List<ClientEffect> effects)
         where T : AggregatorMessage => Assert.Single(effects.OfType<ClientEffect.Send>().Select(send => send.Message).OfType<T>());
 
-    private ClientMachine Machine(SitePolicy? policy) => new(new ClientId(4), 100, new ClientOptions())
+    private ClientMachine Machine(SitePolicy? policy) => new SiteSecurity
     {
         Policy = policy,
         Memory = _memory,
         Secrets = new SeededSecrets(1, 1, 4),
         Trust = _sites.Of(new ClientId(4)),
-    };
+    }.CreateClient(new ClientId(4), 100, new ClientOptions());
 
     private UpdateNote Offer(int round = 1, RunTerms? terms = null)
     {

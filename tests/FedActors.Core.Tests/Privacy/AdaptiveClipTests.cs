@@ -1,4 +1,5 @@
 using FedActors.Core.Privacy;
+using FedActors.Security.Noise;
 
 namespace FedActors.Core.Tests.Privacy;
 

@@ -1,6 +1,7 @@
 using FedActors.Core.Privacy;
 using FedActors.Core.Randomness;
 using FedActors.Core.Tests.Golden;
+using FedActors.Security.Noise;
 
 namespace FedActors.Core.Tests.Privacy;
 

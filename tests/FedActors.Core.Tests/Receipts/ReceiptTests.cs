@@ -4,6 +4,7 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
 using FedActors.Core.Receipts;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Receipts;
 

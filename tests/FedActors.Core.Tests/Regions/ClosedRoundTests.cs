@@ -9,6 +9,7 @@ using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Rounds;
 using FedActors.Core.Vectors;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Regions;
 

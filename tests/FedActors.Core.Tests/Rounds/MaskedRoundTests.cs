@@ -5,6 +5,7 @@ using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Sums;
 using static FedActors.Core.Tests.Rounds.MaskedSteps;
 
 namespace FedActors.Core.Tests.Rounds;

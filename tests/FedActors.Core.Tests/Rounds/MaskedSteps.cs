@@ -2,6 +2,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Sums;
 
 namespace FedActors.Core.Tests.Rounds;
 

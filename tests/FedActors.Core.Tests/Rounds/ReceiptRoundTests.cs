@@ -5,6 +5,7 @@ using FedActors.Core.Randomness;
 using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.Rounds;
 

@@ -3,6 +3,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Randomness;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Golden;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
@@ -43,7 +44,7 @@ public sealed class AgreementKeyTests
     public void What_a_simulated_centre_leaves_for_the_other_end_is_what_that_would_compute()
     {
         var known = new KnownAgreements();
-        AgreementKey[] keys = [.. Enumerable.Range(0, 6).Select(slot => AgreementKey.Generate(new SeededSecrets(3, 1, slot, RandomPurpose.Keys) { Agreements = known }))];
+        AgreementKey[] keys = [.. Enumerable.Range(0, 6).Select(slot => AgreementKey.Generate(new SimulatedKeys(3, 1, slot, known)))];
         foreach (AgreementKey key in keys)
         {
             AgreementPoint[] others = [.. keys.Where(other => other != key).Select(other => other.Point)];
@@ -57,7 +58,7 @@ public sealed class AgreementKeyTests
         var known = new KnownAgreements(keysPerCentre: 4);
         AgreementKey[] Draw(int centre, ulong seed)
         {
-            var secrets = new SeededSecrets(seed, 1, centre, RandomPurpose.Keys) { Agreements = known };
+            var secrets = new SimulatedKeys(seed, 1, centre, known);
             return [.. Enumerable.Range(0, 5).Select(_ => AgreementKey.Generate(secrets))];
         }
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using System.Runtime.Intrinsics.X86;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

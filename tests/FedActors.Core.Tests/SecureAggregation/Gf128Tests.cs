@@ -1,4 +1,5 @@
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Masks;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

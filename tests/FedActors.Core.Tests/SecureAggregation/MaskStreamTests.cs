@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text.Json;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Golden;
+using FedActors.Security.Masks;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

@@ -1,6 +1,7 @@
 using System.Numerics;
 using FedActors.Core.Randomness;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Paillier;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

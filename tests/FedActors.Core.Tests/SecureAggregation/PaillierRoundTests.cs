@@ -1,6 +1,8 @@
 using System.Numerics;
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Masks;
+using FedActors.Security.Paillier;
 using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;

@@ -1,5 +1,7 @@
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
+using FedActors.Security.Masks;
 using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;

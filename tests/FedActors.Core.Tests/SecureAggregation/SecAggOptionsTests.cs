@@ -1,6 +1,7 @@
 using FedActors.Core.Identity;
 using FedActors.Core.Privacy;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Noise;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

@@ -1,5 +1,6 @@
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
+using FedActors.Security.Masks;
 using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;

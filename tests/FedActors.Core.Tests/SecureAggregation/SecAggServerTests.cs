@@ -3,6 +3,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
+using FedActors.Security.Masks;
 using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;

@@ -1,5 +1,6 @@
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Masks;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

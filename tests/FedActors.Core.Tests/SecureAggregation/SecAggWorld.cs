@@ -4,6 +4,8 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
+using FedActors.Security.Masks;
+using FedActors.Security.Paillier;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Golden;
+using FedActors.Security.Masks;
 using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 
 namespace FedActors.Core.Tests.SecureAggregation;

@@ -1,5 +1,7 @@
 using FedActors.Core.Identity;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Keys;
+using FedActors.Security.Masks;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 
@@ -113,7 +115,7 @@ internal sealed class ServerMemory
     /// <summary>Every private key against every public key, also in roles it was not made for, on every seal.</summary>
     private void OpenSeals()
     {
-        Span<byte> plain = stackalloc byte[SealedShare.PlainLength];
+        Span<byte> plain = stackalloc byte[ShareSeal.PlainLength];
         foreach (AgreementKey key in (AgreementKey[])[.. _shareKeys.Values, .. _maskKeys.Values])
         {
             foreach (SealedShares sent in _world.Sealed.Values)
@@ -124,7 +126,7 @@ internal sealed class ServerMemory
                     foreach (byte[] agreement in agreements)
                     {
                         byte[] label = _context.Label(KeyPurpose.Share, sent.Slot, share.Slot);
-                        if (SealedShare.Open(_context.Key(agreement, KeyPurpose.Share, sent.Slot, share.Slot), label, share.Bytes, plain))
+                        if (ShareSeal.Open(_context.Key(agreement, KeyPurpose.Share, sent.Slot, share.Slot), label, share.Bytes, plain))
                         {
                             Learn(_sharesOfSelf, sent.Slot, SecretShare.Read(share.Slot, plain[..SecretShare.Length])!.Value);
                             Learn(_sharesOfKey, sent.Slot, SecretShare.Read(share.Slot, plain[SecretShare.Length..])!.Value);

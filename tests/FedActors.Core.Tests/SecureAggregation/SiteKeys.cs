@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Security.Cryptography;
 using FedActors.Core.Edges;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Paillier;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

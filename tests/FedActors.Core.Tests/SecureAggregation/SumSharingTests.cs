@@ -1,5 +1,6 @@
 using System.Numerics;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Paillier;
 
 namespace FedActors.Core.Tests.SecureAggregation;
 

@@ -4,6 +4,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Privacy.Accounting;
 using FedActors.Federation.Privacy;
+using FedActors.Security.Accounting;
 
 namespace FedActors.Federation.Tests.Privacy;
 

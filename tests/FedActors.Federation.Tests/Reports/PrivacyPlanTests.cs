@@ -8,6 +8,7 @@ using FedActors.Federation.Configuration;
 using FedActors.Federation.Privacy;
 using FedActors.Federation.Reports;
 using FedActors.Federation.Tasks;
+using FedActors.Security.Accounting;
 
 namespace FedActors.Federation.Tests.Reports;
 

@@ -5,6 +5,7 @@ using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Federation.Stores;
+using FedActors.Security.Keys;
 
 namespace FedActors.Federation.Tests.Stores;
 

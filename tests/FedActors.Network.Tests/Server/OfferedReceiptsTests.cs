@@ -5,6 +5,7 @@ using FedActors.Core.Randomness;
 using FedActors.Core.Receipts;
 using FedActors.Core.SecureAggregation;
 using FedActors.Network.Server;
+using FedActors.Security.Keys;
 
 namespace FedActors.Network.Tests.Server;
 

@@ -4,6 +4,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.SecureAggregation;
 using FedActors.Network.Wire;
+using FedActors.Security.Masks;
 
 namespace FedActors.Network.Tests.Wire;
 

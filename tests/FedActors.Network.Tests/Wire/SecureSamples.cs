@@ -4,6 +4,8 @@ using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
 using FedActors.Core.SecureAggregation;
 using FedActors.Network.Wire;
+using FedActors.Security.Keys;
+using FedActors.Security.Noise;
 
 namespace FedActors.Network.Tests.Wire;
 

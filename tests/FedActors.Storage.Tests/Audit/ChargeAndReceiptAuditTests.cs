@@ -4,6 +4,8 @@ using FedActors.Core.Privacy;
 using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
+using FedActors.Security.Budget;
+using FedActors.Security.Keys;
 using FedActors.Storage.Audit;
 using FedActors.Storage.Tests.Sqlite;
 using Microsoft.Data.Sqlite;

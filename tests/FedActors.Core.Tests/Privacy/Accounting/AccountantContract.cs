@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Core.Privacy.Accounting;
 using FedActors.Core.Tests.Golden;
+using FedActors.Security.Accounting;
 
 namespace FedActors.Core.Tests.Privacy.Accounting;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Core.Privacy.Accounting;
+using FedActors.Security.Accounting;
 
 namespace FedActors.Core.Tests.Privacy.Accounting;
 

@@ -1,4 +1,6 @@
 using FedActors.Core.Privacy.Accounting;
+using FedActors.Security.Accounting;
+using FedActors.Security.Noise;
 
 namespace FedActors.Core.Tests.Privacy.Accounting;
 

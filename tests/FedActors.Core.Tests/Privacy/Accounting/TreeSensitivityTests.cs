@@ -1,4 +1,5 @@
 using FedActors.Core.Privacy.Accounting;
+using FedActors.Security.Accounting;
 
 namespace FedActors.Core.Tests.Privacy.Accounting;
 

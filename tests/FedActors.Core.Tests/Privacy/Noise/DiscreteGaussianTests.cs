@@ -1,8 +1,8 @@
 using System.Numerics;
 using System.Text.Json;
-using FedActors.Core.Privacy.Noise;
 using FedActors.Core.Randomness;
 using FedActors.Core.Tests.Golden;
+using FedActors.Security.Noise;
 
 namespace FedActors.Core.Tests.Privacy.Noise;
 

@@ -1,5 +1,5 @@
-using FedActors.Core.Privacy.Noise;
 using FedActors.Core.Randomness;
+using FedActors.Security.Noise;
 
 namespace FedActors.Core.Tests.Privacy.Noise;
 

@@ -1,0 +1,96 @@
+namespace FedActors.Core.Policy;
+
+/// <summary>Applies a site's policy and memory to the tasks of one client.</summary>
+internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
+{
+    // The run of the last accepted task, and the last task whose privacy cost was recorded.
+    private string? _run;
+    private TaskKey? _paidFor;
+
+    public long Announce(long examples) => site.Metrics.Release(examples);
+
+    /// <summary>The aggregator learns only the rule's name. The details go to the site's own log.</summary>
+    public string? Admit(ClientMessage.TrainTask task, List<ClientEffect> effects)
+    {
+        if ((site.Policy?.Judge(task, site.Dimension, site.Memory!) ?? FollowChain(task, effects)) is not { } refusal)
+        {
+            _run = task.Terms?.RunId;
+            return null;
+        }
+
+        effects.Add(new ClientEffect.Report($"policy, rule {refusal.Rule}: the task of round {task.Key.Round} is refused. {refusal.Detail}."));
+        return $"policy: {refusal.Rule}";
+    }
+
+    /// <summary>Only what both the site's policy and the run's promises name leaves beside the update.</summary>
+    public UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note)
+    {
+        UpdateNote disclosed = site.Metrics.Within(task.MayBeTold).Release(note, site.Secrets);
+        return !task.MayMaskMetrics ? disclosed : disclosed with
+        {
+            Metrics = site.Metrics.Release(note.Metrics, site.Secrets),
+            HasMetricProblem = note.HasMetricProblem && site.Metrics.Allows(SiteMetrics.NamedMetrics),
+        };
+    }
+
+    /// <summary>
+    /// Records the privacy cost of an update before it leaves, once per attempt and session. A hidden update is recorded later, by
+    /// <see cref="Reveal"/>.
+    /// </summary>
+    public string? Release(ClientMessage.TrainTask task)
+    {
+        if (task.Masked is null && _paidFor != task.Key && site.Memory is { } memory && SitePolicy.CostOf(task) is > 0 and var cost)
+        {
+            _paidFor = task.Key;
+            return memory.Spend(cost) || site.Policy?.TotalEpsilonMax is null ? null : "policy: total-epsilon-max";
+        }
+
+        return null;
+    }
+
+    public void Remember(string? run, ClientMessage.RoundCommitted? committed, List<ClientEffect> effects)
+    {
+        run ??= _run;
+        if (run is not null && committed is not null && site.Memory?.Commit(run, committed) is { } contradiction)
+        {
+            effects.Add(new ClientEffect.Report(
+                $"policy, rule chain: the aggregator of run {run} has told two stories, and no further task of it is taken. {contradiction}."));
+        }
+    }
+
+    public void Reset() => (_run, _paidFor) = (null, null);
+
+    public string? Validate(ClientMessage.TrainTask task) =>
+        site.Memory?.RevealFlaw(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom);
+
+    public string? Reveal(ClientMessage.TrainTask task) =>
+        site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false ? null
+        : Validate(task)
+            ?? $"secure aggregation: this centre reveals no shares for round {task.TrainedFor}, because it could not write that down";
+
+    /// <summary>The task must continue the chain of records that this site has seen. If it does, its round counts as begun.</summary>
+    private PolicyRefusal? FollowChain(ClientMessage.TrainTask task, List<ClientEffect> effects)
+    {
+        if (site.Memory is not { } memory || task.Terms is not { RunId: var run })
+        {
+            return null;
+        }
+
+        ClientMessage.RoundCommitted? last = task.GoesOnFrom();
+        Remember(run, last, effects);
+        if (memory.Find(run)?.Judge(task) is { } broken)
+        {
+            return broken;
+        }
+
+        int? perDay = site.Policy?.RoundsPerDay;
+        if (!memory.Begin(run, task.TrainedFor, perDay, task.TrainedFrom, task.After is not null))
+        {
+            return new PolicyRefusal("rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
+        }
+
+        // The first call kept nothing if the site has only now joined the run.
+        Remember(run, last, effects);
+        return null;
+    }
+}

@@ -1,0 +1,18 @@
+namespace FedActors.Core.Rounds;
+
+/// <summary>Writes the task messages of one attempt.</summary>
+internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
+{
+    public ClientMessage.TrainTask For(RoundPlan plan, int slot, Instant now)
+    {
+        PlannedSlot planned = plan.Slots[slot];
+        TimeSpan? trainFor = planned.Budget is not { } budget ? null : budget.TrainUntil > now ? budget.TrainUntil - now : TimeSpan.Zero;
+        return new ClientMessage.TrainTask(
+            plan.KeyOf(slot), plan.Model, plan.TaskAbove?.RunSeed ?? setting.Options.Seed, plan.LocalOf(slot), plan.Deadline - now,
+            trainFor, plan.Masked, terms, planned.Deferred, LastCounted: planned.LastCounted)
+        {
+            After = setting.Link,
+            Region = planned.Region is not { } region ? null : new RegionOrder(plan.Scale, planned.ExamplesMax, region.WeightTotal),
+        };
+    }
+}

@@ -1,0 +1,90 @@
+namespace FedActors.Security.Accounting;
+
+/// <summary>Accounts by Renyi divergences, which add up over releases. Knows every kind of event, is quick, and is not the tightest.</summary>
+/// <remarks>
+/// I. Mironov, "Renyi differential privacy", CSF 2017. The divergence of the sampled Gaussian is exact at integer orders and integrated
+/// numerically at others; some libraries sum the absolute values of an alternating series there, which is larger.
+/// </remarks>
+/// <param name="orders">Each above 1 and finite; null takes the usual ones.</param>
+internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPrivacyAccountant
+{
+    private const int KnownMax = 1024;
+
+    // A run releases the same again and again, its ledger asks after each release, and whoever leads next opens the ledger anew.
+    private static readonly ConcurrentDictionary<PrivacyEvent, double[]> s_knownAtUsualOrders = new();
+
+    private readonly IReadOnlyList<double> _orders = orders ?? UsualOrders;
+    private readonly ConcurrentDictionary<PrivacyEvent, double[]> _known = orders is null ? s_knownAtUsualOrders : new();
+
+    /// <summary>1.1, 1.2, ..., 10.9, then 11, 12, ..., 63, and 128, 256, 512, 1024.</summary>
+    public static IReadOnlyList<double> UsualOrders { get; } =
+        [.. Enumerable.Range(11, 99).Select(tenths => tenths / 10.0), .. Enumerable.Range(11, 53).Select(order => (double)order), 128, 256, 512, 1024];
+
+    public string Name => "rdp";
+
+    public double Epsilon(IReadOnlyList<PrivacyEvent> events, double delta)
+    {
+        Check.Delta(delta);
+        var divergences = new double[_orders.Count];
+        bool revealsNothing = true;
+        foreach ((PrivacyEvent happened, double count) in events.GroupBy(Once).Select(group => (group.Key, group.Sum(e => (double)Count(e)))).Where(item => item.Item2 > 0))
+        {
+            revealsNothing = false;
+            double[] ofOne = DivergencesOf(happened);
+            for (int i = 0; i < divergences.Length; i++)
+            {
+                divergences[i] += count * ofOne[i];
+            }
+        }
+
+        return revealsNothing ? 0 : Epsilon(_orders, divergences, delta);
+    }
+
+    /// <summary>The least epsilon, 0 or more, that follows from the divergence at any of the orders.</summary>
+    /// <remarks>B. Balle et al., "Hypothesis testing interpretations and Renyi differential privacy", AISTATS 2020, Theorem 21.</remarks>
+    internal static double Epsilon(IReadOnlyList<double> orders, double[] divergences, double delta) => Math.Max(0, orders
+        .Zip(divergences, (order, divergence) => divergence + Math.Log((order - 1) / order) - ((Math.Log(delta) + Math.Log(order)) / (order - 1)))
+        .Where(epsilon => !double.IsNaN(epsilon)).DefaultIfEmpty(double.PositiveInfinity).Min());
+
+    private double[] DivergencesOf(PrivacyEvent once)
+    {
+        if (_known.TryGetValue(once, out double[]? known))
+        {
+            return known;
+        }
+
+        if (_known.Count >= KnownMax)
+        {
+            _known.Clear();
+        }
+
+        return _known.GetOrAdd(once, happened =>
+        {
+            double square = happened is PrivacyEvent.Tree t ? TreeSensitivity.SquareSum(t.Steps, t.Participations, t.Separation) : 0;
+            return [.. _orders.Select(order => Divergence(happened, square, order))];
+        });
+    }
+
+    private static double Divergence(PrivacyEvent happened, double square, double order) => happened switch
+    {
+        PrivacyEvent.SampledGaussian gaussian => SampledGaussianDivergence.Divergence(order, gaussian.NoiseMultiplier, gaussian.SamplingRate),
+        PrivacyEvent.Tree tree => order * square / (2 * tree.NoiseMultiplier * tree.NoiseMultiplier),
+        _ => throw new NotSupportedException($"The rdp accountant has no method for {happened.GetType().Name}."),
+    };
+
+    /// <summary>The event as if it had happened once, so that equal ones are computed once.</summary>
+    private static PrivacyEvent Once(PrivacyEvent happened) => happened switch
+    {
+        PrivacyEvent.SampledGaussian g => new PrivacyEvent.SampledGaussian(g.NoiseMultiplier, g.SamplingRate, 1),
+        PrivacyEvent.Tree t => new PrivacyEvent.Tree(t.NoiseMultiplier, t.Steps, 0, t.Participations, t.Separation),
+        _ => happened,
+    };
+
+    private static long Count(PrivacyEvent happened) => happened switch
+    {
+        PrivacyEvent.SampledGaussian { SamplingRate: 0 } or PrivacyEvent.Tree { Steps: 0 } => 0,
+        PrivacyEvent.SampledGaussian gaussian => gaussian.Count,
+        PrivacyEvent.Tree tree => tree.Restarts + 1L,
+        _ => 1,
+    };
+}

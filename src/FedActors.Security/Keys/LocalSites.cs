@@ -1,0 +1,75 @@
+using System.Buffers.Binary;
+
+namespace FedActors.Security.Keys;
+
+/// <summary>
+/// The identities of sites that live in one process: each has a key, made when first needed, and everybody knows everybody's. A certificate is the
+/// site's number, and a signature a keyed hash: nobody outside could check either, and in here it proves as much for a hundredth of the time. Safe for
+/// many threads.
+/// </summary>
+internal sealed class LocalSites : IDisposable
+{
+    private const int KeyLength = 32;
+
+    private readonly ConcurrentDictionary<ClientId, byte[]> _keys = new();
+
+    /// <summary>What stands in the place of that site's certificate: nobody can check its signatures once the process has ended.</summary>
+    public static byte[] CertificateOf(ClientId client)
+    {
+        var number = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(number, client.Value);
+        return number;
+    }
+
+    public ISiteTrust Of(ClientId client) => new Site(this, client);
+
+    public ISiteBook OpenBook() => new Book(this);
+
+    public void Dispose()
+    {
+        foreach (byte[] key in _keys.Values)
+        {
+            CryptographicOperations.ZeroMemory(key);
+        }
+    }
+
+    private byte[] SignatureOf(ClientId client, ReadOnlySpan<byte> text) =>
+        HMACSHA512.HashData(_keys.GetOrAdd(client, static _ => RandomNumberGenerator.GetBytes(KeyLength)), text);
+
+    private sealed class Site(LocalSites sites, ClientId client) : ISiteTrust
+    {
+        public byte[] Certificate => CertificateOf(client);
+
+        public byte[] Sign(ReadOnlySpan<byte> text) => sites.SignatureOf(client, text);
+
+        public ISiteBook OpenBook() => sites.OpenBook();
+    }
+
+    private sealed class Book(LocalSites sites) : ISiteBook
+    {
+        private readonly Dictionary<int, ClientId> _slots = [];
+
+        public ClientId Note(int slot, ReadOnlySpan<byte> certificate, out string? refusal)
+        {
+            if (certificate.Length != sizeof(int))
+            {
+                refusal = $"the certificate has {certificate.Length} bytes; within one process it is the site's number, {sizeof(int)} bytes";
+                return default;
+            }
+
+            var client = new ClientId(BinaryPrimitives.ReadInt32LittleEndian(certificate));
+            if (_slots.TryGetValue(slot, out ClientId known) ? known != client : _slots.ContainsValue(client))
+            {
+                refusal = $"site {client} sits in another slot, or slot {slot} is another site's";
+                return default;
+            }
+
+            _slots[slot] = client;
+            refusal = null;
+            return client;
+        }
+
+        public bool Verify(int slot, ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature) =>
+            _slots.TryGetValue(slot, out ClientId client) && CryptographicOperations.FixedTimeEquals(sites.SignatureOf(client, text), signature);
+    }
+}

@@ -1,0 +1,167 @@
+namespace FedActors.Security.Masks;
+
+/// <summary>A client that masks its update: with its own mask, and with one in common with each neighbour, which cancel in the sum.</summary>
+/// <remarks>
+/// K. Bonawitz et al., CCS 2017, over the graph of J. Bell et al., CCS 2020. Deviation: the secret behind a client's own mask is announced by its
+/// digest, so that false shares are noticed.
+/// </remarks>
+/// <param name="setting">With the digest of the model this client received itself.</param>
+internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier)
+    : CohortClient(setting, slot, randomness, signer, verifier)
+{
+    private readonly byte[] _selfSecret = new byte[SecretSharing.SecretLength];
+    private readonly SortedDictionary<int, Neighbour> _neighbours = [];
+
+    public override void Hide(ShareInbox inbox, Span<byte> ring, Span<byte> body)
+    {
+        if (body.Length != Setting.BodyLength)
+        {
+            throw new ArgumentException($"The body has {body.Length} bytes; the setting says {Setting.BodyLength}.", nameof(body));
+        }
+
+        Hide(inbox, MemoryMarshal.Cast<byte, float>(body));
+    }
+
+    /// <summary>Masks a vector of any length in place.</summary>
+    internal void Hide(ShareInbox inbox, Span<float> body)
+    {
+        AcceptShares(inbox);
+        AddMasks(body);
+    }
+
+    /// <summary>The first half of stage 2: opens and keeps the neighbours' shares. A client that goes no further sends no body.</summary>
+    internal void AcceptShares(ShareInbox inbox)
+    {
+        RequireMessage(SecAggStage.Masking, inbox.Context);
+        SlotList.Require([.. inbox.Shares.Select(share => share.Slot)], Setting.CohortMax, "The inbox");
+        foreach (SealedShare share in inbox.Shares)
+        {
+            SecAggRule.UnknownSlot.Require(_neighbours.ContainsKey(share.Slot), $"Slot {share.Slot} is no neighbour of slot {Slot}.");
+        }
+
+        SecAggRule.TooFew.Require(
+            inbox.Shares.Count >= Setting.Threshold, $"{inbox.Shares.Count} neighbours shared their secrets; at least the threshold, {Setting.Threshold}, must.");
+        (SecretShare OfSelf, SecretShare OfKey)[] opened = [.. inbox.Shares.Select(Opened)];
+        for (int i = 0; i < opened.Length; i++)
+        {
+            Neighbour neighbour = _neighbours[inbox.Shares[i].Slot];
+            (neighbour.OfSelf, neighbour.OfKey) = (opened[i].OfSelf, opened[i].OfKey);
+        }
+
+        Stage = SecAggStage.Signing;
+    }
+
+    private protected override IEnumerable<int> PeersAmong(int[] slots, CohortContext cohort) =>
+        CohortGraph.Build(slots, Setting.Degree, cohort.Cohort).NeighboursOf(Slot);
+
+    private protected override Sha256Digest MeetPeers(KeyAdvertisement[] peers, out SealedShare[] sealedShares)
+    {
+        byte[][] agreements = ShareKey!.Agree([.. peers.Select(one => one.ShareKey)]);
+        for (int i = 0; i < peers.Length; i++)
+        {
+            _neighbours.Add(peers[i].Slot, new Neighbour(peers[i], agreements[i]));
+        }
+
+        Randomness.Fill(_selfSecret);
+        int[] neighbours = [.. _neighbours.Keys];
+        SecretShare[] ofSelf = SecretSharing.Split(_selfSecret, neighbours, Setting.Threshold, Randomness);
+        SecretShare[] ofKey = SecretSharing.Split(MaskKey!.Secret, neighbours, Setting.Threshold, Randomness);
+        sealedShares = new SealedShare[neighbours.Length];
+        Span<byte> plain = stackalloc byte[ShareSeal.PlainLength];
+        for (int i = 0; i < neighbours.Length; i++)
+        {
+            int to = neighbours[i];
+            ofSelf[i].CopyTo(plain);
+            ofKey[i].CopyTo(plain[SecretShare.Length..]);
+            byte[] key = Cohort.Key(_neighbours[to].Agreement, KeyPurpose.Share, Slot, to);
+            sealedShares[i] = new SealedShare(to, ShareSeal.Seal(key, Cohort.Label(KeyPurpose.Share, Slot, to), plain));
+        }
+
+        CryptographicOperations.ZeroMemory(plain);
+        return Cohort.SelfMaskDigest(_selfSecret, Slot);
+    }
+
+    private protected override bool HasSharedWith(int slot) => !_neighbours.TryGetValue(slot, out Neighbour? neighbour) || neighbour.HasShares;
+
+    private protected override void RequireAsked(UnmaskRequest request)
+    {
+        SlotList.Require(request.Alive, Setting.CohortMax, "The list of the living");
+        SlotList.Require(request.Dropped, Setting.CohortMax, "The list of the dropped");
+        foreach (int slot in request.Alive.Concat(request.Dropped))
+        {
+            SecAggRule.UnknownSlot.Require(_neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of slot {slot}.");
+        }
+
+        // The signed list decides which secret of a neighbour may be known, so that nobody's two secrets can be.
+        HashSet<int> survivors = [.. Survivors];
+        int wrong = request.Alive.Where(slot => !survivors.Contains(slot)).Concat(request.Dropped.Where(survivors.Contains)).FirstOrDefault(-1);
+        SecAggRule.BothSecrets.Require(
+            wrong < 0, $"The request takes slot {wrong} for {(survivors.Contains(wrong) ? "dropped" : "living")}; the signed list of survivors says the contrary.");
+    }
+
+    private protected override RevealedShares Open(UnmaskRequest request) => Answer(
+        [.. request.Alive.Select(slot => new RevealedShare(slot, _neighbours[slot].OfSelf!.Value.ToArray()))],
+        [.. request.Dropped.Select(slot => new RevealedShare(slot, _neighbours[slot].OfKey!.Value.ToArray()))]);
+
+    private protected override void Forget()
+    {
+        CryptographicOperations.ZeroMemory(_selfSecret);
+        foreach (Neighbour neighbour in _neighbours.Values)
+        {
+            neighbour.Forget();
+        }
+    }
+
+    private (SecretShare OfSelf, SecretShare OfKey) Opened(SealedShare share)
+    {
+        Span<byte> plain = stackalloc byte[ShareSeal.PlainLength];
+        byte[] key = Cohort.Key(_neighbours[share.Slot].Agreement, KeyPurpose.Share, share.Slot, Slot);
+        SecAggRule.BadShare.Require(
+            ShareSeal.Open(key, Cohort.Label(KeyPurpose.Share, share.Slot, Slot), share.Bytes, plain),
+            $"What slot {share.Slot} sealed does not open as a message to slot {Slot} in this attempt.");
+        var opened = (SecretShare.Read(Slot, plain[..SecretShare.Length])!.Value, SecretShare.Read(Slot, plain[SecretShare.Length..])!.Value);
+        CryptographicOperations.ZeroMemory(plain);
+        return opened;
+    }
+
+    private void AddMasks(Span<float> body)
+    {
+        using var scratch = new MaskScratch(Math.Min(body.Length, MaskStream.ChunkValues) * sizeof(float));
+        AddMask(body, Cohort.Key(_selfSecret, KeyPurpose.SelfMask, Slot, Slot), isSubtracted: false, scratch);
+        KeyValuePair<int, Neighbour>[] masking = [.. _neighbours.Where(one => one.Value.HasShares)];
+        byte[][] agreements = MaskKey!.Agree([.. masking.Select(one => one.Value.MaskKey)]);
+        for (int i = 0; i < masking.Length; i++)
+        {
+            int slot = masking[i].Key;
+            AddMask(body, Cohort.PairKey(agreements[i], Slot, slot), isSubtracted: Slot > slot, scratch);
+            CryptographicOperations.ZeroMemory(agreements[i]);
+        }
+    }
+
+    private void AddMask(Span<float> body, byte[] key, bool isSubtracted, MaskScratch scratch)
+    {
+        using var stream = new MaskStream(key, scratch);
+        stream.Apply(body, Setting.Encoding.RingBits, isSubtracted);
+        CryptographicOperations.ZeroMemory(key);
+    }
+
+    /// <summary>A neighbour as this client knows it; its shares are null until its sealed shares have come.</summary>
+    private sealed class Neighbour(KeyAdvertisement keys, byte[] agreement)
+    {
+        public AgreementPoint MaskKey => keys.MaskKey;
+
+        public byte[] Agreement => agreement;
+
+        public SecretShare? OfSelf { get; set; }
+
+        public SecretShare? OfKey { get; set; }
+
+        public bool HasShares => OfSelf is not null;
+
+        public void Forget()
+        {
+            CryptographicOperations.ZeroMemory(agreement);
+            (OfSelf, OfKey) = (null, null);
+        }
+    }
+}

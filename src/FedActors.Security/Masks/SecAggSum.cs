@@ -1,0 +1,93 @@
+using System.Buffers.Binary;
+
+namespace FedActors.Security.Masks;
+
+/// <summary>The opened sum over the survivors: all that a round of secure aggregation reveals.</summary>
+internal sealed class SecAggSum : IOpenedSum
+{
+    private const int HashedAtOnce = 4096;
+
+    private readonly float[] _ring;
+    private readonly int _first;
+
+    /// <param name="ring">The elements of the setting: the count where there is one, the metrics, d elements, the weight.</param>
+    /// <param name="survivors">Whose updates are in it, in rising order.</param>
+    internal SecAggSum(SecAggSetting setting, float[] ring, IReadOnlyList<int> survivors)
+    {
+        Invariant.Require(ring.Length == setting.RingValues);
+        (Encoding, Survivors, Dimension) = (setting.Encoding, survivors, setting.Dimension);
+        (_ring, _first) = (ring, setting.Elements - Dimension - 1);
+        TotalWeight = Element(setting.Elements - 1);
+        WithinClip = setting.CountsClip ? (double)Element(0) / NoiseShare.CountUnits : null;
+        if (setting.MetricSlots > 0)
+        {
+            MetricSums = new long[setting.MetricElements];
+            Encoding.Read(Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, MetricSums.Length), MetricSums);
+        }
+    }
+
+    /// <summary>The sum of the survivors' <see cref="MetricDigits"/>; null if the setting has no room for them.</summary>
+    public long[]? MetricSums { get; }
+
+    public RingEncoding Encoding { get; }
+
+    /// <summary>Whose updates are in the sum, in rising order.</summary>
+    public IReadOnlyList<int> Survivors { get; }
+
+    public int Count => Survivors.Count;
+
+    public long TotalWeight { get; }
+
+    /// <summary>
+    /// With the clients' noise: a half for each update that was within the clip bound, less a half for each other; null where they were not counted.
+    /// </summary>
+    public double? WithinClip { get; }
+
+    public int Dimension { get; }
+
+    /// <summary>Reads a stretch in units of the ring, exact.</summary>
+    public void Read(int offset, Span<long> values)
+    {
+        for (int at = 0; at < values.Length; at += LargeVectors.PieceValues)
+        {
+            Span<long> piece = values.Slice(at, Math.Min(LargeVectors.PieceValues, values.Length - at));
+            Encoding.Read(Stretch(offset + at, piece.Length), piece);
+        }
+    }
+
+    public void MeanInto(Span<double> destination, int offset, double divisor) => Encoding.Decode(Stretch(offset, destination.Length), divisor, destination);
+
+    /// <summary>SHA-256 over scale exponent, count, total weight and the elements, all as little-endian int64: as for sums in the clear.</summary>
+    public Sha256Digest Digest()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Span<byte> head = stackalloc byte[24];
+        BinaryPrimitives.WriteInt64LittleEndian(head, Encoding.Exponent);
+        BinaryPrimitives.WriteInt64LittleEndian(head[8..], Count);
+        BinaryPrimitives.WriteInt64LittleEndian(head[16..], TotalWeight);
+        hash.AppendData(head);
+        var elements = new long[HashedAtOnce];
+        for (int offset = 0; offset < Dimension; offset += HashedAtOnce)
+        {
+            Span<long> some = elements.AsSpan(0, Math.Min(HashedAtOnce, Dimension - offset));
+            Read(offset, some);
+            hash.AppendData(MemoryMarshal.AsBytes(some));
+        }
+
+        return new Sha256Digest(hash.GetHashAndReset());
+    }
+
+    private long Element(int index)
+    {
+        Span<long> value = stackalloc long[1];
+        Encoding.Read(Encoding.BytesOf(_ring, index, 1), value);
+        return value[0];
+    }
+
+    private ReadOnlySpan<byte> Stretch(int offset, int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(count, Dimension - offset);
+        return Encoding.BytesOf(_ring, _first + offset, count);
+    }
+}

@@ -1,0 +1,39 @@
+namespace FedActors.Security.Masks;
+
+/// <summary>Seals and opens a <see cref="SealedShare"/> with AES-256-GCM. Each key is used once, so the nonce can be zero.</summary>
+internal static class ShareSeal
+{
+    public const int PlainLength = 2 * SecretShare.Length;
+
+    private const int TagLength = SealedShare.Length - PlainLength, NonceLength = 12;
+
+    public static byte[] Seal(ReadOnlySpan<byte> key, ReadOnlySpan<byte> label, ReadOnlySpan<byte> plain)
+    {
+        Invariant.Require(plain.Length == PlainLength);
+        var bytes = new byte[SealedShare.Length];
+        using var aead = new AesGcm(key, TagLength);
+        aead.Encrypt(stackalloc byte[NonceLength], plain, bytes.AsSpan(0, PlainLength), bytes.AsSpan(PlainLength), label);
+        return bytes;
+    }
+
+    /// <summary>False where the bytes are not what the other client sealed under that label.</summary>
+    public static bool Open(ReadOnlySpan<byte> key, ReadOnlySpan<byte> label, ReadOnlySpan<byte> bytes, Span<byte> plain)
+    {
+        if (bytes.Length != SealedShare.Length)
+        {
+            return false;
+        }
+
+        using var aead = new AesGcm(key, TagLength);
+        try
+        {
+            aead.Decrypt(stackalloc byte[NonceLength], bytes[..PlainLength], bytes[PlainLength..], plain, label);
+            return true;
+        }
+        catch (AuthenticationTagMismatchException)
+        {
+            // An altered, replayed or foreign share is the sender's fault, or the server's: an answer and no error of ours.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Numerics;
+
+namespace FedActors.Security.Paillier;
+
+/// <summary>Adds encrypted updates, of which it can read none, and gets their sum from the shares that the holders of keys have opened.</summary>
+/// <remarks>Memory: one sum of cipher texts for each holder.</remarks>
+internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifier) : CohortServer(setting, verifier)
+{
+    private readonly List<(int Holder, ulong[] Numbers)> _opened = [];
+    private BigInteger[][] _sums = [];
+
+    public override bool CanUnmask => Stage == SecAggStage.Revealing && _opened.Count >= Setting.Threshold;
+
+    private protected override void Meet(int[] slots)
+    {
+        // Keys are all there is to know.
+    }
+
+    private protected override IReadOnlyList<int> ReceiversOf(int slot) => [];
+
+    private protected override void OpenSum()
+    {
+        int ciphers = Setting.Packing.CiphersFor(Setting.Elements);
+        _sums = [.. Setting.Holders.Select(_ => Enumerable.Repeat(BigInteger.One, ciphers).ToArray())];
+    }
+
+    private protected override void ForgetSum()
+    {
+        _sums = [];
+        _opened.Clear();
+    }
+
+    /// <summary>What is no cipher text spoils the sum, as any other rubbish does: the holders find that out.</summary>
+    private protected override void AddBody(IUpdateSource source)
+    {
+        // A body is short, so that it is read whole before anything is added.
+        Span<byte> body = new byte[Setting.BodyLength];
+        source.Read(0, MemoryMarshal.Cast<byte, float>(body));
+        IReadOnlyList<int> holders = Setting.Holders;
+        for (int place = 0; place < holders.Count; place++)
+        {
+            if (KeyOf(holders[place]) is not { } key)
+            {
+                continue;
+            }
+
+            ReadOnlySpan<byte> section = body.Slice(place * Setting.SumLength, Setting.SumLength);
+            for (int cipher = 0; cipher < _sums[place].Length; cipher++)
+            {
+                var one = new BigInteger(section.Slice(cipher * key.CipherLength, key.CipherLength), isUnsigned: true);
+                _sums[place][cipher] = key.Add(_sums[place][cipher], one);
+            }
+        }
+    }
+
+    private protected override UnmaskRequest? AskOf(int slot)
+    {
+        int place = Setting.Holders.ToList().IndexOf(slot);
+        if (place < 0)
+        {
+            return null;
+        }
+
+        var sum = new byte[Setting.SumLength];
+        int length = sum.Length / _sums[place].Length;
+        for (int cipher = 0; cipher < _sums[place].Length; cipher++)
+        {
+            Invariant.Require(_sums[place][cipher].TryWriteBytes(sum.AsSpan(cipher * length, length), out _, isUnsigned: true));
+        }
+
+        return new UnmaskRequest(Context, [], [], Signatures, sum);
+    }
+
+    private protected override bool CanBeOpenedBySigners() => Setting.Holders.Count(HasSigned) >= Setting.Threshold;
+
+    private protected override void TakeRevealed(RevealedShares shares)
+    {
+        int place = Setting.Holders.ToList().IndexOf(shares.Slot);
+        var numbers = new ulong[Setting.Elements];
+        SecAggRule.UnknownSlot.Require(
+            place >= 0 && shares.Alive.Count + shares.Dropped.Count == 0, $"Slot {shares.Slot} revealed other shares than those it was asked for.");
+        SecAggRule.WrongLength.Require(
+            shares.Sum?.Length == numbers.Length * sizeof(ulong) && SumField.TryRead(shares.Sum, numbers),
+            $"Slot {shares.Slot} opened {shares.Sum?.Length ?? 0} bytes; {numbers.Length} numbers below 2^{SumField.Bits} - 1, eight bytes each, are wanted.");
+        _opened.Add((place, numbers));
+    }
+
+    private protected override float[] Open(IRangeRunner runner)
+    {
+        SecAggRule.TooFew.Require(
+            _opened.Count >= Setting.Threshold, $"{_opened.Count} holders of keys opened their share of the sum; {Setting.Threshold} are needed. The attempt is given up.");
+        var values = new long[Setting.Elements];
+        SumSharing.Combine(_opened[..Setting.Threshold], values);
+        return MemoryMarshal.Cast<long, float>(values.AsSpan()).ToArray();
+    }
+
+    private PaillierPublicKey? KeyOf(int holder) => Participants.GetValueOrDefault(holder)?.Keys.SumKey;
+}

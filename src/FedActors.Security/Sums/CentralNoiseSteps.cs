@@ -1,0 +1,24 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>An attempt whose updates arrive in the clear, and whose sum gets noise from the aggregator.</summary>
+/// <param name="cohort">The run's expected cohort.</param>
+/// <param name="uploadsMin">The run's quorum.</param>
+internal sealed class CentralNoiseSteps(RoundMachine round, BudgetSteps budget, int cohort, int uploadsMin) : ISumSteps
+{
+    /// <summary>Secret sampling hides how many sites were drawn, so tasks name the expected numbers.</summary>
+    public RunTerms Promise(RunTerms plain) => plain with { Cohort = cohort, UploadsMin = uploadsMin, Privacy = budget.Terms };
+
+    /// <summary>Every try at closing draws new noise, so every try is charged first.</summary>
+    public void Close() => budget.Charge();
+
+    public void Step(RoundInput input)
+    {
+        if (input is RoundInput.Charged charged && budget.OnCharged(charged))
+        {
+            round.Plan = round.Plan with { UnclippedCount = round.Plan.Privacy!.CountNoise is null ? null : round.Slots.WithinClip };
+            round.MakeModel();
+        }
+    }
+
+    public PrivacyCharge? ChargeOf(CloseResult result) => budget.ChargeOf(result);
+}

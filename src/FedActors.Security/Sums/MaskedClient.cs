@@ -1,0 +1,184 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// A client's half of secure aggregation: keys and shares while it trains, then a masked or encrypted body, and once that is counted
+/// its signature and shares. Tasks without masks are sent in the clear.
+/// </summary>
+internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, IRevealLimit limit) : ISumClient
+{
+    private MaskedPart? _part;
+
+    // The answer that the work pool is computing.
+    private StageOrder? _pending;
+    private PaillierKey? _sumKey;
+
+    public string? Validate(ClientMessage.TrainTask task)
+    {
+        if (task.Masked is not { Setting: var setting } masked)
+        {
+            return PlainSumClient.Instance.Validate(task);
+        }
+
+        return setting.Validate() is { } error ? error.Message
+            : setting.Round != task.Key.Round || setting.Attempt != task.Key.Attempt || setting.Model != task.Model
+                || task.Key.Slot >= setting.CohortMax ? "secure aggregation: the setting is that of another task"
+            : task.Local.ClipNorm is not { } clip || clip > setting.Encoding.ValueMax
+                ? "secure aggregation: updates are not clipped to what the ring has room for"
+            : limit.Validate(task) is { } spent ? spent
+            : masked.CountDeviation is not null != setting.CountsClip || (setting.CountsClip && !task.Local.TellWithinClip)
+                ? "secure aggregation: it is not clear whether updates within the clip bound are counted"
+            : ValidateNoise(masked.NoiseDeviation) ?? ValidateNoise(masked.CountDeviation);
+    }
+
+    /// <summary>A new aggregator counts attempts from 1 again and may send the same task. It has no use for earlier shares.</summary>
+    public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => task.Masked is { } masked
+        && (_part?.Key != task.Key || _part.Task.Masked != masked || (isFirstOfSession && _part.SentIn(SecAggStage.Sharing) is not null));
+
+    /// <summary>Keys are drawn when the task first arrives, and sent again whenever it is repeated.</summary>
+    public void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt)
+    {
+        if (task.Masked is null || isNewAttempt)
+        {
+            Forget(null);
+        }
+
+        if (task.Masked is not null)
+        {
+            Answer(client, _part ??= new MaskedPart(task, secrets, trust, SumKey), ask: null);
+        }
+    }
+
+    /// <summary>Masks the update as soon as the neighbours' shares are here.</summary>
+    public void Send(ClientMachine client, ClientMessage.TrainTask task, LocalUpdate.Ready update)
+    {
+        if (task.Masked is null)
+        {
+            client.Upload(update);
+        }
+        else if (_part?.Inbox is not { } inbox)
+        {
+            client.Enter(ClientPhase.AwaitingShares);
+        }
+        else
+        {
+            long weight = task.Deferred?.Weight ?? update.Note.Examples;
+            client.Enter(ClientPhase.Masking);
+            client.Emit(new ClientEffect.Mask(task.Key, new UpdateMasking(update, weight, _part.Client, inbox, _part.Task.Masked!, secrets)));
+        }
+    }
+
+    public void Step(ClientMachine client, ClientInput input)
+    {
+        switch (input)
+        {
+            case ClientInput.FromAggregator { Message: ClientMessage.Secure asked } when _part?.Key == asked.Key:
+                OnAsk(client, _part, asked.Ask);
+                break;
+            case ClientInput.Answered answered when answered.Order == _pending:
+                _pending = null;
+                Reply(client, _part!, answered.Reply, answered.Refusal);
+                break;
+            case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking): client.Upload(masked.Update); break;
+            case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking):
+                if (failed.IsSpoilt)
+                {
+                    // The update would fail in every further attempt, so the next one trains again.
+                    client.DropFinished();
+                }
+
+                client.Decline(failed.Reason);
+                break;
+        }
+    }
+
+    public void Forget(RoundNumber? committed)
+    {
+        if (_part is not null && (committed is not { } round || _part.Key.Round.Value <= round.Value))
+        {
+            // A thread may still be masking with these secrets. Its result is ignored, so wiping them does no harm.
+            _part.Dispose();
+            (_part, _pending) = (null, null);
+        }
+    }
+
+    private void OnAsk(ClientMachine client, MaskedPart part, SecAggAsk ask)
+    {
+        if (ask.Stage > SecAggStage.Masking && client.IsAt(part.Key, ClientPhase.Masking))
+        {
+            // The body is still being masked on another thread, so this client cannot be among the survivors.
+            return;
+        }
+
+        if (ask.Stage == part.Setting.ReleasingStage && part.SentIn(ask.Stage) is null && limit.Reveal(part.Task) is { } refusal)
+        {
+            Withdraw(client, part, refusal);
+            return;
+        }
+
+        Answer(client, part, ask);
+        if (ask is SecAggAsk.Mask && client.Phase == ClientPhase.AwaitingShares)
+        {
+            client.SendUpdate();
+        }
+    }
+
+    /// <summary>Answers a stage with the reply that was sent before, or with a new one. A slow one is computed on the work pool.</summary>
+    private void Answer(ClientMachine client, MaskedPart part, SecAggAsk? ask)
+    {
+        SecAggStage stage = ask?.Stage ?? SecAggStage.Advertising;
+        if (part.SentIn(stage) is { } sent)
+        {
+            client.Send(new AggregatorMessage.Secured(part.Key, sent));
+        }
+        else if (_pending is not null)
+        {
+            // The aggregator will ask again.
+        }
+        else if (part.IsSlow(stage))
+        {
+            client.Emit(new ClientEffect.AnswerStage(part.Key, _pending = new SlowAnswer(part, ask)));
+        }
+        else
+        {
+            Reply(client, part, part.Answer(ask, out string? refusal), refusal);
+        }
+    }
+
+    private static void Reply(ClientMachine client, MaskedPart part, SecAggReply? reply, string? refusal)
+    {
+        if (reply is not null)
+        {
+            part.Remember(reply);
+            client.Send(new AggregatorMessage.Secured(part.Key, reply));
+        }
+        else if (refusal is not null)
+        {
+            Withdraw(client, part, refusal);
+        }
+    }
+
+    /// <summary>Tells the aggregator not to wait for this client. Its update may be in the sum already.</summary>
+    private static void Withdraw(ClientMachine client, MaskedPart part, string reason)
+    {
+        client.Emit(new ClientEffect.Report(reason));
+        if (client.Task == part.Key)
+        {
+            client.Decline(reason);
+        }
+        else
+        {
+            client.Send(new AggregatorMessage.TaskDeclined(part.Key, reason));
+        }
+    }
+
+    private static string? ValidateNoise(long? deviation) => deviation is < 1 or > (long)DiscreteGaussian.StddevMax
+        ? $"secure aggregation: noise of {deviation} units cannot be drawn" : null;
+
+    /// <summary>Generated on the work pool when first needed, then reused: a key takes longer than a round of a small model.</summary>
+    private PaillierKey SumKey(int bits) => _sumKey?.Public.Bits == bits ? _sumKey : _sumKey = PaillierKey.Generate(bits, secrets);
+
+    private sealed class SlowAnswer(MaskedPart part, SecAggAsk? ask) : StageOrder(ask?.Stage ?? SecAggStage.Advertising)
+    {
+        public override SecAggReply? Run(out string? refusal) => part.Answer(ask, out refusal);
+    }
+}

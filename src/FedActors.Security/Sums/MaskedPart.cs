@@ -1,0 +1,85 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// A client's part in one masked attempt. It outlives the task: survivors sign and reveal after their updates were counted.
+/// A repeated request gets the same reply, because two different replies could disclose a secret.
+/// </summary>
+internal sealed class MaskedPart : IDisposable
+{
+    private readonly CohortClient _client;
+    private readonly ISiteTrust _trust;
+    private readonly ISiteBook _book;
+    private readonly Dictionary<SecAggStage, SecAggReply> _sent = [];
+
+    /// <param name="sumKey">Gives this site's Paillier key of so many bits; may take long.</param>
+    public MaskedPart(ClientMessage.TrainTask task, ISecretRandomness secrets, ISiteTrust trust, Func<int, PaillierKey> sumKey)
+    {
+        (Task, _trust, _book) = (task, trust, trust.OpenBook());
+        SecAggSetting setting = Setting;
+        _client = setting.IsMasked
+            ? new SecAggClient(setting, Key.Slot, secrets, trust, _book)
+            : new PaillierClient(setting, Key.Slot, secrets, trust, _book, () => sumKey(setting.KeyBits));
+    }
+
+    /// <summary>The task that began the attempt.</summary>
+    public ClientMessage.TrainTask Task { get; }
+
+    public TaskKey Key => Task.Key;
+
+    public SecAggSetting Setting => Task.Masked!.Setting;
+
+    /// <summary>What masks the update; it is there once the neighbours' shares have come.</summary>
+    public ShareInbox? Inbox { get; private set; }
+
+    /// <summary>Hides an update; on whatever thread, once.</summary>
+    public CohortClient Client => _client;
+
+    /// <summary>Whether that answer is computed on the work pool: generating a Paillier key, or decrypting a sum with it.</summary>
+    public bool IsSlow(SecAggStage stage) => stage is SecAggStage.Advertising or SecAggStage.Revealing && Setting.Holders.Contains(Key.Slot);
+
+    /// <summary>The reply that was sent in that stage; null if none was.</summary>
+    public SecAggReply? SentIn(SecAggStage stage) => _sent.GetValueOrDefault(stage);
+
+    public void Remember(SecAggReply reply) => _sent[reply.Stage] = reply;
+
+    /// <summary>Computes the answer to a stage.</summary>
+    /// <param name="ask">What the aggregator asks; null for stage 0, which the task asks.</param>
+    /// <param name="refusal">Why this client will not answer, as a sentence; null if it does, or has nothing to send.</param>
+    public SecAggReply? Answer(SecAggAsk? ask, out string? refusal)
+    {
+        refusal = null;
+        try
+        {
+            switch (ask)
+            {
+                case null: return new SecAggReply.Keys(_client.Advertise(), _trust.Certificate);
+                case SecAggAsk.Share share: return Share(share);
+                case SecAggAsk.Sign sign: return new SecAggReply.Signature(_client.Sign(sign.Survivors));
+                case SecAggAsk.Reveal reveal: return new SecAggReply.Revealed(_client.Reveal(reveal.Request));
+                case SecAggAsk.Mask mask: Inbox ??= mask.Inbox; break;
+            }
+        }
+        catch (SecAggException refused)
+        {
+            refusal = refused.Message;
+        }
+
+        return null;
+    }
+
+    public void Dispose() => _client.Dispose();
+
+    private SecAggReply.Shares Share(SecAggAsk.Share share)
+    {
+        IReadOnlyList<KeyAdvertisement> advertised = share.Cohort.Advertised;
+        SecAggRule.WrongLength.Require(
+            advertised.Count == share.Certificates.Count, $"There are {advertised.Count} keys and {share.Certificates.Count} certificates; one for each is wanted.");
+        for (int i = 0; i < advertised.Count; i++)
+        {
+            _book.Note(advertised[i].Slot, share.Certificates[i], out string? refusal);
+            SecAggRule.BadSignature.Require(refusal is null, $"Slot {advertised[i].Slot}: {refusal}.");
+        }
+
+        return new SecAggReply.Shares(_client.Share(share.Cohort));
+    }
+}

@@ -1,0 +1,292 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// The aggregator's stages of secure aggregation in one attempt: keys and shares before the bodies, signatures and revealed shares
+/// after them. A client that misses a stage has dropped out. If too few are left, the attempt fails and nothing is revealed.
+/// </summary>
+/// <param name="budget">Null if the sites add no noise.</param>
+internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, BudgetSteps? budget) : ISumSteps
+{
+    private readonly MaskedStages _stages = new();
+    private (SecAggStage Stage, IReadOnlyList<(int Slot, SecAggAsk Ask)> Asks) _opening;
+    private bool _isLeadConfirmed;
+
+    public bool HidesUpdates => true;
+
+    /// <summary>A client's secrets are lost with its process.</summary>
+    public bool AllowsRejoin => false;
+
+    public string? Pending => _stages.Stage == SecAggStage.Masking ? null
+        : $"secure aggregation was at stage {_stages.Stage} when nobody could be waited for any more; no masked body had been sent.";
+
+    private RoundPlan Plan => round.Plan;
+
+    private RoundSlots Slots => round.Slots;
+
+    /// <summary>Whether the stage waits for replies, and not for bodies.</summary>
+    private bool AwaitsReplies => _stages.Stage is not (SecAggStage.Masking or SecAggStage.Done);
+
+    public RunTerms Promise(RunTerms plain) => plain with { Privacy = budget?.Terms };
+
+    public void Begin()
+    {
+        _stages.Begin(SecAggStage.Advertising, Enumerable.Range(0, Plan.Slots.Count), Slots.Now);
+        StartStageTimer();
+    }
+
+    public void Step(RoundInput input)
+    {
+        switch (input)
+        {
+            case RoundInput.Replied replied: OnReply(replied); break;
+            case RoundInput.ReplyTaken taken when IsCurrent(taken.Round, taken.Attempt, taken.Stage): OnReplyTaken(taken); break;
+            case RoundInput.StageDue: OnStageDue(); break;
+            case RoundInput.StageEnded ended when IsCurrent(ended.Round, ended.Attempt, ended.Stage): OnStageEnded(ended); break;
+            case RoundInput.Charged charged when budget?.OnCharged(charged) == true: BeginOpening(); break;
+            case RoundInput.LeadConfirmed confirmed when round.Phase == RoundPhase.Charging: OnLeadConfirmed(confirmed.Outcome); break;
+        }
+    }
+
+    /// <summary>Repeats the stage's request to clients that have not answered. A body is requested as long as its slot is open.</summary>
+    public void Resend()
+    {
+        foreach (int slot in (_stages.Stage == SecAggStage.Masking ? Slots.Open() : _stages.Expected).ToArray())
+        {
+            SendAsk(slot);
+        }
+    }
+
+    public void Leave(int slot)
+    {
+        _stages.Forget(slot);
+        EndStageIfSettled();
+    }
+
+    public void Return(int slot)
+    {
+        Slots.SetLost(slot, false);
+        if (_stages.ComeBack(slot))
+        {
+            SendAsk(slot);
+        }
+    }
+
+    public void Close()
+    {
+        switch (round.Phase)
+        {
+            case RoundPhase.Charging: BeginOpening(); break;
+            // The sum is unmasked once. If its model could not be stored, the model is made again from the same sum.
+            case RoundPhase.Closing: round.MakeModel(); break;
+            default:
+                (round.Phase, _stages.IsBusy) = (RoundPhase.Unmasking, true);
+                round.Emit(new RoundEffect.EndStage(Plan, SecAggStage.Masking));
+                break;
+        }
+    }
+
+    public PrivacyCharge? ChargeOf(CloseResult result) => budget?.ChargeOf(result);
+
+    public void Abandon() => round.Emit(new RoundEffect.CancelTimer(RunTimer.Masking));
+
+    // A stage collects replies.
+
+    private void OnReply(RoundInput.Replied input)
+    {
+        int slot = input.Key.Slot;
+        if (!Plan.Has(input.Key, input.Client, input.Incarnation) || !_stages.StartTaking(slot, input.Reply.Stage))
+        {
+            return;
+        }
+
+        if (Slots.OutcomeOf(slot) == SlotOutcome.Asked)
+        {
+            // A client that sends keys has its task.
+            Slots.SetTraining(slot);
+        }
+
+        round.Emit(new RoundEffect.TakeReply(Plan, slot, input.Reply));
+    }
+
+    private void OnReplyTaken(RoundInput.ReplyTaken input)
+    {
+        _stages.EndTaking(input.Slot);
+        if (input.Refusal is { } refusal)
+        {
+            MissStage(input.Slot, SlotOutcome.Refused, refusal);
+        }
+
+        _stages.HasEnough |= input.IsEnough;
+        if (_stages is { HasEnough: true, IsBusy: false } && (_stages.IsOverdue || _stages.Stage == SecAggStage.Revealing))
+        {
+            // There are enough shares, so the rest is not awaited.
+            EndStage();
+            return;
+        }
+
+        EndStageIfSettled();
+    }
+
+    private void OnStageDue()
+    {
+        if (WaitsForMore())
+        {
+            _stages.IsOverdue = true;
+            StartStageTimer();
+        }
+        else if (_stages is { IsBusy: false, Taking: 0 } && AwaitsReplies)
+        {
+            EndStage();
+        }
+        else if (_stages is { IsBusy: false, Taking: > 0 })
+        {
+            // Replies that came in time count. The stage ends when they have been checked.
+            _stages.ForgetAll();
+        }
+    }
+
+    /// <summary>
+    /// Whether the stage outlasts its timeout. Sites unmask a round's sum only twice, and an attempt that fails this late has used one
+    /// of the two. So the remaining clients are awaited, for at most the round's deadline.
+    /// </summary>
+    private bool WaitsForMore() =>
+        _stages is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }
+        && Slots.Now - _stages.BeganAt < round.Setting.Options.Deadline;
+
+    // A stage ends, and the next begins.
+
+    private void EndStageIfSettled()
+    {
+        if (_stages.IsSettled && AwaitsReplies)
+        {
+            EndStage();
+        }
+    }
+
+    private void EndStage()
+    {
+        _stages.IsBusy = true;
+        round.Emit(new RoundEffect.CancelTimer(RunTimer.Masking));
+        if (_stages.Stage == SecAggStage.Revealing)
+        {
+            round.MakeModel();
+        }
+        else
+        {
+            round.Emit(new RoundEffect.EndStage(Plan, _stages.Stage));
+        }
+    }
+
+    private void OnStageEnded(RoundInput.StageEnded input)
+    {
+        if (round.Phase is RoundPhase.Failed or RoundPhase.Fenced)
+        {
+            return;
+        }
+
+        if (input.Refusal is { } refusal)
+        {
+            round.Fail(refusal);
+        }
+        else if (input.Stage is SecAggStage.Advertising or SecAggStage.Sharing)
+        {
+            BeginStage(input.Stage + 1, input.Asks);
+        }
+        else
+        {
+            _opening = (input.Stage + 1, input.Asks);
+            BeginOpening();
+        }
+    }
+
+    /// <summary>
+    /// Begins one of the last two stages. Distributed noise is charged just before shares are requested. Because sites unmask a round's
+    /// sum only twice, the store must first have confirmed that this aggregator leads and can commit the result.
+    /// </summary>
+    private void BeginOpening()
+    {
+        bool isCharged = budget is { IsCharged: true };
+        if (_opening.Stage == SecAggStage.Revealing && budget is not null && !isCharged)
+        {
+            budget.Charge();
+        }
+        else if (_opening.Stage == Plan.Masked!.Setting.ReleasingStage && !isCharged && !_isLeadConfirmed)
+        {
+            round.Phase = RoundPhase.Charging;
+            round.Emit(new RoundEffect.ConfirmLead(Plan.Round, round.Setting.Epoch));
+        }
+        else
+        {
+            round.Phase = RoundPhase.Unmasking;
+            BeginStage(_opening.Stage, _opening.Asks);
+        }
+    }
+
+    private void OnLeadConfirmed(CommitOutcome outcome)
+    {
+        if (outcome != CommitOutcome.Committed)
+        {
+            round.OnNotStored(outcome);
+            return;
+        }
+
+        _isLeadConfirmed = true;
+        BeginOpening();
+    }
+
+    private void BeginStage(SecAggStage stage, IReadOnlyList<(int Slot, SecAggAsk Ask)> asks)
+    {
+        HashSet<int> asked = [.. asks.Select(ask => ask.Slot)];
+        foreach (int slot in Slots.Open().Where(slot => !asked.Contains(slot)).ToArray())
+        {
+            MissStage(slot, SlotOutcome.DroppedOut, "it missed a stage of secure aggregation");
+        }
+
+        _stages.Begin(stage, stage == SecAggStage.Masking ? [] : asked, Slots.Now);
+        foreach ((int slot, SecAggAsk ask) in asks)
+        {
+            _stages.Ask(slot, ask);
+            if (Slots.IsLost(slot))
+            {
+                _stages.Forget(slot);
+            }
+            else
+            {
+                SendAsk(slot);
+            }
+        }
+
+        if (stage == SecAggStage.Masking)
+        {
+            round.CloseIfSettled();
+            return;
+        }
+
+        StartStageTimer();
+        round.Emit(new RoundEffect.SetTimer(RunTimer.Resend, round.Setting.Options.ResendInterval));
+    }
+
+    /// <summary>Without the client's secrets its update cannot be in the sum.</summary>
+    private void MissStage(int slot, SlotOutcome outcome, string reason)
+    {
+        _stages.Forget(slot);
+        if (Slots.IsOpen(slot))
+        {
+            round.End(slot, outcome, reason);
+            round.Send(slot, new ClientMessage.Cancel(Plan.KeyOf(slot)));
+        }
+    }
+
+    private void SendAsk(int slot)
+    {
+        if (_stages.AskOf(slot) is { } ask)
+        {
+            round.Send(slot, new ClientMessage.Secure(Plan.KeyOf(slot), ask));
+        }
+    }
+
+    private void StartStageTimer() => round.Emit(new RoundEffect.SetTimer(RunTimer.Masking, stageTimeout));
+
+    private bool IsCurrent(RoundNumber number, int attempt, SecAggStage stage) =>
+        number == Plan.Round && attempt == Plan.Attempt && stage == _stages.Stage;
+}

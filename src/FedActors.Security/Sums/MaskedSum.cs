@@ -1,0 +1,102 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>The aggregator's half of one attempt whose updates are hidden: used by one piece of work after the other, on the work pool.</summary>
+/// <param name="book">Empty; knows sites by their certificates.</param>
+/// <param name="centres">How many updates the body of each slot is the sum of; null where each is one.</param>
+internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<int>? centres = null)
+{
+    private readonly CohortServer _server = task.Setting.IsMasked ? new SecAggServer(task.Setting, book) { Centres = centres } : new PaillierServer(task.Setting, book) { Centres = centres };
+    private readonly SortedDictionary<int, byte[]> _certificates = [];
+    private SecAggSum? _sum;
+
+    /// <summary>Whether a body that is in the sum only in part has spoilt it.</summary>
+    public bool IsIntact => _server.Stage != SecAggStage.Aborted;
+
+    /// <summary>Takes a client's answer.</summary>
+    public RoundInput.ReplyTaken Take(RoundPlan plan, int slot, SecAggReply reply)
+    {
+        string? refusal = reply switch
+        {
+            SecAggReply.Keys keys => TakeKeys(plan, slot, keys),
+            SecAggReply.Shares shares => shares.Sealed.Slot != slot ? OtherSlot(slot, shares.Sealed.Slot) : Refusal(() => _server.Take(shares.Sealed)),
+            SecAggReply.Signature signature => signature.Signed.Slot != slot ? OtherSlot(slot, signature.Signed.Slot) : Refusal(() => _server.Take(signature.Signed)),
+            SecAggReply.Revealed revealed => revealed.Opened.Slot != slot ? OtherSlot(slot, revealed.Opened.Slot) : Refusal(() => _server.Take(revealed.Opened)),
+            _ => throw new InvariantBrokenException($"There is no stage for {reply.GetType().Name}."),
+        };
+        return new RoundInput.ReplyTaken(plan.Round, plan.Attempt, slot, reply.Stage, refusal, _server.HasEnough);
+    }
+
+    /// <summary>Ends a stage and says what is asked in the next.</summary>
+    public RoundInput.StageEnded End(RoundPlan plan, SecAggStage stage)
+    {
+        IEnumerable<int> slots = Enumerable.Range(0, plan.Slots.Count);
+        (int Slot, SecAggAsk? Ask)[] asks = [];
+        string? refusal = Refusal(() =>
+        {
+            switch (stage)
+            {
+                case SecAggStage.Advertising:
+                    NeighbourKeys keys = _server.CloseAdvertising();
+                    asks = [.. keys.Advertised.Select(one => (one.Slot, new SecAggAsk.Share(keys, [.. _certificates.Values])))];
+                    break;
+                case SecAggStage.Sharing:
+                    _server.CloseSharing();
+                    asks = [.. slots.Select(slot => (slot, _server.InboxOf(slot) is { } inbox ? new SecAggAsk.Mask(inbox) : null))];
+                    break;
+                case SecAggStage.Masking:
+                    SurvivorList survivors = _server.CloseBodies();
+                    asks = [.. survivors.Survivors.Select(slot => (slot, new SecAggAsk.Sign(survivors)))];
+                    break;
+                default:
+                    _server.CloseSigning();
+                    asks = [.. slots.Select(slot => (slot, _server.RequestFor(slot) is { } request ? new SecAggAsk.Reveal(request) : null))];
+                    break;
+            }
+        });
+        return new RoundInput.StageEnded(
+            plan.Round, plan.Attempt, stage, refusal, [.. asks.Where(ask => ask.Ask is not null).Select(ask => (ask.Slot, ask.Ask!))]);
+    }
+
+    public string? Fold(int slot, IUpdateSource body) => Refusal(() => _server.Fold(slot, body));
+
+    /// <summary>Unmasks the sum; asked again, it is there.</summary>
+    /// <exception cref="SecAggException">Too few or false shares.</exception>
+    public SecAggSum Unmask(IRangeRunner? runner) => _sum ??= _server.Unmask(runner ?? InlineRangeRunner.Instance);
+
+    private string? TakeKeys(RoundPlan plan, int slot, SecAggReply.Keys keys)
+    {
+        if (keys.Advertisement.Slot != slot)
+        {
+            return OtherSlot(slot, keys.Advertisement.Slot);
+        }
+
+        ClientId site = book.Note(slot, keys.Certificate, out string? refusal);
+        if (refusal is not null || site != plan.Slots[slot].Client)
+        {
+            return refusal ?? $"the certificate is that of site {site}, and the slot was given to site {plan.Slots[slot].Client}";
+        }
+
+        refusal = Refusal(() => _server.Take(keys.Advertisement));
+        if (refusal is null)
+        {
+            _certificates[slot] = keys.Certificate;
+        }
+
+        return refusal;
+    }
+
+    private static string OtherSlot(int slot, int said) => $"the client of slot {slot} speaks for slot {said}";
+
+    private static string? Refusal(Action step)
+    {
+        try
+        {
+            step();
+            return null;
+        }
+        catch (SecAggException refused)
+        {
+            return refused.Message;
+        }
+    }
+}

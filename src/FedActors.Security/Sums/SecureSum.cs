@@ -1,0 +1,73 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// The sum protocols that protect updates: masks or Paillier encryption (<see cref="MaskedSteps"/>), noise from the aggregator
+/// (<see cref="CentralNoiseSteps"/>), or masks with noise from the sites.
+/// </summary>
+/// <param name="CohortSize">How many updates a round wants.</param>
+/// <param name="ClipNorm">The run's bound on an update's norm. With privacy, each round's own bound replaces it.</param>
+internal sealed record SecureSum(
+    string RunId, int CohortSize, int UploadsMin, double ClipNorm, ClientPrivacy? Privacy, SecAggOptions? Encryption) : ISumProtocol
+{
+    // Paillier sums are short, so they have room for fewer named metrics than masked ones.
+    private const int PaillierMetricSlots = 8;
+
+    public string? ValidateCohort(int cohort, double clipNorm) =>
+        Encryption?.ValidateFor(cohort, Math.Min(UploadsMin, cohort), ClipNorm, Privacy?.ForRound(clipNorm, CohortSize));
+
+    public RoundPlan Plan(RoundPlan plain, double clipNorm, RunMembers? members)
+    {
+        RoundPlan plan = Privacy is null ? plain : WithPrivacy(plain, Privacy.ForRound(clipNorm, CohortSize));
+        int sites = plan.Slots.Sum(slot => slot.Region?.Centres ?? 1);
+        if (TaskFor(plan.Round, plan.Attempt, plan.Model, plan.Slots.Count, plan.Privacy, plan.Scale, sites) is not { } masked)
+        {
+            return plan;
+        }
+
+        return plan with { Masked = plan.Local.WantsMetrics && members is not null ? WithMetrics(masked, plan, members) : masked };
+    }
+
+    public ISumSteps CreateSteps(RoundMachine round) =>
+        round.Plan.Masked is not null ? new MaskedSteps(round, Encryption!.StageTimeout, BudgetOf(round))
+        : BudgetOf(round) is { } budget ? new CentralNoiseSteps(round, budget, CohortSize, UploadsMin)
+        : PlainSum.Instance.CreateSteps(round);
+
+    public ISumWork CreateWork(SumPorts ports) => new SecureSumWork(this, ports);
+
+    /// <summary>What the first round asks of a full cohort; null unless updates are both hidden and private.</summary>
+    /// <param name="finest">The scale of the same round in the clear.</param>
+    public MaskedTask? NoisyTask(int cohort, FixedPointScale finest) => Privacy?.ForRound(ClipNorm, CohortSize) is not { } privacy ? null
+        : TaskFor(new RoundNumber(1), 1, default, cohort, privacy, SumNoise.ScaleFor(privacy, finest), cohort);
+
+    private BudgetSteps? BudgetOf(RoundMachine round) => round.Plan.Privacy is null ? null : new BudgetSteps(round, Privacy!);
+
+    private MaskedTask? TaskFor(
+        RoundNumber round, int attempt, Sha256Digest model, int cohort, RoundPrivacy? privacy, FixedPointScale scale, int sites) =>
+        Encryption?.TaskFor(
+            RunId, round, attempt, model, cohort, Math.Min(UploadsMin, cohort), privacy?.ClipNorm ?? ClipNorm, privacy, scale.Exponent, sites);
+
+    private static RoundPlan WithPrivacy(RoundPlan plan, RoundPrivacy privacy)
+    {
+        LocalTraining Clipped(LocalTraining local) => local with { ClipNorm = privacy.ClipNorm, TellWithinClip = privacy.CountNoise is not null };
+
+        return plan with
+        {
+            Slots = plan.Slots.Select(slot => slot.Local is { } sized ? slot with { Local = Clipped(sized) } : slot).ToArray(),
+            // Everybody who was drawn counts: to close on the first arrivals would be another sampling than the accounted one.
+            UploadsWanted = plan.Slots.Count,
+            UploadsMin = Math.Min(plan.UploadsMin, plan.Slots.Count),
+            Scale = SumNoise.ScaleFor(privacy, plan.Scale),
+            Denominator = privacy.Denominator,
+            Privacy = privacy,
+            Local = Clipped(plan.Local),
+        };
+    }
+
+    /// <summary>Makes room for named metrics, unless a client would not know the longer vector.</summary>
+    private static MaskedTask WithMetrics(MaskedTask masked, RoundPlan plan, RunMembers members)
+    {
+        SecAggSetting setting = masked.Setting with { MetricSlots = masked.Setting.IsMasked ? MetricDigits.SlotsMax : PaillierMetricSlots };
+        bool isKnown = plan.Slots.All(slot => slot.Region is null && members.CapabilitiesOf(slot.Client) is not { MasksMetrics: false });
+        return isKnown && setting.Validate() is null ? masked with { Setting = setting } : masked;
+    }
+}

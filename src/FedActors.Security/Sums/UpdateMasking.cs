@@ -1,0 +1,82 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// Encodes an update, adds the site's share of the noise, and masks or encrypts it. Takes one pass over the update per neighbour.
+/// </summary>
+internal sealed record UpdateMasking(
+    LocalUpdate.Ready Update, long Weight, CohortClient Client, ShareInbox Inbox, MaskedTask Task, ISecretRandomness Secrets)
+    : MaskingOrder(Update, Weight)
+{
+    /// <returns>
+    /// What is sent: the ring's elements or cipher texts as they are, four bytes in the place of each float; without what was measured, which would leave the centre
+    /// unmasked. Null where refused.
+    /// </returns>
+    public override LocalUpdate.Ready? Run(out string? refusal)
+    {
+        SecAggSetting setting = Task.Setting;
+        float[] ring = LargeVectors.AllocateUninitialized(setting.RingValues), body = setting.IsMasked ? ring : new float[setting.BodyValues];
+        IReadOnlyList<NamedMetric>? metrics = setting.MetricSlots > 0 ? Update.Note.Metrics : null;
+        Span<byte> digits = setting.Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, setting.MetricElements);
+        setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), digits);
+        Encode(setting, ring);
+        if (Task.CountDeviation is { } ofCount)
+        {
+            Span<long> bit = [Update.Note.WithinClip == true ? NoiseShare.CountUnits / 2 : -NoiseShare.CountUnits / 2];
+            NoiseShare.Draw(Task.Noise, ofCount, Secrets)(bit);
+            setting.Encoding.Write(bit, setting.Encoding.BytesOf(ring, 0, 1));
+        }
+
+        refusal = null;
+        try
+        {
+            if (Client is SecAggClient masking)
+            {
+                masking.Hide(Inbox, ring);
+            }
+            else
+            {
+                Client.Hide(Inbox, MemoryMarshal.AsBytes(ring.AsSpan()), MemoryMarshal.AsBytes(body.AsSpan()));
+            }
+        }
+        catch (SecAggException refused)
+        {
+            refusal = refused.Message;
+            return null;
+        }
+
+        var note = new UpdateNote(Sha256Digest.Of(body), Update.Note.Examples, Update.Note.Steps, null, null, null)
+        {
+            Region = Update.Note.Region, Metrics = MetricDigits.NamesOf(metrics), HasMetricProblem = Update.Note.HasMetricProblem,
+        };
+        return new LocalUpdate.Ready(body, note) { IsHidden = true, HiddenMetrics = metrics };
+    }
+
+    /// <summary>Writes the update and its weight to the end of the vector, in pieces.</summary>
+    private void Encode(SecAggSetting setting, float[] ring)
+    {
+        RingEncoding encoding = setting.Encoding;
+        long length = Update.Note.Region is null ? setting.Dimension : RegionBody.LengthFor(setting.Dimension);
+        if (Update.Values.Length != length)
+        {
+            throw new ArgumentException($"The update has {Update.Values.Length} values; the ring has room for {length}.");
+        }
+
+        RingNoise? noise = Task.NoiseDeviation is { } deviation ? NoiseShare.Draw(Task.Noise, deviation, Secrets) : null;
+        for (int at = 0, first = setting.Elements - setting.Dimension - 1; at < setting.Dimension; at += LargeVectors.PieceValues)
+        {
+            // Each piece ends with the weight, which the next piece overwrites.
+            int count = Math.Min(LargeVectors.PieceValues, setting.Dimension - at);
+            Span<byte> piece = encoding.BytesOf(ring, first + at, count + 1);
+            if (Update.Note.Region is { } share)
+            {
+                // The sum of a region is in the ring's own units already.
+                encoding.Write(RegionBody.RingOf(Update.Values).Slice(at, count), piece);
+                encoding.Write([share.Weight], piece[^encoding.ElementLength..]);
+            }
+            else
+            {
+                encoding.Encode(Update.Values.AsSpan(at, count), Math.Clamp(Weight, 1, encoding.WeightMax), piece, rounding: null, noise);
+            }
+        }
+    }
+}
