@@ -1,6 +1,6 @@
 using FedActors.Learning.Models;
 
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.Operating;
 
 /// <summary>Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many threads.</summary>
 internal sealed class LeakWatch(ILogger log)

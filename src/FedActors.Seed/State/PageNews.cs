@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>Something that has happened, as the log says it.</summary>
 /// <param name="IsBad">Whether it is a warning or an error.</param>

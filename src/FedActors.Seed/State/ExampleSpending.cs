@@ -1,6 +1,6 @@
 using FedActors.Federation.Privacy;
 
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>What the counted updates of a site have revealed of each of its examples.</summary>
 internal sealed record PageSpending(string Site, int Updates, double Epsilon, double Delta);

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>How far the present run of one lane is and what it waits for, kept up to date from its events. Safe for many threads.</summary>
 internal sealed class RunProgress
@@ -56,13 +56,13 @@ internal sealed class RunProgress
     public Alarm? Alarm => _gate.Read(() => _notTaken);
 
     /// <summary>How each site fares, where that is no secret.</summary>
-    public Page.SiteHistory Sites { get; } = new();
+    public SiteHistory Sites { get; } = new();
 
     /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
     public string? SitesHidden { get; private set; }
 
     /// <summary>What example privacy costs the sites; null where the run has none.</summary>
-    public Page.ExampleSpending? Spending { get; private set; }
+    public ExampleSpending? Spending { get; private set; }
 
     /// <summary>The present run.</summary>
     public string RunId => _runId;
@@ -90,7 +90,7 @@ internal sealed class RunProgress
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
             (_members, IsQuorumGiven) = (_members is null ? null : 0, false);
             (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
-            Spending = run.Local.ExamplePrivacy is { } noise ? new Page.ExampleSpending(run.Local, noise) : null;
+            Spending = run.Local.ExamplePrivacy is { } noise ? new ExampleSpending(run.Local, noise) : null;
             SitesHidden = run.Encryption is not null ? "masked" : run.WithholdsLosses ? "private" : null;
             ForgetNodes();
         }

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>One task of a site.</summary>
 /// <param name="Seconds">From the task to its end, as the seed saw it.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>One model's figures over the test rows of several sites.</summary>
 /// <param name="Round">The round that made the model.</param>

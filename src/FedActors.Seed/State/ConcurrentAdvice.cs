@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>Advice about a concurrent run. Its commands must name the run: without <c>--run</c> they would act on the queue's run.</summary>
 internal static partial class ConcurrentAdvice

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>Something that an operator should look at. A new kind has to say what is the matter, whom it concerns, and what to do.</summary>
 internal abstract record Alarm

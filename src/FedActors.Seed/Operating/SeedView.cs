@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.Operating;
 
 /// <summary>What operators see of this seed and of the store, and the way their wishes take.</summary>
 internal sealed class SeedView(SeedState state, StoreConnection door, SiteKit kit, ILogger log, TimeProvider time) : ISeedView, IRunResults

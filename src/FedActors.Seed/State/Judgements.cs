@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>How good somebody found a run's models: a line for each measure that is told.</summary>
 internal sealed class Judgements

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>
 /// The way to the store, which may not be there yet: a database may start after its seeds. Until it is reached, whoever asks it is told

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>What all sites together find of the models, each with the latest one that it has evaluated. Used by one thread at a time.</summary>
 internal sealed class PooledScores

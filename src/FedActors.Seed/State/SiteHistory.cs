@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>How long each site has taken lately, and how good it found the models. Kept while this seed leads; safe for many threads.</summary>
 internal sealed class SiteHistory

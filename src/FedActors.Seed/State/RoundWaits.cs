@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>The site that holds the others up.</summary>
 /// <param name="Seconds">How long the run waited for it alone.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>The last lines of the seed's log but those of rounds, which the page draws. Safe for many threads.</summary>
 internal sealed class RecentNews(TimeProvider time)

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>How a run can continue with fewer sites than it began with.</summary>
 internal static class FewerSites

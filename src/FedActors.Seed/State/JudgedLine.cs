@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Page;
+namespace FedActors.Seed.State;
 
 /// <summary>How good somebody found a run's models by one measure. However long the run, it has so many points at most, evenly spread from the first to the last.</summary>
 internal sealed class JudgedLine

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.State;
 
 /// <summary>
 /// Who leads, whether the store answers, and the runs that this seed leads. It is kept in memory, so that it can be reported while the
