@@ -29,27 +29,32 @@ class Cluster:
         self._program, self._options = program, options
 
     def status(self) -> dict[str, Any]:
-        """What fedactors status --json prints."""
+        """What fedactors status --json prints: "run" is the current run of the queue, and "runs" also has the concurrent ones."""
         status: dict[str, Any] = self._ask("status")
         return status
 
-    def members(self) -> Any:
-        """A table of the sites that have joined."""
-        return table([flat(row) for row in self._ask("members")["members"]], ["name"])
+    def members(self, run: str | None = None) -> Any:
+        """A table of the sites that have joined, with what they do in a run: by default the current one of the queue."""
+        return table([flat(row) for row in self._ask("members", *(["--run", run] if run else []))["members"]], ["name"])
 
     def runs(self) -> Any:
         """A table of the runs in the cluster's store."""
         return table([flat(row) for row in self._ask("runs")["runs"]], ["run_id"])
 
-    def start(self, config: FilePath, settings: Mapping[str, Any] | None = None) -> ClusterRun:
-        """Starts a run, which begins when those before it have ended. Each run needs a new name: settings={"name": ...}."""
-        return ClusterRun(self, self._ask("start", os.fspath(config), *set_options(settings))["runId"])
+    def start(self, config: FilePath, settings: Mapping[str, Any] | None = None, *, now: bool = False) -> ClusterRun:
+        """Starts a run. It begins when those before it have ended, or with now=True at once, beside them.
+
+        Each run needs a new name: settings={"name": ...}.
+        """
+        options = [*set_options(settings), *(["--now"] if now else [])]
+        return ClusterRun(self, self._ask("start", os.fspath(config), *options)["runId"])
 
     def get_run(self, name: str | None = None) -> ClusterRun:
-        """A run that has been started, by default the current one."""
-        names = [row["runId"] for row in self._ask("runs")["runs"]]
+        """A run that has been started, by default the current one of the queue."""
+        rows = self._ask("runs")["runs"]
+        names = [row["runId"] for row in rows]
         current = (self.status().get("run") or {}).get("runId")
-        name = name or current or (names[-1] if names else None)
+        name = name or current or next((row["runId"] for row in reversed(rows) if not row.get("isConcurrent")), None)
         if name is None or name not in (*names, current):
             raise FedActorsError(f"the cluster has no run named {name!r}. Its runs are {names}.")
         return ClusterRun(self, name)
@@ -118,8 +123,14 @@ class ClusterRun(Run):
 
     def _poll(self) -> Progress:
         try:
-            current = self._cluster.status().get("run")
+            status = self._cluster.status()
+            current = status.get("run")
+            if not current or current["runId"] != self.name:
+                current = next((run for run in status.get("runs") or [] if run["runId"] == self.name), current)
             runs = self._cluster._ask("runs")["runs"] if current and current["runId"] != self.name else []
+            if any(row["runId"] == self.name and row.get("isConcurrent") for row in runs):
+                # The leader has yet to take it up, or it ended a while ago.
+                current, runs = self._ask("status")["run"], []
         except FedActorsError:
             if time.monotonic() - self._answered_at > OUTAGE_SECONDS:
                 raise

@@ -67,16 +67,41 @@ internal sealed class ClusterConnection : IDisposable
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
 
-    /// <summary>The run that is meant: the named one, or the one that is led, or the newest.</summary>
-    public string RunOf(ParseResult parsed) => parsed.GetValue(Options.Run) ?? Status().Run?.RunId ?? Ask(client => client.RunsAsync()).LastOrDefault()?.RunId
-        ?? throw new UsageException("the cluster has no run yet. fedactors status says what it waits for.");
+    /// <summary>The leader's status, or that of the first seed that answers if it knows no leader.</summary>
+    public SeedStatus LeaderStatus() => Status() is var first && first is { Run: null, LeaderAddress: not null } ? Ask(client => client.StatusAsync()) : first;
 
-    /// <summary>Has the cluster lead a run when those before it have ended.</summary>
-    public RunRow Start(FederationOptions run)
+    /// <summary>The run that is meant: the named one, or the present one of the queue, or the newest of the queue.</summary>
+    public string RunOf(ParseResult parsed)
+    {
+        if (parsed.GetValue(Options.Run) is { } named)
+        {
+            return named;
+        }
+
+        SeedStatus status = LeaderStatus();
+        if (RunWords.OthersUnderWay(status) is { } others)
+        {
+            ErrorLine.Warn([others]);
+        }
+
+        return status.Run?.RunId ?? Ask(client => client.RunsAsync()).LastOrDefault(run => !run.IsConcurrent)?.RunId
+            ?? throw new UsageException("the cluster has no run yet. fedactors status says what it waits for.");
+    }
+
+    /// <summary>Has the cluster lead a run when those before it have ended, or at once beside them.</summary>
+    public RunRow Start(FederationOptions run, bool isConcurrent = false)
     {
         if (run.Data.Sql.Query is not null)
         {
             throw new MalformedInputException("data.sql.query", SqlSettings.OnlyAtSites);
+        }
+
+        if (isConcurrent && LeaderStatus() is { Runs: null } earlier)
+        {
+            throw new MalformedInputException(
+                "--now",
+                $"seed {earlier.Seed} is of an earlier release ({earlier.Software}), which leads one run at a time. "
+                + "Upgrade the seeds, or leave out --now to queue the run.");
         }
 
         if (run.Model.From is { Digest: { } first } from)
@@ -85,7 +110,7 @@ internal sealed class ClusterConnection : IDisposable
             Ask(client => client.KeepAsync(first, from.Open().Stored));
         }
 
-        return RunSubmission.Send(run, settings => Ask(client => client.StartAsync(settings)));
+        return RunSubmission.Send(run, settings => Ask(client => isConcurrent ? client.StartNowAsync(settings) : client.StartAsync(settings)));
     }
 
     public void Dispose() => _transport.Dispose();

@@ -5,20 +5,29 @@ internal static class ClusterTables
 {
     private const int RoundsDefault = 20;
 
-    public static Command BuildMembers() => new DocumentedCommand("members", "Show every site that has ever joined, and what it does now.", "fedactors members --kit kits/olga").Asks((connection, parsed) =>
+    public static Command BuildMembers() => new DocumentedCommand("members", "Show every site that has ever joined, and what it does now.", "fedactors members --kit kits/olga",
+        "fedactors members --run quick --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
-        IReadOnlyList<MemberRow> members = connection.Ask(client => client.MembersAsync());
+        string? run = parsed.GetValue(Options.Run);
+        if (run is not null)
+        {
+            RunWords.RequireKnown(connection.LeaderStatus(), run);
+        }
+
+        IReadOnlyList<MemberRow> members = connection.Ask(client => client.MembersOfAsync(run));
         if (parsed.WantsJson)
         {
             Print("members", members, AdminJson.Default.IReadOnlyListMemberRow);
             return;
         }
 
-        var table = new FittedTable(("number", 0), ("site", 0), ("state", 0), ("cluster", 1), ("works on", 2), ("asked", 3), ("counted", 2), ("examples", 2), ("refused", 2), ("life", 3), ("since", 1), ("first seen", 5), ("software", 4));
+        var table = new FittedTable(("number", 0), ("site", 0), ("state", 0), ("cluster", 1), ("works on", 2), ("other runs", 1),
+            ("asked", 3), ("counted", 2), ("examples", 2), ("refused", 2), ("life", 3), ("since", 1), ("first seen", 5), ("software", 4));
         foreach (MemberRow member in members)
         {
             table.Add(
                 $"{member.Client}", member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State, member.Cluster ?? (member.State == "away" ? "-" : "guest"), member.Task ?? "-",
+                OtherRuns(member, run),
                 Number(member.Asked), Number(member.Counted), Number(member.Examples), $"{member.Refused ?? 0}", $"{member.Incarnation}", Moment(member.Since), Moment(member.FirstSeen), member.Software ?? "-");
         }
 
@@ -40,13 +49,19 @@ internal static class ClusterTables
             return;
         }
 
-        var table = new FittedTable(("run", 0), ("rounds", 0), ("wish", 1), ("began", 2), ("configuration", 3));
+        var table = new FittedTable(("run", 0), ("rounds", 0), ("wish", 1), ("state", 0), ("concurrent", 1), ("began", 2), ("configuration", 3));
         foreach (RunRow run in runs)
         {
-            table.Add(run.RunId, $"{run.Committed}", run.Wish, Moment(run.CreatedAt), run.Configuration[..Math.Min(12, run.Configuration.Length)]);
+            table.Add(
+                run.RunId, $"{run.Committed}", run.Wish, run.State ?? "-", run.IsConcurrent ? "yes" : "-", Moment(run.CreatedAt),
+                run.Configuration[..Math.Min(12, run.Configuration.Length)]);
         }
 
         table.WriteOr("there is no run yet");
+        foreach (RunRow run in runs.Where(run => run is { Detail: not null, State: not "ended" }))
+        {
+            Console.Out.WriteLine(Screen.Printable($"{run.RunId}: {run.Detail}"));
+        }
     });
 
     public static Command BuildRounds()
@@ -82,6 +97,14 @@ internal static class ClusterTables
         ?? throw new UsageException($"there is no run '{run}'; fedactors runs lists them.");
 
     private static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
+
+    /// <summary>The concurrent runs of a site besides the one that is shown; of many, only how many.</summary>
+    private static string OtherRuns(MemberRow member, string? shown) => member.ConcurrentRuns?.Where(run => run.RunId != shown).ToArray() switch
+    {
+        null or [] => "-",
+        { Length: <= 2 } few => string.Join(", ", few.Select(run => $"{run.RunId} ({run.State.Split(':')[0]})")),
+        var many => $"{many.Length} ({many.Count(run => run.State == "working")} working)",
+    };
 
     private static string Number(long? number) => number is { } known ? $"{known}" : "-";
 

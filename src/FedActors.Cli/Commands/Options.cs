@@ -10,7 +10,7 @@ internal static class Options
 
     public static readonly Option<string[]> Set = SettingChanges();
 
-    public static readonly Option<string?> Run = Text("--run", "NAME", "The run; the present one unless given.");
+    public static readonly Option<string?> Run = Text("--run", "NAME", "The run; the present one of the queue unless given.");
 
     public static readonly Option<string?> Report = Text("--report", "DIR", "Write a report there: one page with charts, and tables of rounds.");
 

@@ -17,7 +17,7 @@ internal static class PageCommand
             + "A node's kit opens its site's page: requests to approve, and the log of what left.",
             "fedactors page --kit kits/olga", "fedactors page --kit kits/anna --no-browser")
         {
-            noBrowser, port, ClusterConnection.Chosen, Options.Set,
+            Options.Run, noBrowser, port, ClusterConnection.Chosen, Options.Set,
         }.Does(parsed =>
         {
             int wanted = parsed.GetValue(port) ?? 0;
@@ -27,12 +27,18 @@ internal static class PageCommand
             }
 
             using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes: true);
+            string? run = parsed.GetValue(Options.Run);
+            if (run is not null && connection.Site is not null)
+            {
+                throw new UsageException("--run needs an operator's kit: a node's kit opens its site's page, which has all runs. Leave --run out.");
+            }
+
             using var stop = new StopRequest(TimeSpan.FromSeconds(1), ExitCode.Interrupted);
             SeedPage page = connection.Page();
             Task<string?> prepared = Task.Run(() => page.PrepareAsync(CancellationToken.None));
             SitePage? site = connection.Site is not { } records ? null
                 : new SitePage(records, connection.Identity.Name, connection.Identity.Federation, mayDecide: true);
-            using PageRelay relay = PageRelay.Start(page, site, wanted);
+            using PageRelay relay = PageRelay.Start(page, site, wanted, run);
             if (prepared.Wait(PrepareMax) && prepared.Result is { } trouble)
             {
                 ErrorLine.Warn([$"{trouble} The page shows the run as soon as a seed does."]);

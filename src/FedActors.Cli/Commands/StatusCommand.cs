@@ -3,11 +3,19 @@ namespace FedActors.Cli.Commands;
 /// <summary><c>fedactors status</c>: who leads, how the run stands, what needs an operator.</summary>
 internal static class StatusCommand
 {
-    public static Command Build() => new DocumentedCommand("status", "Show how a running cluster stands: who leads, which round, what needs looking at.",
-        "fedactors status --kit kits/olga", "fedactors status --kit kits/olga --seed https://seed-2.example:7443 --json").Asks((connection, parsed) =>
+    public static Command Build() => new DocumentedCommand("status", "Show how a running cluster stands: who leads, how far each run is, what needs looking at.",
+        "fedactors status --kit kits/olga", "fedactors status --run quick --kit kits/olga",
+        "fedactors status --kit kits/olga --seed https://seed-2.example:7443 --json") { Options.Run }.Asks((connection, parsed) =>
     {
-        SeedStatus first = connection.Status();
-        SeedStatus status = first.Run is null && first.LeaderAddress is not null && !ClusterConnection.NamesSeeds(parsed) ? connection.Ask(client => client.StatusAsync()) : first;
+        string? named = parsed.GetValue(Options.Run);
+        SeedStatus status = named is null && ClusterConnection.NamesSeeds(parsed) ? connection.Status() : connection.LeaderStatus();
+        if (named is not null && status.Run?.RunId != named)
+        {
+            RunWords.RequireKnown(status, named);
+            RunStatus run = status.Concurrent.FirstOrDefault(each => each.RunId == named) ?? connection.Ask(client => client.StatusOfAsync(named));
+            status = status with { Run = run, Members = run.Members };
+        }
+
         CentresSummary? centres = CentresOf(connection, status);
         if (parsed.WantsJson)
         {
@@ -15,7 +23,8 @@ internal static class StatusCommand
         }
         else
         {
-            Lines(status, DateTimeOffset.UtcNow, centres, QueuedOf(connection, status), BestOf(connection, status.Run, centres))
+            string[] queued = named is null ? QueuedOf(connection, status) : [];
+            Lines(named is null ? status : status with { Runs = null }, DateTimeOffset.UtcNow, centres, queued, BestOf(connection, status.Run, centres))
                 .ForEach(line => Console.Out.WriteLine(Screen.Printable(line)));
         }
     });
@@ -49,7 +58,7 @@ internal static class StatusCommand
         {
             return status is not { Run: { } present, Store.IsReachable: true } ? []
                 : [.. connection.Ask(client => client.RunsAsync()).SkipWhile(run => run.RunId != present.RunId).Skip(1)
-                    .Where(run => run.Wish != "stop" && run.InitialModel == $"{default(Sha256Digest)}").Select(run => run.RunId)];
+                    .Where(run => !run.IsConcurrent && run.Wish != "stop" && run.InitialModel == $"{default(Sha256Digest)}").Select(run => run.RunId)];
         }
         catch (ProblemException)
         {
@@ -86,6 +95,42 @@ internal static class StatusCommand
         }
     }
 
+    private static IEnumerable<string> RunLines(RunStatus run, CentresSummary? centres, RoundRow? best)
+    {
+        string model = CentreWords.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
+        yield return $"run {run.RunId}: {run.Phase}, {run.Committed} of {run.RoundsMax} rounds committed{model}{(run.IsConcurrent ? "; concurrent" : "")}";
+        if (run.Detail is { } detail)
+        {
+            yield return run.Next is { } next ? $"{detail}. What to do: {next}" : detail;
+        }
+
+        foreach (string line in NamedLines(run, centres))
+        {
+            yield return line;
+        }
+
+        if (centres?.MeasuredOn is not null)
+        {
+            yield return $"centres: {CentreWords.Line(centres)}";
+        }
+
+        if (centres?.Leak is { } leak)
+        {
+            yield return $"warning: {leak}";
+        }
+
+        if (run.Epsilon is { } epsilon)
+        {
+            yield return $"privacy: epsilon {Figures.Epsilon(epsilon)} of {Figures.Epsilon(run.EpsilonMax)} spent at delta {run.Delta:0.##E+0}";
+        }
+
+        if (run.Round is { } open)
+        {
+            yield return $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes asked; "
+                + $"waits {Figures.Seconds(open.SecondsLeft)} at most";
+        }
+    }
+
     internal static List<string> Lines(
         SeedStatus status, DateTimeOffset now, CentresSummary? centres = null, string[]? queued = null, RoundRow? best = null)
     {
@@ -106,34 +151,7 @@ internal static class StatusCommand
 
         if (status.Run is { } run)
         {
-            string model = CentreWords.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
-            lines.Add($"run {run.RunId}: {run.Phase}, {run.Committed} of {run.RoundsMax} rounds committed{model}");
-            if (run.Detail is { } detail)
-            {
-                lines.Add(run.Next is { } next ? $"{detail}. What to do: {next}" : detail);
-            }
-
-            lines.AddRange(NamedLines(run, centres));
-            if (centres?.MeasuredOn is not null)
-            {
-                lines.Add($"centres: {CentreWords.Line(centres)}");
-            }
-
-            if (centres?.Leak is { } leak)
-            {
-                lines.Add($"warning: {leak}");
-            }
-
-            if (run.Epsilon is { } epsilon)
-            {
-                lines.Add($"privacy: epsilon {Figures.Epsilon(epsilon)} of {Figures.Epsilon(run.EpsilonMax)} spent at delta {run.Delta:0.##E+0}");
-            }
-
-            if (run.Round is { } open)
-            {
-                lines.Add($"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes asked; waits {Figures.Seconds(open.SecondsLeft)} at most");
-            }
-
+            lines.AddRange(RunLines(run, centres, best));
             if (queued is [_, ..])
             {
                 lines.Add($"queued: {string.Join(", ", queued)}"
@@ -141,7 +159,16 @@ internal static class StatusCommand
             }
         }
 
-        string members = status.Run is { Phase: not "ended" } && status.Members is { } count ? $"; the run has {Figures.Count(count, "member")}" : "";
+        foreach (RunStatus concurrent in status.Concurrent)
+        {
+            // A run that has ended well takes one line; --run shows the rest.
+            List<string> own = [.. RunLines(concurrent, centres: null, best: null)];
+            lines.Add(own[0]);
+            lines.AddRange(own.Skip(1).Where(_ => concurrent is not { Phase: "ended", IsFailing: false }).Select(line => $"  {line}"));
+        }
+
+        string members = status.Run is { Phase: not "ended" } && status.Members is { } count
+            ? $"; {(status.Concurrent.Any() ? $"run {status.Run.RunId}" : "the run")} has {Figures.Count(count, "member")}" : "";
         lines.Add($"{Figures.Count(status.Sessions, "node")} connected{members}");
         if (ClusterWords.Summary(status) is { } summary)
         {

@@ -15,7 +15,7 @@ internal static class WishCommands
 
     public static Command BuildResume()
     {
-        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run, or let a run continue with fewer sites.", "goes on");
+        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a concurrent one that has failed, or let a run continue with fewer sites.", "goes on");
         command.Add(MembersMin);
         command.Add(UploadsMin);
         return command;
@@ -73,27 +73,4 @@ internal static class WishCommands
             Console.Out.WriteLine(Screen.Printable($"run {run} {outcome}{(change == QuorumChange.None ? "" : $" with {change}")}"));
         }
     });
-}
-
-/// <summary><c>fedactors start</c>: has a cluster lead another run when the present one has ended.</summary>
-internal static class StartCommand
-{
-    public static Command Build()
-    {
-        var file = new Argument<string>("FILE.conf") { Description = "The run's configuration, as for a seed; it needs a name of its own." };
-        return new DocumentedCommand("start", "Start the next run on a running cluster: seeds and nodes go on to it when those before it have ended, without a restart.",
-            "fedactors start second.conf --kit kits/olga", "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga") { file, Options.Set }.Asks((connection, parsed) =>
-        {
-            FederationOptions run = SettingWarnings.Read(SettingPlace.Start, ConfigurationLoader.Load(ConfigurationFile.Require(parsed.GetValue(file)!), parsed.Settings));
-            RunRow started = connection.Start(run);
-            if (parsed.WantsJson)
-            {
-                JsonAnswer.Print(started, AdminJson.Default.RunRow);
-            }
-            else
-            {
-                Console.Out.WriteLine(Screen.Printable($"run {started.RunId} is started; it begins when those before it have ended"));
-            }
-        });
-    }
 }

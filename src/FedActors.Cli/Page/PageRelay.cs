@@ -21,10 +21,11 @@ internal sealed class PageRelay : IDisposable
     private readonly WebApplication _app;
     private readonly SeedPage _page;
     private readonly SitePage? _site;
+    private readonly string? _run;
 
-    private PageRelay(SeedPage page, SitePage? site, int port)
+    private PageRelay(SeedPage page, SitePage? site, int port, string? run)
     {
-        (_page, _site) = (page, site);
+        (_page, _site, _run) = (page, site, run);
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
         {
@@ -38,12 +39,13 @@ internal sealed class PageRelay : IDisposable
 
     public string Link { get; private set; } = "";
 
-    private string FirstPage => _site is null ? AdminPaths.Page : SitePage.Path;
+    private string FirstPage => _site is not null ? SitePage.Path : _run is null ? AdminPaths.Page : $"{AdminPaths.Page}?run={Uri.EscapeDataString(_run)}";
 
     /// <exception cref="MalformedInputException">The port is in use.</exception>
-    public static PageRelay Start(SeedPage page, SitePage? site, int port)
+    /// <param name="run">The run that the page shows first; null for the present one of the queue.</param>
+    public static PageRelay Start(SeedPage page, SitePage? site, int port, string? run = null)
     {
-        var relay = new PageRelay(page, site, port);
+        var relay = new PageRelay(page, site, port, run);
         try
         {
             relay._app.StartAsync().GetAwaiter().GetResult();
@@ -109,7 +111,8 @@ internal sealed class PageRelay : IDisposable
     private static bool IsOfPage(string method, string path) => method switch
     {
         "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun,
-        "POST" => path == AdminPaths.Runs || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
+        "POST" => path is AdminPaths.Runs or AdminPaths.StartNow
+            || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
         _ => false,
     };
 

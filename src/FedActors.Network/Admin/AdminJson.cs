@@ -5,6 +5,7 @@ namespace FedActors.Network.Admin;
     // The loss of a model that diverged is no number of JSON's; it is "NaN" or "Infinity" then.
     NumberHandling = JsonNumberHandling.AllowReadingFromString | JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 [JsonSerializable(typeof(SeedStatus))]
+[JsonSerializable(typeof(RunStatus))]
 [JsonSerializable(typeof(IReadOnlyList<MemberRow>))]
 [JsonSerializable(typeof(IReadOnlyList<RunRow>))]
 [JsonSerializable(typeof(IReadOnlyList<RoundRow>))]

@@ -6,6 +6,9 @@ internal static class AdminPaths
     public const string Members = "/v1/members";
     public const string Runs = "/v1/runs";
 
+    /// <summary>Where an operator posts a run that is to begin now. A seed of an earlier release has no such address, so it cannot queue the run.</summary>
+    public const string StartNow = "/v1/concurrent-runs";
+
     /// <summary>What the run that is led wants of a node with a table, and where the node says what its table is like.</summary>
     public const string Brief = "/v1/brief";
 
@@ -25,6 +28,10 @@ internal static class AdminPaths
 
     /// <param name="counted">Whether a site asks which of its updates has counted last.</param>
     public static string Model(string run, int? round = null, bool counted = false) => $"{Runs}/{Uri.EscapeDataString(run)}/model{(round is not null ? $"?round={round}" : counted ? "?counted=true" : "")}";
+
+    public static string StatusOf(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/status";
+
+    public static string MembersOf(string? run) => run is null ? Members : $"{Members}?run={Uri.EscapeDataString(run)}";
 
     public static string Centres(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/centres";
 

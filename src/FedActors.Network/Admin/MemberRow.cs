@@ -20,4 +20,12 @@ internal sealed record MemberRow(
     /// <summary>Why it refuses the present run's model, for the page; null where it does not.</summary>
     [JsonIgnore]
     public string? Objection { get; init; }
+
+    /// <summary>The concurrent runs in which it has a session; null for none.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<MemberRun>? ConcurrentRuns { get; init; }
 }
+
+/// <summary>What a site does in one run.</summary>
+/// <param name="State">As <see cref="MemberRow.State"/>.</param>
+internal sealed record MemberRun(string RunId, string State);

@@ -5,7 +5,20 @@ namespace FedActors.Network.Admin;
 /// <param name="Committed">The last committed round; 0 before the first.</param>
 /// <param name="Configuration">Digest of the configuration it began with.</param>
 /// <param name="InitialModel">Digest of the model it began with.</param>
-internal sealed record RunRow(string RunId, string Wish, int Committed, DateTimeOffset CreatedAt, string Configuration, string InitialModel);
+internal sealed record RunRow(string RunId, string Wish, int Committed, DateTimeOffset CreatedAt, string Configuration, string InitialModel)
+{
+    /// <summary>Whether it was started beside the queue.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsConcurrent { get; init; }
+
+    /// <summary>queued, failed, or its <see cref="RunStatus.Phase"/>; only the leader knows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? State { get; init; }
+
+    /// <inheritdoc cref="RunStatus.Detail"/>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Detail { get; init; }
+}
 
 /// <summary>A run that an operator wants to be led next.</summary>
 internal sealed record RunOrder(string Settings);

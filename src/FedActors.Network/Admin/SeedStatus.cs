@@ -110,4 +110,12 @@ internal sealed record ClusterRow(string Name, string Role, string Status);
 /// <param name="Status">ok; warning, where there are alarms and it works; trouble, with 503, where it cannot work.</param>
 /// <param name="Standing">leading, following or no-leader.</param>
 /// <param name="Alarms">What an operator should look at, as sentences; told to operators and seeds only.</param>
-internal sealed record HealthReport(string Status, string Standing, IReadOnlyList<string> Alarms);
+internal sealed record HealthReport(string Status, string Standing, IReadOnlyList<string> Alarms)
+{
+    /// <summary>The runs that the seed leads, for operators and seeds; null for none. A run that waits or fails does not change the status.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<RunHealth>? Runs { get; init; }
+}
+
+/// <inheritdoc cref="RunStatus"/>
+internal sealed record RunHealth(string RunId, string Phase, bool IsFailing, string? Detail);

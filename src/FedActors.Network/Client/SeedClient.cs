@@ -42,6 +42,12 @@ internal sealed class SeedClient
     public Task<IReadOnlyList<MemberRow>> MembersAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Members, AdminJson.Default.IReadOnlyListMemberRow, cancellation);
 
+    public Task<RunStatus> StatusOfAsync(string run, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.StatusOf(run), AdminJson.Default.RunStatus, cancellation);
+
+    public Task<IReadOnlyList<MemberRow>> MembersOfAsync(string? run, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.MembersOf(run), AdminJson.Default.IReadOnlyListMemberRow, cancellation);
+
     public Task<IReadOnlyList<RunRow>> RunsAsync(CancellationToken cancellation = default) =>
         AskAsync(AdminPaths.Runs, AdminJson.Default.IReadOnlyListRunRow, cancellation);
 
@@ -81,6 +87,11 @@ internal sealed class SeedClient
     /// <summary>Has a run led when the present one has ended.</summary>
     public Task<RunRow> StartAsync(string settings, CancellationToken cancellation = default) => AskAsync(
         Seeds, HttpMethod.Post, AdminPaths.Runs, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), AdminJson.Default.RunRow, cancellation);
+
+    /// <summary>Has a run led now, beside the others.</summary>
+    public Task<RunRow> StartNowAsync(string settings, CancellationToken cancellation = default) => AskAsync(
+        Seeds, HttpMethod.Post, AdminPaths.StartNow, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder),
+        AdminJson.Default.RunRow, cancellation);
 
     /// <summary>Gives the cluster the weights that a run is to start from.</summary>
     public Task<KeptModel> KeepAsync(Sha256Digest digest, TensorFile model, CancellationToken cancellation = default) =>

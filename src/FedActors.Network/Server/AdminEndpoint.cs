@@ -22,10 +22,14 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
 
+    internal Task<Problem?> RunStatus(HttpContext context) =>
+        Ask(context, () => (view.Status(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunStatus);
+
     internal Task<Problem?> Figures(HttpContext context, NetworkMetrics metrics) =>
         TellBytes(context, Encoding.UTF8.GetBytes(MetricsPage.Of(view.Status(), metrics)), MetricsPage.ContentType);
 
-    internal Task<Problem?> Members(HttpContext context) => Ask(context, view.Members, AdminJson.Default.IReadOnlyListMemberRow);
+    internal Task<Problem?> Members(HttpContext context) =>
+        Ask(context, () => view.Members(context.Request.Query["run"]), AdminJson.Default.IReadOnlyListMemberRow);
 
     internal Task<Problem?> Runs(HttpContext context) => Ask(context, view.Runs, AdminJson.Default.IReadOnlyListRunRow);
 
@@ -88,8 +92,8 @@ internal sealed class AdminEndpoint(ISeedView view)
         return problem ?? await Tell(context, kept!, AdminJson.Default.KeptModel);
     }
 
-    internal async Task<Problem?> Start(HttpContext context) => await Read(context, AdminJson.Default.RunOrder) is { Settings: { } settings }
-        ? await Ask(context, () => (view.Start(settings, NameOf(context), out Problem? problem), problem), AdminJson.Default.RunRow)
+    internal async Task<Problem?> Start(HttpContext context, bool isConcurrent) => await Read(context, AdminJson.Default.RunOrder) is { Settings: { } settings }
+        ? await Ask(context, () => (view.Start(settings, NameOf(context), out Problem? problem, isConcurrent), problem), AdminJson.Default.RunRow)
         : Malformed("A run to start is {\"settings\": \"...\"} with its configuration as text.");
 
     internal async Task<Problem?> Wish(HttpContext context)
@@ -124,7 +128,9 @@ internal sealed class AdminEndpoint(ISeedView view)
         bool isValid = view.CertificateFlaw() is null;
         context.Response.StatusCode = isValid ? 200 : 503;
         string word = !isValid ? "trouble" : status.Alarms.Count > 0 ? "warning" : "ok";
-        return await Tell(context, new HealthReport(word, status.Standing, isToldAll ? status.Alarms : []), AdminJson.Default.HealthReport);
+        RunHealth[]? runs = isToldAll && status.Runs is [_, ..] led
+            ? [.. led.Select(run => new RunHealth(run.RunId, run.Phase, run.IsFailing, run.Detail))] : null;
+        return await Tell(context, new HealthReport(word, status.Standing, isToldAll ? status.Alarms : []) { Runs = runs }, AdminJson.Default.HealthReport);
     }
 
     /// <summary>The server leaves a slash within a name as it came, so that the name stays one part of the path.</summary>

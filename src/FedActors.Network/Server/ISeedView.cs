@@ -9,7 +9,12 @@ internal interface ISeedView
     /// <summary>Why the seed's own certificate lets it do no work at this moment, as a sentence; null where it is valid.</summary>
     string? CertificateFlaw();
 
-    IReadOnlyList<MemberRow> Members();
+    /// <summary>The status of any run, also of one that is queued or has ended; null if there is no such run.</summary>
+    /// <param name="problem">Why this seed cannot tell; else null.</param>
+    RunStatus? Status(string run, out Problem? problem);
+
+    /// <summary>All sites with what they do in a run, the queue's present one unless given; null if there is no such run.</summary>
+    IReadOnlyList<MemberRow>? Members(string? run = null);
 
     IReadOnlyList<RunRow> Runs();
 
@@ -37,7 +42,8 @@ internal interface ISeedView
 
     /// <summary>Notes a run that is to be led when the present one, and those that wait already, have ended; null where it cannot be.</summary>
     /// <param name="problem">Why it cannot be; else null.</param>
-    RunRow? Start(string settings, string by, out Problem? problem);
+    /// <param name="isConcurrent">Whether it is to begin now instead, beside the others.</param>
+    RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false);
 
     /// <summary>Keeps the weights that a run is to start from.</summary>
     /// <returns>Why they cannot be kept; null where they are.</returns>

@@ -18,11 +18,11 @@ internal static class MetricsPage
             Head(page, "named_metric", "A metric of the sites' scripts over all sites, as of the last committed round.", "gauge");
             foreach ((string name, double value) in named)
             {
-                string label = name.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal);
-                page.Append(CultureInfo.InvariantCulture, $"fedactors_named_metric{{name=\"{label}\"}} {value:R}\n");
+                page.Append(CultureInfo.InvariantCulture, $"fedactors_named_metric{{name=\"{Label(name)}\"}} {value:R}\n");
             }
         }
 
+        EachRun(page, status.Runs ?? []);
         Counter(page, "update_bytes_total", "Bytes of updates received.", metrics.ReceivedBytes);
         Counter(page, "blob_bytes_total", "Bytes of models sent by request.", metrics.SentBytes);
         Head(page, "refusals_total", "Requests, messages and sessions refused, by reason.", "counter");
@@ -35,6 +35,34 @@ internal static class MetricsPage
         page.Append(CultureInfo.InvariantCulture, $"fedactors_start_time_seconds {status.StartedAt.ToUnixTimeMilliseconds() / 1000.0:0.000}\n");
         return page.ToString();
     }
+
+    /// <summary>Series with a <c>run</c> label. They have names of their own, so that queries of the others still find one series for a seed.</summary>
+    private static void EachRun(StringBuilder page, IReadOnlyList<RunStatus> runs)
+    {
+        foreach (RunFigure figure in RunFigure.All.Where(figure => runs.Any(run => figure.Of(run) is not null)))
+        {
+            Head(page, figure.Name, figure.Help, "gauge");
+            foreach (RunStatus run in runs.Where(run => figure.Of(run) is not null))
+            {
+                page.Append(CultureInfo.InvariantCulture, $"fedactors_{figure.Name}{{run=\"{Label(run.RunId)}\"}} {figure.Of(run):R}\n");
+            }
+        }
+
+        (string Run, string Name, double Value)[] named =
+            [.. runs.SelectMany(run => run.Measured?.Named.ByLabel()?.ToArray() ?? [], (run, metric) => (run.RunId, metric.Key, metric.Value))];
+        if (named.Length > 0)
+        {
+            Head(page, "run_named_metric", "A metric of the sites' scripts over all sites, as of the run's last committed round.", "gauge");
+        }
+
+        foreach ((string run, string name, double value) in named)
+        {
+            page.Append(CultureInfo.InvariantCulture, $"fedactors_run_named_metric{{run=\"{Label(run)}\",name=\"{Label(name)}\"}} {value:R}\n");
+        }
+    }
+
+    private static string Label(string text) => text.Replace("\\", "\\\\", StringComparison.Ordinal)
+        .Replace("\"", "\\\"", StringComparison.Ordinal).Replace("\n", "\\n", StringComparison.Ordinal);
 
     private static void Gauge(StringBuilder page, StateFigure figure)
     {
@@ -77,5 +105,29 @@ internal readonly record struct StateFigure(string Name, string Help, double? Va
         new("privacy_epsilon", "What the run's population has been charged, at the run's delta.", status.Run?.Epsilon),
         new("privacy_epsilon_max", "The privacy budget of the run's population.", status.Run?.EpsilonMax),
         new("accuracy", "Accuracy of the last committed round on the same examples, 0 to 1; absent where nobody measured.", status.Run?.Accuracy),
+        new("runs", "Runs under way, in the queue and beside it; absent where this seed does not lead.",
+            status.Standing == "leading" ? status.Runs?.Count(run => run.Phase != "ended") : null),
+    ];
+}
+
+/// <summary>A figure that each run has, for Prometheus and for OpenTelemetry.</summary>
+/// <param name="Name">Its name, after fedactors_.</param>
+/// <param name="Of">Its value in a run; null if there is none now.</param>
+internal sealed record RunFigure(string Name, string Help, Func<RunStatus, double?> Of)
+{
+    public static IReadOnlyList<RunFigure> All { get; } =
+    [
+        new("run_waiting", "Whether the run waits, for sites or for its turn; status says for what.", run => run.Phase == "waiting" ? 1 : 0),
+        new("run_paused", "Whether the run is paused.", run => run.Phase == "paused" ? 1 : 0),
+        new("run_ended", "Whether the run has ended.", run => run.Phase == "ended" ? 1 : 0),
+        new("run_failing", "Whether the run, or its last attempt at a round, has failed.", run => run.IsFailing ? 1 : 0),
+        new("run_members", "Members of the run.", run => run.Members),
+        new("run_rounds_committed", "Committed rounds of the run.", run => run.Committed),
+        new("run_round_asked", "Centres asked in the run's open round.", run => run.Round?.Asked),
+        new("run_round_counted", "Updates counted in the run's open round.", run => run.Round?.Counted),
+        new("run_last_loss", "Loss of the run's last committed round.", run => run.Loss),
+        new("run_last_accuracy", "Accuracy of the run's last committed round, 0 to 1.", run => run.Accuracy),
+        new("run_privacy_epsilon", "What the run's population has been charged, at the run's delta.", run => run.Epsilon),
+        new("run_privacy_epsilon_max", "The privacy budget of the run's population.", run => run.EpsilonMax),
     ];
 }

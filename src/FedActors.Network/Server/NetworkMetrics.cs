@@ -39,6 +39,15 @@ internal sealed class NetworkMetrics : IDisposable
             _meter.CreateObservableGauge(
                 $"fedactors.{figure.Name}", () => StateFigure.Of(status())[i].Value is { } value ? [new Measurement<double>(value)] : Array.Empty<Measurement<double>>(), description: figure.Help);
         }
+
+        foreach (RunFigure figure in RunFigure.All)
+        {
+            _meter.CreateObservableGauge(
+                $"fedactors.{figure.Name}",
+                () => (status().Runs ?? []).Where(run => figure.Of(run) is not null)
+                    .Select(run => new Measurement<double>(figure.Of(run)!.Value, new KeyValuePair<string, object?>("run", run.RunId))),
+                description: figure.Help);
+        }
     }
 
     public void Refused(string reason)

@@ -26,14 +26,14 @@ internal sealed class PageEndpoint(IPageSource source)
     private async Task Data(HttpContext context)
     {
         IQueryCollection query = context.Request.Query;
-        string? run = query["run"];
         if (!TryRead(query["after"], int.MaxValue, out long after) || !TryRead(query["heard"], long.MaxValue, out long heard))
         {
             await context.Refuse(new Problem(400, Reasons.Malformed, "after is the last round that the page has, and heard what its last answer said: whole numbers, 0 or more.", Retryable: false));
             return;
         }
 
-        await Tell(context, await source.ReadAsync(Peer.Of(context).Identity, run, (int)after, heard, query["measure"], context.RequestAborted), "application/json");
+        var asked = new PageQuery(query["show"], query["run"], (int)after, heard, query["measure"]);
+        await Tell(context, await source.ReadAsync(Peer.Of(context).Identity, asked, context.RequestAborted), "application/json");
     }
 
     private async Task NextRun(HttpContext context)
@@ -41,7 +41,8 @@ internal sealed class PageEndpoint(IPageSource source)
         string settings;
         try
         {
-            settings = await Task.Run(source.NextSettings, context.RequestAborted);
+            string? run = context.Request.Query["run"];
+            settings = await Task.Run(() => source.NextSettings(run), context.RequestAborted);
         }
         catch (IOException)
         {
@@ -77,13 +78,18 @@ internal interface IPageSource
     string Policy { get; }
 
     /// <summary>The configuration that the page offers an operator for the next run. Asks the store.</summary>
-    string NextSettings();
+    /// <param name="run">The run whose settings it repeats; null for the present one of the queue.</param>
+    string NextSettings(string? run);
 
     /// <summary>What the page shows to somebody now, as JSON.</summary>
     /// <param name="who">Who looks: an operator or a seed sees all, a node its own site and what all sites may know.</param>
-    /// <param name="run">The run whose rounds the page has; null for none.</param>
-    /// <param name="after">The last round that it has.</param>
-    /// <param name="heard">How much it has heard of sites, as its last answer said.</param>
-    /// <param name="measure">By what it draws models; null, or what the run does not have, for what suits the run.</param>
-    Task<byte[]> ReadAsync(PeerIdentity who, string? run, int after, long heard, string? measure, CancellationToken cancellation);
+    Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation);
 }
+
+/// <summary>What an open page asks for.</summary>
+/// <param name="Show">The run that it wants; null, or one that is not led, for the present run of the queue.</param>
+/// <param name="Run">The run whose rounds it has; null for none.</param>
+/// <param name="After">The last round that it has.</param>
+/// <param name="Heard">How much it has heard of sites, as its last answer said.</param>
+/// <param name="Measure">By what it draws models; null, or what the run does not have, for what suits the run.</param>
+internal sealed record PageQuery(string? Show, string? Run, int After, long Heard, string? Measure);

@@ -47,10 +47,12 @@ internal static class SeedRoutes
         app.MapGet(AdminPaths.Status, Handler(admin.Status)).RequireAuthorization(Access.Operators);
         app.MapGet(AdminPaths.Members, Handler(admin.Members)).RequireAuthorization(Access.Operators);
         app.MapGet(AdminPaths.Runs, Handler(admin.Runs)).RequireAuthorization(Access.Operators);
-        app.MapPost(AdminPaths.Runs, Handler(admin.Start)).RequireAuthorization(Access.Operators);
+        app.MapPost(AdminPaths.Runs, Handler(context => admin.Start(context, isConcurrent: false))).RequireAuthorization(Access.Operators);
+        app.MapPost(AdminPaths.StartNow, Handler(context => admin.Start(context, isConcurrent: true))).RequireAuthorization(Access.Operators);
         app.MapPut($"{AdminPaths.FirstModels}/{{**digest}}", Handler(admin.FirstModel)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}model", Handler(admin.Model)).RequireAuthorization(Access.Everyone);
         app.MapGet($"{Run}schema", Handler(admin.Schema)).RequireAuthorization(Access.Everyone);
+        app.MapGet($"{Run}status", Handler(admin.RunStatus)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}rounds", Handler(admin.Rounds)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}statistics", Handler(admin.Statistics)).RequireAuthorization(Access.Operators);
         app.MapPost($"{Run}wish", Handler(admin.Wish)).RequireAuthorization(Access.Operators);

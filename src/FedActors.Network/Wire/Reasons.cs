@@ -35,6 +35,7 @@ internal static class Reasons
     public const string DigestMismatch = "digest-mismatch";
     public const string BadTensors = "bad-tensors";
     public const string BadSettings = "bad-settings";
+    public const string TooManyRuns = "too-many-runs";
     public const string Truncated = "truncated";
     public const string TrailingBytes = "trailing-bytes";
     public const string SecondUpdate = "second-update";
@@ -64,7 +65,7 @@ internal static class Reasons
         NotFound or UnknownBlob or UnknownRun => 404,
         MethodNotAllowed => 405,
         TooSlow => 408,
-        Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced => 409,
+        Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced or TooManyRuns => 409,
         StaleRound or RunEnded or ModelNotKept => 410,
         TooLarge => 413,
         RangeNotSatisfiable => 416,

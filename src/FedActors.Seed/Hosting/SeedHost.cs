@@ -73,7 +73,7 @@ internal sealed class SeedHost : ILeadershipHost
             options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble))));
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
-        var view = new SeedView(state, store, kit, log, TimeProvider.System) { Above = above, News = news };
+        var view = new SeedView(state, store, kit, log, TimeProvider.System) { Above = above, News = news, RunsMax = options.Limits.RunsMax };
         using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state, log);
         log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves {network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
             ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", options.Federation.Name), ("process", Environment.ProcessId));

@@ -25,7 +25,7 @@ internal sealed class SeedNetwork : IDisposable
             Cluster = Cluster,
             Blobs = new BlobEndpoint(store, _metrics) { IsWithheld = view.HoldsRawTotals },
             Admin = new AdminEndpoint(view) { Uploads = Path.Combine(options.State, "cache") },
-            Routes = new PageEndpoint(new Page.PageSource(view, state.Queue.Sites, kit, time)).Map,
+            Routes = new PageEndpoint(new Page.PageSource(view, kit, time)).Map,
             Limits = options.Limits,
             Metrics = _metrics,
             Log = new NetworkLog(log),

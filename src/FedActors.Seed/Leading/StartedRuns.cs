@@ -3,9 +3,9 @@ namespace FedActors.Seed.Leading;
 /// <summary>Runs that operators have started by a command. They wait in the store, so that whichever seed leads finds them.</summary>
 internal static class StartedRuns
 {
-    /// <summary>Notes a run that is to be led when its turn comes.</summary>
+    /// <summary>Validates the settings of a run that an operator starts, and returns it as the store is to keep it.</summary>
     /// <exception cref="MalformedInputException">It cannot be led: the message says why, and what to change.</exception>
-    public static RegisteredRun Add(IRunRegistry runs, IBlobStore blobs, string settings, string by, ILogger? log = null)
+    public static RegisteredRun Check(IBlobStore blobs, string settings, string by, ILogger? log = null)
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
@@ -15,9 +15,7 @@ internal static class StartedRuns
             // It also has the attackers of every rule, derived from the cohort, which nobody wrote.
             log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
         });
-        string? flaw = runs.All().Any(run => run.RunId == options.Name)
-            ? $"there is a run named {options.Name} already; give this one another name."
-            : options.Data.IsOfFiles
+        string? flaw = options.Data.IsOfFiles
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} names files, which the seeds do not have. Nodes have the data: set data.source = declared."
             : options.Strategy.Assembly is not null
             ? "strategy.assembly names a file with code, which seeds load only for the run in their own configuration."
@@ -31,7 +29,7 @@ internal static class StartedRuns
 
         // A model that the settings do not allow is refused now, and not when its turn comes.
         Hosting.ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
-        return runs.Open(new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default));
+        return new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default);
     }
 
     /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>

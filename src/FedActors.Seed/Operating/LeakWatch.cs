@@ -6,8 +6,8 @@ namespace FedActors.Seed.Operating;
 internal sealed class LeakWatch(ILogger log)
 {
     private readonly Lock _gate = new();
+    private readonly HashSet<(string Run, string Fix)> _logged = [];
     private (Sha256Digest Record, ModelMetrics? Metrics, int? Round, LeakWarning? Warning) _last;
-    private (string Run, string Fix)? _logged;
 
     /// <param name="last">The run's last committed round.</param>
     /// <param name="pooled">The sites' figures on their test rows; null if there are none.</param>
@@ -37,9 +37,8 @@ internal sealed class LeakWatch(ILogger log)
     {
         lock (_gate)
         {
-            if (_logged != (run, warning.Fix))
+            if (_logged.Add((run, warning.Fix)))
             {
-                _logged = (run, warning.Fix);
                 log.Event(LogLevel.Warning, "leak", $"run {run}: {warning}", ("run", run));
             }
         }

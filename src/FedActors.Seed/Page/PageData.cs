@@ -22,8 +22,11 @@ internal sealed record PageData
     /// <summary>The https address of the seed that leads, where it is another one.</summary>
     public string? LeaderAddress { get; init; }
 
-    /// <summary>The run, where there is one.</summary>
+    /// <summary>The run that is shown, if there is one.</summary>
     public RunStatus? Run { get; init; }
+
+    /// <summary>The runs that can be shown: that of the queue, then the concurrent ones.</summary>
+    public IReadOnlyList<PageRun> Runs { get; init; } = [];
 
     /// <summary>The started runs that wait for their turn, the next one first; empty for those who may not know.</summary>
     public IReadOnlyList<string> Queued { get; init; } = [];

@@ -39,7 +39,13 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         "seed-1", "fedactors 0.1.0", DateTimeOffset.UnixEpoch, "leading", 3, "seed-1", "https://seed-1", 0, 0,
         new StoreStatus("sqlite", !IsBroken, IsBroken ? "unreachable" : null, null), Run, Alarms);
 
-    public IReadOnlyList<MemberRow> Members() => IsBroken ? throw new IOException("the store is away") : [new(0, "hospital-a", 2, "idle", 10, null, null, null, null)];
+    public RunStatus? Status(string run, out Problem? problem)
+    {
+        problem = null;
+        return Run?.RunId == run ? Run : null;
+    }
+
+    public IReadOnlyList<MemberRow> Members(string? run = null) => IsBroken ? throw new IOException("the store is away") : [new(0, "hospital-a", 2, "idle", 10, null, null, null, null)];
 
     public IReadOnlyList<RunRow> Runs()
     {
@@ -68,10 +74,10 @@ internal sealed class EmptyView : ISeedView, ITableRegistry
         return run == "run-1";
     }
 
-    public RunRow? Start(string settings, string by, out Problem? problem)
+    public RunRow? Start(string settings, string by, out Problem? problem, bool isConcurrent = false)
     {
         problem = settings.Length == 0 ? new Problem(422, Reasons.BadSettings, "it has no name.", Retryable: false) : null;
-        return problem is null ? new RunRow(settings, "run", 0, DateTimeOffset.UnixEpoch, "c", "m") : null;
+        return problem is null ? new RunRow(settings, "run", 0, DateTimeOffset.UnixEpoch, "c", "m") { IsConcurrent = isConcurrent } : null;
     }
 
     public Problem? Keep(Sha256Digest digest, Stream file, string by) => null;

@@ -1,7 +1,7 @@
 using System.Reflection;
 using FedActors.Core.Rounds;
 using FedActors.Federation.Hosts;
-using FedActors.Seed.Hosting;
+using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Hosting;
 

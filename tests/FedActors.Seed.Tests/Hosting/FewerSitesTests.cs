@@ -9,6 +9,8 @@ using FedActors.Network.Admin;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Leading;
+using FedActors.Seed.Operating;
+using FedActors.Seed.State;
 using FedActors.Storage;
 using Shared;
 

@@ -4,6 +4,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
+using FedActors.Seed.Operating;
 
 namespace FedActors.Seed.Tests.Hosting;
 

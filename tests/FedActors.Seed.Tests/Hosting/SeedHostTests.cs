@@ -9,6 +9,7 @@ using FedActors.Network.Admin;
 using FedActors.Network.Identity;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
+using FedActors.Seed.State;
 using FedActors.Storage;
 using Shared;
 

@@ -7,6 +7,7 @@ using FedActors.Core.Vectors;
 using FedActors.Network.Admin;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Page;
+using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Hosting;
 
@@ -77,7 +78,7 @@ public sealed class SeedStateTests : IDisposable
         SeedStatus before = Status();
         _state.Queue.Hear(new RunEvent.SlotEnded(Plan(attempt: 2).KeyOf(0), new ClientId(1), SlotOutcome.Counted, null));
         var member = new MemberRow(1, "anna", 1, "working", null, null, null, null, null);
-        Assert.Equal([(0, "working"), (1, "idle")], new[] { before, Status() }.Select(status => (status.Run!.Round!.Counted, PageSource.StateOf(member, status.Run.Round))));
+        Assert.Equal([(0, "working"), (1, "idle")], new[] { before, Status() }.Select(status => (status.Run!.Round!.Counted, RunPage.StateOf(member, status.Run.Round))));
         _state.Queue.Hear(new RunEvent.RoundCommitted(Records.Make(1, new Epoch(3), null)));
         Assert.Null(Status().Run!.Detail);
         _state.Queue.End(new RunEnd(RunEndReason.Stopped, 1, default, "an operator stopped it"));

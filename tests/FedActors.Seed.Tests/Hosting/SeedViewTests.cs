@@ -10,6 +10,8 @@ using FedActors.Federation.Hosts;
 using FedActors.Network.Wire;
 using FedActors.Seed.Agreeing;
 using FedActors.Seed.Hosting;
+using FedActors.Seed.Operating;
+using FedActors.Seed.State;
 using FedActors.Storage;
 using Shared;
 
@@ -111,16 +113,16 @@ public sealed class SeedViewTests : IDisposable
     {
         Open();
         _view.OwnRun = FederationReader.ReadText("name = trial, description = \"Zürich\", model { kind = mlp, hidden = [8] }, export.tensorboard = board", "run.conf");
-        Assert.Equal("name = \"trial-2\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\n", _view.NextSettings());
-        _view.Start($"{_view.NextSettings()}training.epochs = 4", "olga", out _);
-        _view.Start(_view.NextSettings(), "olga", out _);
-        Assert.Equal(["trial-2", "trial-3"], _view.Queued());
+        Assert.Equal("name = \"trial-2\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\n", _view.Catalog.NextSettings());
+        _view.Start($"{_view.Catalog.NextSettings()}training.epochs = 4", "olga", out _);
+        _view.Start(_view.Catalog.NextSettings(), "olga", out _);
+        Assert.Equal(["trial-2", "trial-3"], _view.Catalog.Queued());
         _view.SetWish("trial-3", RunWish.Stop, "olga", out _);
-        Assert.Equal(["trial-2"], _view.Queued());
+        Assert.Equal(["trial-2"], _view.Catalog.Queued());
 
         _state.Queue.Begin(_view.OwnRun.Run with { RunId = "trial-2" });
-        Assert.Empty(_view.Queued());
-        Assert.Equal("name = \"trial-4\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\ntraining.epochs = 4\n", _view.NextSettings());
+        Assert.Empty(_view.Catalog.Queued());
+        Assert.Equal("name = \"trial-4\"\ndescription = \"Zürich\"\nmodel.kind = \"mlp\"\nmodel.hidden = [8]\ntraining.epochs = 4\n", _view.Catalog.NextSettings());
     }
 
     [Fact]
@@ -168,7 +170,7 @@ public sealed class SeedViewTests : IDisposable
         }
 
         long?[] rows = [10, null, null];
-        (int, int?, int?)[] Told(SeedView view) => [.. view.Members().Select(member => (member.Client, member.Asked, member.Counted))];
+        (int, int?, int?)[] Told(SeedView view) => [.. view.Members()!.Select(member => (member.Client, member.Asked, member.Counted))];
         RoundRecord? last = null;
         for (int round = 1; round <= 3; round++)
         {
@@ -178,7 +180,7 @@ public sealed class SeedViewTests : IDisposable
             };
             Assert.Equal(CommitOutcome.Committed, journal.Append(last));
             Assert.Equal([(1, round, round), (4, round, 0), (5, 0, 0)], Told(_view));
-            Assert.Equal(rows, _view.Members().Select(member => member.Examples));
+            Assert.Equal(rows, _view.Members()!.Select(member => member.Examples));
         }
 
         Assert.True(_view.Report("trial", new ClientId(4), new CentreReport(3, 0.25, PersonalAccuracy: 0.75), out _));

@@ -3,6 +3,7 @@ using FedActors.Core.Edges;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Hosts;
 using FedActors.Seed.Hosting;
+using FedActors.Seed.State;
 using FedActors.Storage;
 
 namespace FedActors.Seed.Tests.Hosting;

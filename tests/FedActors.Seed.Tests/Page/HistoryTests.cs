@@ -5,6 +5,7 @@ using FedActors.Core.Leadership;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Seed.Page;
+using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Page;
 

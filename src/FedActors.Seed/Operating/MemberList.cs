@@ -1,0 +1,62 @@
+namespace FedActors.Seed.Operating;
+
+/// <summary>Every site that has ever joined, with what it does in one run and in which concurrent runs it takes part.</summary>
+internal sealed class MemberList(SeedState state, RunCatalog runs, ParticipationBooks participation)
+{
+    /// <param name="run">Null for the present run of the queue.</param>
+    /// <param name="cluster">The members of the Akka.NET cluster.</param>
+    /// <returns>Null if there is no such run.</returns>
+    public IReadOnlyList<MemberRow>? Of(string? run, IEnumerable<ClusterRow> cluster)
+    {
+        run ??= state.Queue.RunId;
+        Lane[] lanes = [.. state.Runs.Select(led => new Lane(led, (led.Sessions?.Sessions ?? []).ToDictionary(row => row.Client)))];
+        Lane? asked = lanes.FirstOrDefault(lane => lane.Progress.RunId == run);
+        if (asked is null && runs.Find(run) is null)
+        {
+            return null;
+        }
+
+        Dictionary<string, string> members = cluster.Where(member => member.Role == MemberName.CentreRole)
+            .ToDictionary(member => member.Name, member => member.Status);
+        Dictionary<ClientId, string> objections = (asked?.Progress.Sessions?.Objections ?? []).Where(each => each.RunId == run)
+            .ToDictionary(each => each.Client, each => each.Reason);
+        IReadOnlyList<RegisteredSite> sites = runs.Store.Sites.All();
+        bool isOpen = participation.IsOpen(run);
+        return participation.Read(run, book => sites
+            .Select(site => Row(site, asked, lanes, isOpen ? book.Of(site.Site.Client.Value) : null, members.GetValueOrDefault(site.Site.Name))
+                with { Objection = objections.GetValueOrDefault(site.Site.Client) })
+            .ToArray());
+    }
+
+    private static MemberRow Row(RegisteredSite site, Lane? asked, Lane[] lanes, Participation? part, string? clusterStatus)
+    {
+        ClientId client = site.Site.Client;
+        SessionRow? session = asked?.Sessions.GetValueOrDefault(client);
+        SessionRow? anySession = session ?? lanes.Select(lane => lane.Sessions.GetValueOrDefault(client)).OfType<SessionRow>().FirstOrDefault();
+        SessionHub? hub = (asked ?? lanes[0]).Progress.Sessions;
+        string doing = asked?.StateOf(client) ?? (anySession is not null || clusterStatus == "up" ? "connected" : "away");
+        long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told : part?.Examples > 0 ? part?.Examples : null;
+        (long refused, string? reason) = hub?.RefusedOf(client) ?? default;
+        MemberRun[] concurrent =
+        [
+            .. lanes.Where(lane => lane.Progress.IsConcurrent && lane.Sessions.ContainsKey(client))
+                .Select(lane => new MemberRun(lane.Progress.RunId, lane.StateOf(client)!)),
+        ];
+        return new MemberRow(
+            client.Value, site.Site.Name, site.Incarnation.Value, doing, examples, asked?.Progress.TaskOf(client)?.ToString(), anySession?.Software,
+            site.FirstSeen, anySession?.ConnectedAt ?? hub?.LeftAt(client), part?.Asked, part?.Counted, clusterStatus,
+            refused > 0 ? refused : null, reason, anySession?.Centres ?? hub?.CentresOf(client))
+        {
+            SilentSince = doing == "suspected" ? session?.HeardAt : null,
+            ConcurrentRuns = concurrent.Length > 0 ? concurrent : null,
+        };
+    }
+
+    /// <summary>A run that is led, with its sessions at one moment.</summary>
+    private sealed record Lane(RunProgress Progress, Dictionary<ClientId, SessionRow> Sessions)
+    {
+        /// <summary>Null if the site has no session in this run.</summary>
+        public string? StateOf(ClientId client) =>
+            Sessions.TryGetValue(client, out SessionRow? session) ? Progress.StateOf(client, session.Incarnation) : null;
+    }
+}

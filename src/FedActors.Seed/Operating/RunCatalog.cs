@@ -1,0 +1,93 @@
+namespace FedActors.Seed.Operating;
+
+/// <summary>All runs that the store has, each with what this seed knows of its state.</summary>
+internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
+{
+    /// <summary>The run of this seed's own file, which the store does not have until the sites have agreed on their columns.</summary>
+    public FederationOptions? OwnRun { get; set; }
+
+    /// <exception cref="IOException">The store has not been reached yet.</exception>
+    public FederationStore Store => connection.Store;
+
+    /// <summary>Committed rounds. Reading needs no lease: whose journal it is matters for appends only.</summary>
+    public IRoundJournal Journal() => Store.OpenJournal(new SeedIncarnation(seed, Guid.Empty));
+
+    public RegisteredRun? Find(string run) => Store.Runs.Find(run);
+
+    /// <summary>Whether a name is that of a step that adds up columns or scores, and not of a run that somebody has started.</summary>
+    public static bool IsOfTotals(string run) => SumsRun.RunOf(run) is not null || ScoresRun.Of(run) is not null;
+
+    /// <summary>How a run has ended; null if it is not known to have ended.</summary>
+    public RunEnd? EndOf(string run) => state.Find(run) is { } led ? led.EndOf(run) : Store.ConcurrentRuns.EndOf(run);
+
+    /// <summary>The started runs that wait for their turn, the next one first.</summary>
+    public IReadOnlyList<string> Queued() =>
+        [.. StartedRuns.After(Store, state.Queue.RunId).Where(run => !run.HasBegun).Select(run => run.RunId)];
+
+    public IReadOnlyList<RunRow> Rows()
+    {
+        IRoundJournal journal = Journal();
+        IReadOnlyList<RegisteredRun> all = Store.Runs.All();
+        IReadOnlySet<string> concurrent = Store.ConcurrentRuns.All();
+        IReadOnlyList<string> active = Store.ConcurrentRuns.Active(), queued = Queued();
+        return [.. all.Select(run =>
+        {
+            RunRow row = RowOf(run, journal.Last(run.RunId)?.Round.Value ?? 0) with { IsConcurrent = concurrent.Contains(run.RunId) };
+            if (!state.IsLeading || IsOfTotals(run.RunId))
+            {
+                return row;
+            }
+
+            RunStatus? led = state.Find(run.RunId)?.Status();
+            return led is not null ? row with { State = led is { Phase: "ended", IsFailing: true } ? "failed" : led.Phase, Detail = led.Detail }
+                : queued.Contains(run.RunId) ? row with { State = "queued" }
+                : active.Contains(run.RunId) || run.RunId == state.Queue.RunId ? row with { State = "waiting" }
+                : row with { State = row.IsConcurrent && EndOf(run.RunId)?.Reason == RunEndReason.Failed ? "failed" : "ended" };
+        })];
+    }
+
+    /// <summary>The status of any run at the leader: from memory if it is led, else from the store. Null if there is no such run.</summary>
+    public RunStatus? StatusOf(string run)
+    {
+        RunProgress? led = state.Find(run);
+        if (led?.Status() is { } status)
+        {
+            return status;
+        }
+
+        if (OptionsOf(run)?.Run is not { } options)
+        {
+            return null;
+        }
+
+        RoundRecord? last = Journal().Last(run);
+        RunEnd? end = Store.ConcurrentRuns.EndOf(run);
+        bool isActive = Store.ConcurrentRuns.Active().Contains(run);
+        RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true);
+        (string phase, string? detail) = isActive || led is not null ? ("waiting", null)
+            : Queued().Contains(run) ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
+            : ("ended", notice?.Cause);
+        return new RunStatus(
+            run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, options.RoundsMax, null, last?.Metrics.Loss,
+            last?.Metrics.Accuracy, last?.Privacy?.Epsilon, options.Privacy?.EpsilonMax, options.Privacy?.Delta, detail, last?.Metrics.MeasuredOn)
+        {
+            Measured = last?.Metrics,
+            Next = notice is null ? null : ConcurrentAdvice.For(run, notice.Next, end),
+            IsFailing = notice is { IsFailure: true },
+            IsConcurrent = isActive || end is not null,
+        };
+    }
+
+    /// <summary>A run's settings under a name that is free, for an operator to edit; empty if they are not known.</summary>
+    /// <param name="run">Null for the present run of the queue.</param>
+    public string NextSettings(string? run = null) => OptionsOf(run ?? state.Queue.RunId) is { } options
+        ? NextRun.Settings(options, Store.Runs.All().Select(known => known.RunId).ToHashSet()) : "";
+
+    public static RunRow RowOf(RegisteredRun run, int committed) =>
+        new(run.RunId, WishOf(run.Wish), committed, run.CreatedAt, run.Configuration.ToString(), run.InitialModel.ToString());
+
+    private static string WishOf(RunWish wish) => wish.ToString().ToLowerInvariant();
+
+    private FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
+        : Find(run) is { } known ? StartedRuns.Read(known.Settings, $"settings of run {run}", Store.Blobs) : null;
+}

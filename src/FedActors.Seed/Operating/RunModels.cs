@@ -1,0 +1,65 @@
+namespace FedActors.Seed.Operating;
+
+/// <summary>Finds the committed models of runs for whoever fetches one.</summary>
+internal sealed class RunModels(RunCatalog runs)
+{
+    /// <inheritdoc cref="ISeedView.Model"/>
+    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) => ModelOf(run, round, out problem) is not { } place ? null
+        : site is { } client ? place with { LastCounted = ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value } : place;
+
+    /// <summary>Whether a blob is the result of adding up columns or scores, before the disclosure threshold.</summary>
+    public bool HoldsRawTotals(Sha256Digest blob)
+    {
+        IRoundJournal journal = runs.Journal();
+        return runs.Store.Runs.All().Where(run => RunCatalog.IsOfTotals(run.RunId))
+            .Any(run => journal.Read(run.RunId, 1, ColumnLayout.Rounds).Any(record => record.NextModel == blob));
+    }
+
+    private ModelPlace? ModelOf(string run, int? round, out Problem? problem)
+    {
+        problem = null;
+        if (runs.Find(run) is not { } known)
+        {
+            return null;
+        }
+
+        if (RunCatalog.IsOfTotals(run))
+        {
+            problem = new Problem(
+                409, Reasons.BadSettings,
+                $"Run {run} holds raw totals, which may have small cells. `fedactors data statistics` and `fedactors centres` show what may be published.",
+                Retryable: false);
+            return null;
+        }
+
+        IRoundJournal journal = runs.Journal();
+        RoundRecord? last = round is null ? journal.Last(run) : null;
+        if (last?.Best is { } best)
+        {
+            bool isPooled = best.Metric is not null || journal.Read(run, best.Round.Value + 1, 1) is [var next] && next.Metrics.Named.ValueOf(best.Goal.Name) == best.Value;
+            problem = KeptModels.Missing(known, best.Round.Value, best.Model, journal, [.. runs.Store.ListBlobs()]);
+            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name, best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null && !isPooled)
+            {
+                Whole = known.WholeModel?.ToString(), IsPooled = isPooled ? true : null,
+            };
+        }
+
+        RoundRecord? record = round switch
+        {
+            null => last,
+            0 => null,
+            { } asked => journal.Read(run, asked, 1) is [var found] && found.Round.Value == asked ? found : null,
+        };
+        if (record is null && round is > 0)
+        {
+            int committed = journal.Last(run)?.Round.Value ?? 0;
+            problem = new Problem(404, Reasons.NotFound, $"Run {run} has no committed round {round}; its last one is {committed}.", Retryable: false);
+            return null;
+        }
+
+        Sha256Digest digest = record?.NextModel ?? known.InitialModel;
+        int number = record?.Round.Value ?? 0;
+        problem = KeptModels.Missing(known, number, digest, journal, [.. runs.Store.ListBlobs()]);
+        return new ModelPlace(run, number, digest.ToString(), $"{WirePaths.Blobs}{digest}") { Whole = known.WholeModel?.ToString() };
+    }
+}

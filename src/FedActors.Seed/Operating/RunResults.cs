@@ -1,0 +1,161 @@
+using System.Runtime.CompilerServices;
+
+namespace FedActors.Seed.Operating;
+
+/// <summary>What has come of runs: their rounds, their columns, and how the sites evaluate their models.</summary>
+internal sealed class RunResults(SeedState state, RunCatalog runs, ParticipationBooks participation, ILogger log)
+{
+    // Sites that evaluate a run's last model mostly do so within this time of each other.
+    private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(1);
+
+    private readonly LeakWatch _leaks = new(log);
+    private readonly ConditionalWeakTable<RunProgress, JudgedModels> _judged = [];
+
+    public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax)
+    {
+        if (runs.Find(run) is null)
+        {
+            return null;
+        }
+
+        // Sites evaluate a round's model in the next round, or after the last one.
+        IReadOnlyList<RoundRecord> records = runs.Journal().Read(run, from, countMax + 1);
+        return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
+        {
+            NamedMetrics = (TestedOf(record, records.ElementAtOrDefault(at + 1))?.Metrics ?? []).Concat(record.Metrics.Named.Trained()).ByLabel(),
+        })];
+
+        PooledMetrics? TestedOf(RoundRecord record, RoundRecord? next) => next is not null ? PooledMetrics.Of(next.Round.Value, next.Metrics)
+            : NamedOf(record, Reports(run)) is { } named && named.Round == record.Round.Value ? named : null;
+    }
+
+    /// <summary>The scripts' test metrics of the exported model, or until sites have evaluated it, the latest ones.</summary>
+    private PooledMetrics? NamedOf(RoundRecord? last, IEnumerable<(ClientId Client, CentreReport Report)> reports)
+    {
+        if (last is null)
+        {
+            return null;
+        }
+
+        int exported = (last.Best?.Round ?? last.Round).Value;
+        RoundRecord? next = exported < last.Round.Value && runs.Journal().Read(last.RunId, exported + 1, 1) is [var found] ? found : null;
+        PooledMetrics?[] ofExported =
+        [
+            StoredScores.NamedOf(last, runs.Store.Runs.All(), runs.Store), PooledMetrics.Of(exported, reports), PooledMetrics.Of(exported + 1, next?.Metrics),
+        ];
+        return ofExported.OfType<PooledMetrics>().MaxBy(each => each.Sites) ?? PooledMetrics.Of(last.Round.Value, last.Metrics);
+    }
+
+    public CentresSummary? Centres(string run)
+    {
+        if (runs.Find(run) is null)
+        {
+            return null;
+        }
+
+        Dictionary<ClientId, CentreReport> said = runs.Store.Reports.Of(run).ToDictionary(told => told.Client, told => told.Report);
+        return participation.Read(run, known =>
+        {
+            CentreRow[] rows = [.. runs.Store.Sites.All().Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
+            IReadOnlyList<string>? classes = StoredColumns.SchemaOf(runs.Find(run)!)?.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
+            RoundRecord? last = runs.Journal().Last(run);
+            int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
+            PublishedScores? summed = said.Values.Any(report => report.Scores is not null) ? null
+                : StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store.Runs.All(), runs.Store, classes);
+            ReportedScores? pooled = summed is null ? ReportedScores.Together(said, exported, classes) : null;
+            HashSet<int> covered = [.. pooled?.Sites.Select(site => site.Value) ?? []];
+            CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test").With(NamedOf(last, said.Select(site => (site.Key, site.Value)))) with
+            {
+                Metrics = summed?.Metrics ?? pooled?.Metrics,
+                MetricsCentres = summed?.Sites ?? pooled?.Sites.Count,
+                MetricsSites = pooled is null ? null : [.. rows.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
+                MetricsRound = summed is null ? pooled?.Round : exported,
+                ExportedRound = last is null ? null : exported,
+                WorstFrom = summed?.WorstFrom,
+            };
+            LeakWarning? leak = last is null ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
+            summary = summary with { Leak = leak };
+            return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
+        });
+    }
+
+    /// <summary>The last word of each site on a run's models.</summary>
+    public IReadOnlyList<(ClientId Client, CentreReport Report)> Reports(string run) => runs.Store.Reports.Of(run);
+
+    public JsonDocument? Schema(string run) => runs.Find(run) is { } known && StoredColumns.SchemaOf(known) is { Model: not null } found
+        ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.RunColumns) : null;
+
+    public JsonDocument? Statistics(string run) => StoredColumns.StatisticsOf(run, runs.Store.Runs.All(), runs.Store) is { } found
+        ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.FederationStatistics) : null;
+
+    /// <inheritdoc cref="ISeedView.Report"/>
+    public bool Report(string run, ClientId client, CentreReport report, out Problem? problem)
+    {
+        problem = null;
+        if (runs.Find(run) is null)
+        {
+            return false;
+        }
+
+        // A later report takes the place of an earlier one: one of a round to come would stand for good.
+        RoundRecord? last = runs.Journal().Last(run);
+        int committed = last?.Round.Value ?? 0;
+        if (report.Round > committed)
+        {
+            problem = new Problem(409, Reasons.FutureRound, $"Run {run} has no model of round {report.Round} yet; its last committed round is {committed}.", Retryable: false);
+            return false;
+        }
+
+        runs.Store.Reports.Keep(run, client, report, last?.Best?.Round.Value);
+        if (state.Find(run) is not { } led)
+        {
+            return true;
+        }
+
+        bool hasEnded = led.EndOf(run) is not null;
+        led.Sites.Hear(run, client, report);
+        led.Exports.Hear(run, client, report, isOfExported: hasEnded && report.Round == (last?.Best?.Round.Value ?? committed));
+        if (hasEnded)
+        {
+            _ = _judged.GetValue(led, JudgedModelsOf).HearAsync(run);
+        }
+
+        return true;
+    }
+
+    /// <summary>Logs now how good the last model of a run is, because all sites have evaluated it.</summary>
+    public void SayJudged(string run)
+    {
+        if (state.Find(run) is { } led && _judged.TryGetValue(led, out JudgedModels? judged))
+        {
+            judged.Finish(run);
+        }
+    }
+
+    /// <summary>Logs a warning if the model of a run that has ended is nearly perfect.</summary>
+    public void WarnOfLeak(string run)
+    {
+        if (Centres(run)?.Leak is { } leak)
+        {
+            _leaks.Log(run, leak);
+        }
+    }
+
+    private JudgedModels JudgedModelsOf(RunProgress led) => new(Centres, log, OthersMax)
+    {
+        Told = led.Exports.Judge, NamedTold = (round, named) => led.Exports.JudgeNamed(round, named), Leaks = _leaks,
+    };
+
+    private static CentreRow Row(SiteName site, Participation part, CentreReport? said) => CentreRow.Of(site.Client.Value, part.Examples, part) with
+    {
+        Name = site.Name,
+        Round = said?.Round,
+        Accuracy = said?.Accuracy,
+        Loss = said?.Loss,
+        TestRows = said?.Rows,
+        Metrics = ReportedScores.Of(said),
+        NamedMetrics = said?.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel(),
+        PersonalAccuracy = said?.PersonalAccuracy,
+        PersonalLoss = said?.PersonalLoss,
+    };
+}

@@ -1,0 +1,282 @@
+namespace FedActors.Seed.Page;
+
+/// <summary>
+/// What the page shows of one lane's run. However many pages are open, the store is asked at most once a second, and only while somebody looks.
+/// Safe for many threads.
+/// </summary>
+internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, TimeProvider time)
+{
+    private const int AnswersMax = 256, SitesMax = 500;
+
+    private static readonly TimeSpan Fresh = TimeSpan.FromSeconds(1), MetricsFresh = TimeSpan.FromSeconds(5), LookMax = TimeSpan.FromSeconds(2);
+
+    private readonly SiteHistory _sites = shown.Sites;
+    private readonly Lock _gate = new();
+    private readonly RoundHistory _rounds = new();
+    private Task<Look>? _look;
+    private long? _lookedAt, _measuredAt;
+    private Look? _last;
+
+    /// <inheritdoc cref="IPageSource.ReadAsync"/>
+    public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation) =>
+        AnswerOf(await PresentAsync(cancellation), who, query.Run, query.After, query.Heard, query.Measure);
+
+    private byte[] AnswerOf(Look look, PeerIdentity who, string? run, int after, long heard, string? measure)
+    {
+        (int Round, long Heard) known = run is not null && run == look.Status.Run?.RunId ? (after, heard) : default;
+        (string, int, long, string?) reader = (who.Role == PeerRole.Node ? who.Name : "", known.Round, known.Heard, measure);
+        if (look.Answers.TryGetValue(reader, out byte[]? answer))
+        {
+            return answer;
+        }
+
+        answer = JsonSerializer.SerializeToUtf8Bytes(who.Role == PeerRole.Node ? ForNode(look, who, known, measure) : ForOperator(look, known, measure), PageJson.Default.PageData);
+        if (look.Answers.Count < AnswersMax)
+        {
+            look.Answers[reader] = answer;
+        }
+
+        return answer;
+    }
+
+    /// <summary>The last look where it is fresh, or a new one. A store that hangs keeps nobody from the page: it shows what was known, with the alarm that says so.</summary>
+    private async Task<Look> PresentAsync(CancellationToken cancellation)
+    {
+        Task<Look> look;
+        lock (_gate)
+        {
+            if (_look is not { IsCompleted: false } && (_lookedAt is not { } moment || time.GetElapsedTime(moment) >= Fresh))
+            {
+                (_look, _lookedAt) = (Task.Run(LookNow, CancellationToken.None), time.GetTimestamp());
+            }
+
+            look = _look!;
+        }
+
+        try
+        {
+            return await look.WaitAsync(LookMax, time, cancellation);
+        }
+        catch (TimeoutException)
+        {
+            return new Look(Status(), _last?.Members ?? [], _last?.Result);
+        }
+    }
+
+    /// <summary>The seed's status, with the run that is shown in the place of the queue's.</summary>
+    private SeedStatus Status() => shown.IsConcurrent ? view.Status() with { Run = shown.Status() } : view.Status();
+
+    private Look LookNow()
+    {
+        SeedStatus status = Status();
+        if (!status.Store.IsReachable)
+        {
+            return new Look(status, _last?.Members ?? [], _last?.Result);
+        }
+
+        try
+        {
+            IReadOnlyList<MemberRow> members = view.Members(shown.RunId) ?? [];
+            if (status.Run is { } run)
+            {
+                CatchUp(run.RunId);
+
+                // Quick rounds go on meanwhile: the page is not to list any that it does not count.
+                status = Status() is { Run: { } later } now && later.RunId == run.RunId ? now : status;
+            }
+
+            return _last = new Look(status, members, ResultOf(status)) { Heard = _sites.Heard, Queued = status.Run is null ? [] : view.Catalog.Queued() };
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The leadership finds out what ails the store, and says it among the alarms.
+            return new Look(Status(), _last?.Members ?? [], _last?.Result);
+        }
+    }
+
+    private void CatchUp(string run)
+    {
+        if (run != _rounds.Run)
+        {
+            _sites.Begin(run);
+
+            // What sites have said before this seed led, or to another one.
+            foreach ((ClientId client, CentreReport report) in view.Results.Reports(run))
+            {
+                _sites.Hear(run, client, report);
+            }
+        }
+
+        lock (_rounds)
+        {
+            _rounds.CatchUp(run, view.Catalog.Journal());
+        }
+    }
+
+    /// <summary>What the sites find of the exported model when the run has ended.</summary>
+    private CentresSummary? ResultOf(SeedStatus status)
+    {
+        if (status.Run is not { Phase: "ended" } run)
+        {
+            _measuredAt = null;
+            return null;
+        }
+
+        if (_measuredAt is { } moment && time.GetElapsedTime(moment) < MetricsFresh && _last?.Status.Run?.RunId == run.RunId)
+        {
+            return _last.Result;
+        }
+
+        _measuredAt = time.GetTimestamp();
+        return view.Centres(run.RunId);
+    }
+
+    /// <summary>Where sites say nothing of their own, they add up at the end how good the exported model is.</summary>
+    private (ModelMetrics Metrics, int Round)? SummedOf(Look look) =>
+        shown.SitesHidden is not null && look.Result is { Metrics: { } metrics, MetricsRound: { } round } ? (metrics, round) : null;
+
+    private PageData ForOperator(Look look, (int Round, long Heard) after, string? wanted)
+    {
+        (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, null);
+        string run = look.Status.Run?.RunId ?? "";
+        return Base(look, "", after, measures, measure, isOperator: true) with
+        {
+            MayWish = true,
+            Run = look.Status.Run,
+            Queued = look.Queued,
+            RegionOf = look.Status.RegionOf,
+            Alarms = [.. view.Alarms().Select(PageAlarm.Of), .. look.Result?.Leak is { } leak ? [PageAlarm.Of(leak)] : (PageAlarm[])[]],
+            MetricsProblem = look.Status.Run?.Measured?.Problem,
+            Result = PageResult.Of(look.Result, measure),
+            News = view.News?.Lines() ?? [],
+            Judged = measure is { } drawn ? Together(look, run, drawn, after) : [],
+            JudgedBy = look.Status.Run?.Measured?.TestedSites ?? (SummedOf(look) is null ? _sites.Pooled(run) : 0),
+            Spent = shown.Spending?.Most(look.Members),
+            SitesHidden = shown.SitesHidden,
+            Delay = shown.IsAsynchronous ? null : _sites.Delay(run),
+            SiteCount = look.Members.Count,
+            SilentCount = look.Members.Count(member => member.State is "away" or "suspected"),
+            Sites = [.. Shown(look.Members).Select(member => SiteOf(look, member, measure, after))],
+        };
+    }
+
+    private IReadOnlyList<double[]> Together(Look look, string run, string measure, (int Round, long Heard) after)
+    {
+        lock (_rounds)
+        {
+            if (_rounds.Tested(run, after.Round, measure) is { } points)
+            {
+                return PageResult.NamedOf(look.Result, measure) is { } last ? [.. points.Where(point => point[0] != last[0]).Append(last).OrderBy(point => point[0])] : points;
+            }
+        }
+
+        if (SummedOf(look) is { } summed)
+        {
+            return ModelMeasures.Parse(measure).In(summed.Metrics) is { } value ? [[summed.Round, Math.Round(value, 4)]] : [];
+        }
+
+        lock (_rounds)
+        {
+            // What the run goes by has a point for every round, also of the time before this seed has led.
+            return _rounds.IsBestBy(measure) ? _rounds.Judged(run, after.Round, measure) : _sites.Together(run, measure, after.Heard, look.Heard);
+        }
+    }
+
+    /// <summary>What the run has, and which of it is drawn: what is wanted, else by what the run names its best model, else the plainest.</summary>
+    private (IReadOnlyList<string> All, string? Drawn) MeasuresOf(Look look, string? wanted, ClientId? reader)
+    {
+        string run = look.Status.Run?.RunId ?? "";
+        lock (_rounds)
+        {
+            IEnumerable<string> summed = ModelMeasures.Names.Where(name => SummedOf(look) is { } all && ModelMeasures.Parse(name).In(all.Metrics) is not null);
+            string[] found =
+            [
+                .. _rounds.Measures(run, reader is null).Concat(_sites.Measures(run, reader)).Concat(summed)
+                    .Distinct().OrderBy(Rank).ThenBy(ModelMeasures.Parse),
+            ];
+            return (found, found.Length == 0 ? null : found.FirstOrDefault(measure => measure == wanted, found[0]));
+        }
+
+        int Rank(string name) => _rounds.IsBestBy(name) ? 0 : name.StartsWith("train_", StringComparison.Ordinal) ? 5
+            : ModelMeasures.Parse(name) switch { ModelMeasure.Named => 1, ModelMeasure.Accuracy => 2, ModelMeasure.R2 => 3, _ => 4 };
+    }
+
+    /// <summary>All, or of very many those that the run counts on most.</summary>
+    private static IEnumerable<MemberRow> Shown(IReadOnlyList<MemberRow> members) =>
+        members.Count <= SitesMax ? members : members.OrderByDescending(member => member.Counted ?? 0).ThenBy(member => member.Client).Take(SitesMax);
+
+    /// <summary>Its own site, how far the run is, and what the seed itself has measured: what the sites say of the model may tell of their data, and is not for each other.</summary>
+    private PageData ForNode(Look look, PeerIdentity who, (int Round, long Heard) after, string? wanted)
+    {
+        (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, who.Client ?? new ClientId(-1));
+        return Base(look, who.Name, after, measures, measure, isOperator: false) with
+        {
+            Run = look.Status.Run is not { } run ? null
+                : new RunStatus(run.RunId, run.Wish, run.Phase, run.Committed, run.RoundsMax, null, run.MeasuredOn == "test" ? run.Loss : null, run.MeasuredOn == "test" ? run.Accuracy : null,
+                    run.Epsilon, run.EpsilonMax, run.Delta, run.DetailForSites, MeasuredOn: run.MeasuredOn == "test" ? "test" : null) { IsFailing = run.IsFailing },
+            Spent = shown.Spending?.Most(look.Members.Where(member => member.Client == who.Client?.Value)),
+            Sites = [.. look.Members.Where(member => member.Client == who.Client?.Value).Select(member => SiteOf(look, member, measure, after))],
+        };
+    }
+
+    private PageData Base(Look look, string reader, (int Round, long Heard) after, IReadOnlyList<string> measures, string? measure, bool isOperator)
+    {
+        lock (_rounds)
+        {
+            return new PageData
+            {
+                Federation = kit.Identity.Federation,
+                Seed = kit.Identity.Name,
+                Reader = reader,
+                MayWish = false,
+                Now = time.GetUtcNow(),
+                Standing = look.Status.Standing,
+                LeaderAddress = look.Status.Standing == "following" ? look.Status.LeaderAddress : null,
+                Runs = [.. (look.Status.Runs ?? []).Select(run => PageRun.Of(run, isOperator))],
+                Measures = measures,
+                Measure = measure,
+                IsPooled = isOperator && measure is not null && _rounds.Tested(look.Status.Run?.RunId, int.MaxValue, measure) is not null,
+                Rounds = _rounds.After(look.Status.Run?.RunId, after.Round, measure, isOperator, look.Status.RegionOf is not null),
+                Best = isOperator && _rounds.Run == look.Status.Run?.RunId ? _rounds.Best : null,
+                IsApproximate = measure == "auc" && (_sites.HasMergedScores || (isOperator && look.Result?.Metrics?.IsApproximate == true)),
+                Heard = look.Heard,
+                Sites = [],
+            };
+        }
+    }
+
+    private PageSite SiteOf(Look look, MemberRow member, string? measure, (int Round, long Heard) after)
+    {
+        (IReadOnlyList<SiteTask> tasks, IReadOnlyList<double[]> judged) = _sites.Of(look.Status.Run?.RunId ?? "", new ClientId(member.Client), measure ?? "", after.Heard, look.Heard);
+        return new PageSite(
+            member.Client, member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, StateOf(member, look.Status.Run?.Round), member.Since, member.Examples, member.Asked, member.Counted,
+            [.. tasks.Select(task => new[] { task.Round, Math.Round(task.Seconds, 2), CodeOf(task.Outcome) })], shown.SitesHidden is null ? judged : [])
+        {
+            IsRegion = member.Centres is not null, SilentSince = member.SilentSince, Objection = member.Objection,
+        };
+    }
+
+    /// <summary>Who is at work is told of the moment at which the round's updates were counted.</summary>
+    internal static string StateOf(MemberRow member, OpenRound? round) =>
+        round is null || member.State is not ("working" or "idle") ? member.State : round.Working.Contains(new ClientId(member.Client)) ? "working" : "idle";
+
+    private static double CodeOf(SlotOutcome outcome) => outcome switch
+    {
+        SlotOutcome.Counted => 0,
+        SlotOutcome.Straggler => 1,
+        SlotOutcome.DroppedOut => 2,
+        SlotOutcome.Declined => 3,
+        _ => 4,
+    };
+
+    /// <summary>What was known at a moment, and the answers made of it.</summary>
+    private sealed record Look(SeedStatus Status, IReadOnlyList<MemberRow> Members, CentresSummary? Result)
+    {
+        /// <summary>How much was heard of sites by then.</summary>
+        public long Heard { get; init; }
+
+        public IReadOnlyList<string> Queued { get; init; } = [];
+
+        public ConcurrentDictionary<(string Reader, int Round, long Heard, string? Measure), byte[]> Answers { get; } = new();
+    }
+}
