@@ -13,13 +13,17 @@ public sealed record TypeReference(string FromPath, int Line, string Type, strin
 /// </summary>
 public sealed class TypeReferences
 {
+    private const string ImplicitUsings =
+        "global using System; global using System.Collections.Generic; global using System.IO; global using System.Threading;";
+
     private readonly CSharpCompilation _compilation;
     private readonly ILookup<string, string> _pathsByName;
 
     public TypeReferences(IEnumerable<SourceFile> sources)
     {
         SyntaxTree[] trees = [.. sources.AsParallel().AsOrdered().Select(file => CSharpSyntaxTree.ParseText(file.Text, path: file.Path))];
-        _compilation = CSharpCompilation.Create("sources", trees, [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
+        _compilation = CSharpCompilation.Create(
+            "sources", [.. trees, CSharpSyntaxTree.ParseText(ImplicitUsings)], [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
         _pathsByName = trees.SelectMany(tree => DeclaredNames(tree).Select(name => (Name: name, Path: tree.FilePath)))
             .ToLookup(declared => declared.Name, declared => declared.Path);
     }
