@@ -1,7 +1,7 @@
 using Akka.Hosting;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Sites;
+using FedActors.Configuration;
 using FedActors.Network.Client;
+using FedActors.Sites.Records;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;

@@ -1,5 +1,6 @@
 using System.Data.Common;
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Data.Sources;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Hosting;

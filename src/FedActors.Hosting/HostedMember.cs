@@ -1,4 +1,5 @@
-using FedActors.Federation.Hosts;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
 using FedActors.Hocon;
 using FedActors.Network.Hosting;
 using Microsoft.Extensions.Configuration;

@@ -1,7 +1,8 @@
 using FedActors.Cluster.Membership;
-using FedActors.Federation.Hosts;
-using FedActors.Federation.Sites;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
+using FedActors.Sites.Records;
 
 namespace FedActors.Hosting;
 

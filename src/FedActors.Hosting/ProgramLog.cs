@@ -1,4 +1,4 @@
-using FedActors.Federation.Hosts;
+using FedActors.Daemon.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.Hosting;

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Declarations;
 using Microsoft.Extensions.Configuration;
 
 namespace FedActors.Hosting;

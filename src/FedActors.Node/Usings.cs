@@ -1,5 +1,4 @@
 // These need no using here and in projects that refer to this one.
-global using FedActors.Learning.Tables;
 global using FedActors.Node.Admission;
 global using FedActors.Node.Exit;
 global using FedActors.Node.Hosting;

@@ -1,6 +1,5 @@
 // These need no using here and in projects that refer to this one.
 global using FedActors.Hocon;
-global using FedActors.Learning.Tables;
 global using FedActors.Seed.Agreeing;
 global using FedActors.Seed.Hosting;
 global using FedActors.Seed.Lanes;

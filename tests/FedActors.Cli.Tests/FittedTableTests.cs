@@ -1,5 +1,5 @@
 using FedActors.Cli.Screens;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Cli.Tests;
 

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using FedActors.Cli.Failures;
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Reading;
+using FedActors.Configuration.Sections;
 using FedActors.Network.Identity;
 using FedActors.Network.Wire;
 

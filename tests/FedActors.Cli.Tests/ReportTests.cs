@@ -1,7 +1,8 @@
 using System.Xml.Linq;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Pages;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Cli.Tests;
 

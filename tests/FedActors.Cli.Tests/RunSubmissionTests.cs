@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using FedActors.Cli.Cluster;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core;
-using FedActors.Federation.Configuration;
 using FedActors.Hocon;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;

@@ -1,10 +1,10 @@
 using FedActors.Cli.Running;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Cli.Tests;
 

@@ -2,10 +2,10 @@ using System.Globalization;
 using System.Text.Json;
 using Contracts.Postgres;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Sites;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
+using FedActors.Sites.Records;
 using FedActors.Storage;
 using Npgsql;
 

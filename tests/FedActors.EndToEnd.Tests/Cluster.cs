@@ -1,15 +1,15 @@
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
-using FedActors.Federation.Centres;
-using FedActors.Federation.Configuration;
+using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Network.Identity;
+using FedActors.Reports.Summaries;
 using FedActors.Storage;
 using Shared;
 

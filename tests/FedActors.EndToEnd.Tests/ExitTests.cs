@@ -1,13 +1,14 @@
 using System.Text.RegularExpressions;
+using FedActors.Computations.Agreement;
+using FedActors.Configuration.Options;
 using FedActors.Core.Metrics;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
-using FedActors.Federation.Agreement;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
-using FedActors.Federation.Sites;
+using FedActors.Daemon.Logging;
 using FedActors.Network.Wire;
 using FedActors.Node.Exit;
+using FedActors.Sites.Records;
+using FedActors.Sites.Terms;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.EndToEnd.Tests;

@@ -1,7 +1,8 @@
 using System.Text.Json;
+using FedActors.Configuration;
 using FedActors.Core.Edges;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
 using FedActors.Node.Hosting;
 using FedActors.Seed.Hosting;
 

@@ -1,8 +1,8 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon.Logging;
 using FedActors.Node.Exit;
 
 namespace FedActors.EndToEnd.Tests;

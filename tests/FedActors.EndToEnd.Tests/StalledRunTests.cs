@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
-using FedActors.Federation.Sites;
+using FedActors.Sites.Records;
 
 namespace FedActors.EndToEnd.Tests;
 

@@ -1,9 +1,10 @@
 using System.Text.Json;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Compression;
 using FedActors.Core.Selection;
 using FedActors.Core.Strategies;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 using FedActors.Storage;
 using My.Strategies;

@@ -2,7 +2,7 @@ using System.Text.Json;
 using FedActors.Cli.Cluster;
 using FedActors.Cli.Running;
 using FedActors.Core.Metrics;
-using FedActors.Federation.Sweeps;
+using FedActors.Reports.Sweeps;
 using FedActors.Simulation.Scenarios;
 using FedActors.Storage;
 

@@ -1,9 +1,9 @@
 using Contracts;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 
 namespace FedActors.Export.Tests;
 

@@ -1,10 +1,9 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests;
 

@@ -1,4 +1,5 @@
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests;

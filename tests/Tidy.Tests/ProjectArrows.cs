@@ -9,20 +9,38 @@ public static class ProjectArrows
     {
         ["Core"] = [],
         ["Hocon"] = [],
-        ["Learning"] = ["Core"],
-        ["Torch"] = ["Learning", "Torch.Weaver"],
+        ["Data"] = ["Core"],
+        ["Learning"] = ["Core", "Data"],
+        ["Torch"] = ["Learning", "Data", "Torch.Weaver"],
         ["Torch.Weaver"] = [],
         ["Actors"] = ["Core"],
-        ["Federation"] = ["Core", "Hocon", "Learning", "Actors"],
-        ["Export"] = ["Federation"],
-        ["Simulation"] = ["Core", "Learning", "Federation"],
+        ["Configuration"] = ["Core", "Hocon", "Data", "Learning"],
+        ["Reports"] = ["Hocon", "Data", "Learning", "Configuration"],
+        ["Federation"] = ["Core", "Hocon", "Data", "Learning", "Actors", "Configuration", "Reports"],
+        ["Computations"] = ["Data", "Configuration", "Federation"],
+        ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Computations"],
+        ["Daemon"] = ["Hocon", "Configuration", "Reports"],
+        ["Export"] = ["Configuration", "Reports", "Sites", "Daemon"],
+        ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports"],
         ["Storage"] = ["Core"],
         ["Network"] = ["Core"],
         ["Cluster"] = ["Actors", "Network"],
-        ["Seed"] = ["Cluster", "Export", "Federation", "Network", "Storage"],
-        ["Node"] = ["Cluster", "Export", "Federation", "Network"],
+        ["Seed"] =
+        [
+            "Federation", "Data", "Configuration", "Reports", "Computations",
+            "Sites", "Daemon", "Export", "Cluster", "Network", "Storage",
+        ],
+        ["Node"] =
+        [
+            "Export", "Federation", "Data", "Configuration", "Reports",
+            "Computations", "Sites", "Daemon", "Cluster", "Network",
+        ],
         ["Hosting"] = ["Node", "Seed"],
-        ["Cli"] = ["Simulation", "Export", "Federation", "Hocon", "Network", "Storage", "Seed", "Node"],
+        ["Cli"] =
+        [
+            "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",
+            "Daemon", "Export", "Hocon", "Network", "Storage", "Seed", "Node",
+        ],
     };
 
     /// <summary>Compares the projects' references with what is allowed.</summary>

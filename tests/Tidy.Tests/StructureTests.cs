@@ -6,7 +6,7 @@ public sealed class StructureTests
     // Temporary: these projects are being restructured. Remove a name as soon as its project passes.
     private static readonly string[] StillCyclic =
     [
-        "Cli", "Export", "Federation", "Hocon", "Learning", "Storage",
+        "Cli", "Export", "Hocon", "Storage",
 
         "Core",
 
@@ -17,8 +17,6 @@ public sealed class StructureTests
     private static readonly string[] StillLarge =
     [
         "Core",
-
-        "Learning",
     ];
 
     [Fact]

@@ -5,7 +5,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
-using FedActors.Federation.Hosts;
+using FedActors.Federation.Tasks;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;
 

@@ -1,13 +1,13 @@
+using FedActors.Configuration;
 using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
-using FedActors.Federation.Sites;
+using FedActors.Daemon.Logging;
 using FedActors.Network.Client;
 using FedActors.Node.Admission;
 using FedActors.Node.Exit;
+using FedActors.Sites.Records;
 
 namespace FedActors.Bench.Cluster;
 

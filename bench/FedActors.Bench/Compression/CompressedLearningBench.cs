@@ -1,7 +1,7 @@
 using FedActors.Bench.Harness;
 using FedActors.Bench.Rounds;
-using FedActors.Federation.Reports;
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Compression;

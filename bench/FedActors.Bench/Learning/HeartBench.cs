@@ -1,17 +1,19 @@
 using System.Globalization;
 using FedActors.Bench.Harness;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
+using FedActors.Data.Examples;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables.Options;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
-using FedActors.Learning.Tables;
 using FedActors.Learning.Training;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Bench.Learning;
 

@@ -1,4 +1,9 @@
 using System.Globalization;
+using FedActors.Data.Examples;
+using FedActors.Data.Published;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Tables;
 

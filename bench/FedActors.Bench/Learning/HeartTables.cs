@@ -1,9 +1,13 @@
+using FedActors.Computations.Agreement;
+using FedActors.Computations.Statistics;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
-using FedActors.Federation.Agreement;
-using FedActors.Federation.Sites;
+using FedActors.Data.Examples;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Datasets;
-using FedActors.Learning.Tables;
 
 namespace FedActors.Bench.Learning;
 

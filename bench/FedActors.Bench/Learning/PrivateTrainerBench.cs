@@ -9,7 +9,7 @@ using FedActors.Core.Vectors;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 using FedActors.Learning.Privacy;
-using FedActors.Learning.Training;
+using FedActors.Learning.Trainers;
 
 namespace FedActors.Bench.Learning;
 

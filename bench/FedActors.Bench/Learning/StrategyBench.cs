@@ -1,8 +1,8 @@
 using System.Globalization;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Rounds;
-using FedActors.Federation.Reports;
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 using Shared.Learning;
 

@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using FedActors.Bench.Cluster;
+using FedActors.Configuration;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Learning.Processes;

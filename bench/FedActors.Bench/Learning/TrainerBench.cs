@@ -8,6 +8,7 @@ using FedActors.Core.Vectors;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Kernels;
 using FedActors.Learning.Models;
+using FedActors.Learning.Trainers;
 using FedActors.Learning.Training;
 
 namespace FedActors.Bench.Learning;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Rounds;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Learning;

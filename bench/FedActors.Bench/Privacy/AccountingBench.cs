@@ -2,7 +2,7 @@ using System.Diagnostics;
 using FedActors.Bench.Harness;
 using FedActors.Core.Edges;
 using FedActors.Core.Privacy.Accounting;
-using FedActors.Federation.Hosts;
+using FedActors.Federation.Tasks;
 using FedActors.Security.Accounting;
 using FedActors.Security.Noise;
 

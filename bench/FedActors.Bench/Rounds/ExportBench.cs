@@ -1,15 +1,17 @@
 using System.Diagnostics;
 using System.Globalization;
 using FedActors.Bench.Harness;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Export;
 using FedActors.Export.OpenTelemetry;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Bench.Rounds;
 

@@ -1,5 +1,5 @@
 using System.Buffers.Binary;
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
 
 namespace FedActors.Bench.Rounds;
 

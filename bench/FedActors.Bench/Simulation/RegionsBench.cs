@@ -1,6 +1,6 @@
 using FedActors.Bench.Harness;
 using FedActors.Bench.Rounds;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Bench.Simulation;

@@ -2,7 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using FedActors.Bench.Harness;
 using FedActors.Bench.Rounds;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Engine;
 using FedActors.Simulation.Scenarios;
 

@@ -1,9 +1,10 @@
 using System.Diagnostics;
 using Contracts.Postgres;
 using FedActors.Bench.Harness;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.DataSets;
-using FedActors.Learning.Tables;
+using FedActors.Data.Requests;
+using FedActors.Data.Sources;
+using FedActors.Data.Sql;
+using FedActors.Data.Tables;
 using Npgsql;
 
 namespace FedActors.Bench.Tables;

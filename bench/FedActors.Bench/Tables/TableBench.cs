@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using FedActors.Bench.Harness;
-using FedActors.Learning.Tables;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using nietras.SeparatedValues;
 
 namespace FedActors.Bench.Tables;

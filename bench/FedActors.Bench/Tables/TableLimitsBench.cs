@@ -3,7 +3,8 @@ using System.IO.Compression;
 using System.Text;
 using FedActors.Bench.Harness;
 using FedActors.Core;
-using FedActors.Learning.Tables;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 
 namespace FedActors.Bench.Tables;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using FedActors.Learning.Attacks;
-using FedActors.Learning.Datasets;
 
 namespace FedActors.Cli.Commands;
 

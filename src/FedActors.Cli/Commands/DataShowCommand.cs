@@ -1,8 +1,3 @@
-using FedActors.Learning.Datasets;
-using FedActors.Learning.Pictures;
-using FedActors.Learning.Tables;
-using FedActors.Learning.Texts;
-
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors data show</c>: how each column of a table is read, what is odd, and the lines for the run's file.</summary>

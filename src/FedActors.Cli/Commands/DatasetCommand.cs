@@ -1,5 +1,3 @@
-using FedActors.Learning.Datasets;
-
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors data</c>: shows tables, fetches published data sets and checks them.</summary>

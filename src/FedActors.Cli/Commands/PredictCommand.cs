@@ -1,5 +1,3 @@
-using FedActors.Learning.Tables;
-
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors predict</c>: what a trained model says of the rows of a table.</summary>

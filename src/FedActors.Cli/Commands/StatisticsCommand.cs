@@ -1,5 +1,3 @@
-using FedActors.Learning.Tables;
-
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors data statistics</c>: what the rows of all sites of a cluster are like, as far as the sites let it out.</summary>

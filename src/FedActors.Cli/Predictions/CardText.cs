@@ -1,5 +1,3 @@
-using FedActors.Learning.Tables;
-
 namespace FedActors.Cli.Predictions;
 
 /// <summary>What a model's file says of its columns and classes, in a few lines for people.</summary>

@@ -1,5 +1,3 @@
-using FedActors.Learning.Tables;
-
 namespace FedActors.Cli.Predictions;
 
 /// <summary>What the seeds of a cluster know of a model beside its tensors.</summary>

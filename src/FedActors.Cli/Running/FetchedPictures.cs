@@ -1,5 +1,3 @@
-using FedActors.Learning.Datasets;
-
 namespace FedActors.Cli.Running;
 
 /// <summary>Fashion-MNIST for runs that want it on a machine that lacks it.</summary>

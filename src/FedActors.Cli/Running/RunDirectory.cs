@@ -1,5 +1,3 @@
-using FedActors.Learning.Tables;
-
 namespace FedActors.Cli.Running;
 
 /// <summary>The directory of one run: the last model under a name that stays and, unless another store is named, the run's own.</summary>

@@ -82,7 +82,7 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
 
         if (ReportDirectory is not null)
         {
-            Say($"report {ReportWriter.Write(ReportDirectory, report)}");
+            Say($"report {ReportWriter.Write(ReportDirectory, report.Csv(), report.Json(), report.Page())}");
         }
     }
 }

@@ -1,5 +1,3 @@
-using FedActors.Learning.Tables;
-
 namespace FedActors.Cli.Screens;
 
 /// <summary>A table's columns for people, and the lines by which a run reads it.</summary>

@@ -77,7 +77,7 @@ internal static class DecisionCommands
         });
     }
 
-    private static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SiteText.Line(problem)
+    private static UsageException Refusal(string problem, IReadOnlyList<RequestStatus> choices) => new(SafeText.Line(problem)
         + (choices.Count == 0 ? " This site has received no request."
             : string.Concat(choices.Select(choice => $"\n  {RequestText.Title(choice)}"))));
 }

@@ -48,7 +48,7 @@ internal static class SiteLogCommand
                 case { } file:
                     Write(Create(file, site), SiteLogCsv.Lines(entries));
                     JsonAnswer.Print(parsed, () => new JsonObject { ["file"] = file, ["entries"] = count, ["damaged"] = damaged },
-                        $"Wrote {count} {(count == 1 ? "entry" : "entries")} to {SiteText.Visible(file)}.");
+                        $"Wrote {count} {(count == 1 ? "entry" : "entries")} to {SafeText.Visible(file)}.");
                     break;
                 default:
                     Write(Console.OpenStandardOutput(), parsed.WantsJson ? Json(entries) : Text(entries));
@@ -85,7 +85,7 @@ internal static class SiteLogCommand
         string run = entry.Run is null ? "" : $"{entry.Run}: ";
         string details = SiteText.Details(entry) is { Length: > 0 } some ? $" ({some})" : "";
         string head =
-            $"{SiteText.Time(entry.Time)}  {SiteText.Event(entry),-13}  {SiteText.Line($"{run}{entry.Summary}{details}")}";
+            $"{SiteText.Time(entry.Time)}  {SiteText.Event(entry),-13}  {SafeText.Line($"{run}{entry.Summary}{details}")}";
         return entry.Values is { } values ? SiteText.Values(values).Select(line => $"    {line}").Prepend(head) : [head];
     }
 
@@ -116,7 +116,7 @@ internal static class SiteLogCommand
     private static string? UnknownRun(SiteRecords site, string? name)
     {
         string[] runs = name is null ? [] : [.. SiteLog.Read(site.State).Select(entry => entry.Run).OfType<string>().Distinct()];
-        return name is null || runs.Contains(name) || runs.Select(SiteLogQuery.MainRun).Contains(name) ? null : SiteText.Line(
+        return name is null || runs.Contains(name) || runs.Select(SiteLogQuery.MainRun).Contains(name) ? null : SafeText.Line(
             $"the log has no run named '{name}'. Its runs: "
             + $"{string.Join(", ", runs.Select(SiteLogQuery.MainRun).Distinct().DefaultIfEmpty("none"))}.");
     }

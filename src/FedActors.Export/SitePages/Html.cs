@@ -26,7 +26,7 @@ internal readonly struct Html
 
     public void AppendLiteral(string markup) => _text!.Append(markup);
 
-    public void AppendFormatted(string? text) => _text!.Append(WebUtility.HtmlEncode(SiteText.Visible(text ?? "")));
+    public void AppendFormatted(string? text) => _text!.Append(WebUtility.HtmlEncode(SafeText.Visible(text ?? "")));
 
     public void AppendFormatted(int? number) => AppendFormatted(number?.ToString(CultureInfo.InvariantCulture));
 

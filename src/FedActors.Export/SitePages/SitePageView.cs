@@ -71,7 +71,7 @@ internal sealed record SitePageView(
         var several => Of($"<ul>{several.Select(item => Of($"<li>{item}</li>"))}</ul>"),
     };
 
-    private static Html Before(string text) => $"<small>before: {SiteText.Line(text)}</small>";
+    private static Html Before(string text) => $"<small>before: {SafeText.Line(text)}</small>";
 
     private static Html Summary(RequestStatus status)
     {
@@ -89,7 +89,7 @@ internal sealed record SitePageView(
         return $"""
             <tr class="{SettingType.Kebab(entry.Event)}">
             <td>{SiteText.Time(entry.Time)}</td><td>{SiteText.Event(entry)}</td><td>{entry.Run}</td>
-            <td>{SiteText.Line(entry.Summary)}<small>{SiteText.Details(entry)}</small>
+            <td>{SafeText.Line(entry.Summary)}<small>{SiteText.Details(entry)}</small>
             {If(entry.Values is not null, $"<pre>{values}</pre>")}</td></tr>
             """;
     }

@@ -45,7 +45,7 @@ internal static class FederatedTaskFactory
             return ProcessTask.Create(options, examples, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance));
         }
 
-        ModelSpec spec = SpecOf(options.Model, examples.Train[0]);
+        ModelSpec spec = ModelSpecs.Of(options.Model, examples.Train[0]);
         ModelVector first = FirstModel(options, spec);
         ModelPart? part = PartOf(options.Model, first);
         first = part?.First() ?? first;
@@ -93,7 +93,7 @@ internal static class FederatedTaskFactory
 
         CentreExamples examples = ExampleLoader.Load(options, null);
         RefuseClasses(options, examples.Train[0], null);
-        ModelSpec spec = SpecOf(options.Model, examples.Train[0]);
+        ModelSpec spec = ModelSpecs.Of(options.Model, examples.Train[0]);
         return SeedTask.Of(options, spec.Shape, () => FirstModel(options, spec), part => EvaluatorOf(options, spec, part, examples));
     }
 
@@ -118,8 +118,8 @@ internal static class FederatedTaskFactory
         DeclaredOptions declared = options.Data.Declared;
         return options.Model.Kind == ModelKind.None ? new ModelVector(ModelShape.Flat(options.Model.Parameters))
             : options.Model.IsBuiltInNetwork ? FirstNetwork(options, declared)
-            : FirstModel(options, options.Data.SchemaInForce is { } schema ? SpecOf(options.Model, schema.FeatureCount, schema.OutputCount, schema.Label.IsClass)
-                : SpecOf(options.Model, declared.Features, Math.Max(1, declared.Classes), declared.Classes > 0));
+            : FirstModel(options, options.Data.SchemaInForce is { } schema ? ModelSpecs.Of(options.Model, schema.FeatureCount, schema.OutputCount, schema.Label.IsClass)
+                : ModelSpecs.Of(options.Model, declared.Features, Math.Max(1, declared.Classes), declared.Classes > 0));
     }
 
     private static ModelVector FirstNetwork(FederationOptions options, DeclaredOptions declared)
@@ -189,36 +189,8 @@ internal static class FederatedTaskFactory
                 {
                     Kind = SettingType.Kebab(options.Model.Kind), Loss = Loss.CrossEntropy, Layers = options.Model.Layers.SequenceEqual(ConvolutionalNetwork.Usual) ? null : options.Model.Layers,
                 }
-                : ModelArchitecture.Of(SpecOf(options.Model, features: 1, outputs: 2, isClassification)),
+                : ModelArchitecture.Of(ModelSpecs.Of(options.Model, features: 1, outputs: 2, isClassification)),
             Schema = options.Data.SchemaInForce,
-        };
-    }
-
-    private static ModelSpec SpecOf(ModelOptions model, ExampleSet examples) => SpecOf(
-        model, examples.FeatureCount, examples.IsClassification ? examples.ClassCount : examples.TargetCount, examples.IsClassification);
-
-    /// <summary>The model's tensors by name, as many as there will be; how long they are only the examples tell.</summary>
-    internal static ModelShape OutlineOf(ModelOptions model) =>
-        model.Kind == ModelKind.None || model.IsOfProcess ? ModelShape.Flat(1) : SpecOf(model, features: 1, outputs: 2, isClassification: model.Kind != ModelKind.Linear).Shape;
-
-    private static ModelSpec SpecOf(ModelOptions model, int features, int outputs, bool isClassification)
-    {
-        Initialisation initialisation = model.Initialisation switch
-        {
-            InitialisationKind.Auto => model.Kind == ModelKind.Mlp ? Initialisation.PyTorch : Initialisation.Zeros,
-            InitialisationKind.Pytorch => Initialisation.PyTorch,
-            InitialisationKind.GlorotUniform => Initialisation.GlorotUniform,
-            InitialisationKind.HeUniform => Initialisation.HeUniform,
-            _ => Initialisation.Zeros,
-        };
-        return model.Kind switch
-        {
-            ModelKind.Softmax => ModelSpec.SoftmaxRegression(features, outputs, initialisation),
-            ModelKind.Logistic => ModelSpec.LogisticRegression(features, initialisation),
-            ModelKind.Linear => ModelSpec.LinearRegression(features, outputs, initialisation),
-            _ => ModelSpec.Mlp(
-                [features, .. model.Hidden, outputs], model.Activation,
-                isClassification ? Loss.CrossEntropy : Loss.MeanSquaredError, initialisation, model.Normalisation, model.Groups),
         };
     }
 

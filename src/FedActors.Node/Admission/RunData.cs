@@ -1,5 +1,3 @@
-using FedActors.Learning.Pictures;
-
 namespace FedActors.Node.Admission;
 
 /// <summary>A site's own table or pictures as one run uses them, read afresh for that run.</summary>

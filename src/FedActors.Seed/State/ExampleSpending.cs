@@ -1,4 +1,4 @@
-using FedActors.Federation.Privacy;
+using FedActors.Learning.Privacy;
 
 namespace FedActors.Seed.State;
 

@@ -1,5 +1,5 @@
-using static FedActors.Federation.Configuration.Scopes;
-using static FedActors.Federation.Configuration.SettingType;
+using static FedActors.Configuration.Declarations.Scopes;
+using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Scenarios;
 

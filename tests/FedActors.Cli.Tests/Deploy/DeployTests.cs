@@ -3,8 +3,9 @@ using System.Runtime.Versioning;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Configuration;
+using FedActors.Configuration.Declarations;
+using FedActors.Daemon;
 
 namespace FedActors.Cli.Tests.Deploy;
 

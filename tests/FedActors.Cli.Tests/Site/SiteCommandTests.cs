@@ -1,7 +1,8 @@
 using System.Text.Json;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Site;
-using FedActors.Federation.Sites;
+using FedActors.Sites.Records;
+using FedActors.Sites.Terms;
 using static FedActors.Cli.Tests.Site.TestSite;
 
 namespace FedActors.Cli.Tests.Site;

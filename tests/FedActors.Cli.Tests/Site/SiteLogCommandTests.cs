@@ -1,7 +1,7 @@
 using System.Text.Json;
 using FedActors.Cli.Failures;
 using FedActors.Cli.Site;
-using FedActors.Federation.Sites;
+using FedActors.Sites.Records;
 using Microsoft.VisualBasic.FileIO;
 using static FedActors.Cli.Tests.Site.SiteCommandTests;
 using static FedActors.Cli.Tests.Site.TestSite;

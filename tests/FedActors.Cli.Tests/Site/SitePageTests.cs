@@ -1,7 +1,8 @@
 using System.Diagnostics;
 using System.Net;
 using System.Text.RegularExpressions;
-using FedActors.Federation.Sites;
+using FedActors.Sites.Records;
+using FedActors.Sites.Terms;
 using static FedActors.Cli.Tests.Site.SiteCommandTests;
 using static FedActors.Cli.Tests.Site.TestSite;
 

@@ -1,8 +1,9 @@
 using System.Text.Json;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Policy;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.DataSets;
-using FedActors.Federation.Sites;
+using FedActors.Data.Requests;
+using FedActors.Sites.Records;
+using FedActors.Sites.Terms;
 using Shared;
 
 namespace FedActors.Cli.Tests.Site;

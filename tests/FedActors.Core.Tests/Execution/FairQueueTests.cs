@@ -56,7 +56,8 @@ public sealed class FairQueueTests
             return queue.TryStart(TimeSpan.Zero, out string? started) ? started : null;
         }
 
-        Assert.Equal<string?>(["a1", "a2", null, null], [Start("a", "a1"), Start("a", "a2"), Start("b", "b1"), Start("a", "a3")]);
+        string?[] tasks = [Start("a", "a1"), Start("a", "a2"), Start("b", "b1"), Start("a", "a3")];
+        Assert.Equal(new[] { "a1", "a2", null, null }, tasks);
         Assert.True(queue.Remove("b1"));
         Assert.True(queue.TryStart(TimeSpan.Zero, out string? next) && next == "a3");
     }

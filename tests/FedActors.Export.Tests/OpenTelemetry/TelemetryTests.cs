@@ -1,15 +1,15 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Execution;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Daemon.Logging;
 using FedActors.Export.OpenTelemetry;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
-using Shared;
 using Microsoft.Extensions.Logging;
+using Shared;
 
 namespace FedActors.Export.Tests.OpenTelemetry;
 

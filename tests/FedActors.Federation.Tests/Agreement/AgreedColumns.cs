@@ -1,8 +1,11 @@
 using System.Text.Json.Nodes;
+using FedActors.Computations.Agreement;
+using FedActors.Computations.Statistics;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
-using FedActors.Federation.Agreement;
-using FedActors.Learning.Tables;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables.Options;
+using FedActors.Data.Tables.Scanning;
 
 namespace FedActors.Federation.Tests.Agreement;
 

@@ -1,4 +1,7 @@
-using FedActors.Federation.Agreement;
+using FedActors.Computations.Statistics;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.Agreement;

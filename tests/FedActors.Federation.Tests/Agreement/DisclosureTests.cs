@@ -2,8 +2,14 @@ using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Contracts;
-using FedActors.Federation.Agreement;
+using FedActors.Computations.Agreement;
+using FedActors.Computations.Statistics;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Learning.Tables;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Agreement;
 

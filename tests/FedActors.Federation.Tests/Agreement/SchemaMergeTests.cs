@@ -1,5 +1,8 @@
 using Contracts;
-using FedActors.Federation.Agreement;
+using FedActors.Computations.Agreement;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.Agreement;
@@ -231,7 +234,7 @@ public sealed class SchemaMergeTests
     {
         using var directory = new TemporaryDirectory();
         File.WriteAllText(directory["a.csv"], text);
-        return SiteTable.Of(Learning.Tables.Table.Open(directory["a.csv"], new TableOptions { Label = "y" }).Profile, new TableOptions { Label = "y" }, cellMin: 1);
+        return SiteTable.Of(Data.Tables.Table.Open(directory["a.csv"], new TableOptions { Label = "y" }).Profile, new TableOptions { Label = "y" }, cellMin: 1);
     }
 
     private static SiteColumn Words(string name, params string[] words) => new(name, ColumnKind.Category) { Words = words };

@@ -1,13 +1,12 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
-using FedActors.Federation.Centres;
-using FedActors.Federation.Configuration;
+using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Centres;
 

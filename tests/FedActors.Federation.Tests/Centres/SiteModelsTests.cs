@@ -1,3 +1,4 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
@@ -5,13 +6,11 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Centres;
-using FedActors.Federation.Configuration;
+using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Predictions;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Centres;
 

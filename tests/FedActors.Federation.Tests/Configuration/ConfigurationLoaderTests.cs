@@ -1,4 +1,4 @@
-using FedActors.Federation.Configuration;
+using FedActors.Configuration.Reading;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests.Configuration;

@@ -1,6 +1,7 @@
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Sites;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Hocon;
+using FedActors.Sites.Records;
 
 namespace FedActors.Federation.Tests.Configuration;
 

@@ -1,12 +1,14 @@
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
 using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Membership;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
-using FedActors.Federation.Configuration;
+using FedActors.Data.Tables.Options;
 using FedActors.Hocon;
-using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.Configuration;
 

@@ -1,6 +1,7 @@
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Reading;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
 
 namespace FedActors.Federation.Tests.Configuration;
 

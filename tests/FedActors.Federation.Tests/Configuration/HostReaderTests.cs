@@ -1,7 +1,8 @@
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Reading;
 using FedActors.Core;
 using FedActors.Core.Identity;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 

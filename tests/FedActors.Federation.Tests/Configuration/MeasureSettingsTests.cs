@@ -1,6 +1,7 @@
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
 using FedActors.Core.Metrics;
-using FedActors.Federation.Configuration;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests.Configuration;

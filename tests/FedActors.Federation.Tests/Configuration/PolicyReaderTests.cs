@@ -1,6 +1,6 @@
+using FedActors.Configuration;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
-using FedActors.Federation.Configuration;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests.Configuration;

@@ -1,4 +1,5 @@
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Sections;
 
 namespace FedActors.Federation.Tests.Configuration;
 

@@ -1,4 +1,7 @@
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
+using FedActors.Configuration.Sections;
 using FedActors.Hocon;
 
 namespace FedActors.Federation.Tests.Configuration;

@@ -1,5 +1,6 @@
-using FedActors.Federation.Configuration;
-using static FedActors.Federation.Configuration.SettingType;
+using FedActors.Configuration;
+using FedActors.Configuration.Declarations;
+using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Federation.Tests.Configuration;
 

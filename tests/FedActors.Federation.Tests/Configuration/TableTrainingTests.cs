@@ -1,7 +1,9 @@
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Agreement;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Configuration;
 

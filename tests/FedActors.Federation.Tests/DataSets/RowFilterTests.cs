@@ -1,5 +1,6 @@
 using Contracts.Postgres;
-using FedActors.Federation.DataSets;
+using FedActors.Data.Requests;
+using FedActors.Data.Sources;
 using FedActors.Hocon;
 using Npgsql;
 

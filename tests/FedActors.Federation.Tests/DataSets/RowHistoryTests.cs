@@ -1,7 +1,9 @@
 using Contracts;
 using FedActors.Core;
-using FedActors.Federation.DataSets;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Learning.Tables;
+using FedActors.Sites.Ledgers;
 
 namespace FedActors.Federation.Tests.DataSets;
 
@@ -112,7 +114,7 @@ public sealed class RowHistoryTests : IDisposable
         static TableProfile Profile(long rows, long present, double mean) => new()
         {
             Source = "t.csv", Rows = rows,
-            Columns = [new ColumnProfile("troponin", ColumnKind.Number) { Present = present, Mean = mean, Quantiles = [1, 90] }],
+            Columns = [new ColumnProfile("troponin", ColumnKind.Number) { Present = present, Missing = 0, Mean = mean, Quantiles = [1, 90] }],
         };
         RowHistory shared = History;
         using RowHistory.RowClaim? claim = shared.Claim(Rows(0, 100), null);

@@ -1,7 +1,12 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.DataSets;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
+using FedActors.Data.Requests;
+using FedActors.Data.Schemas;
+using FedActors.Data.Sources;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Learning.Tables;

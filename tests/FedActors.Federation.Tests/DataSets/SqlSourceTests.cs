@@ -1,9 +1,12 @@
 using System.Data.Common;
 using Contracts;
 using Contracts.Postgres;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.DataSets;
+using FedActors.Data.Requests;
+using FedActors.Data.Sources;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using Microsoft.Data.Sqlite;

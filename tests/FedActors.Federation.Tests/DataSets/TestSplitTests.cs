@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.DataSets;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
+using FedActors.Data.Sources;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Datasets;
-using FedActors.Learning.Pictures;
 
 namespace FedActors.Federation.Tests.DataSets;
 

@@ -1,6 +1,7 @@
 using Contracts;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.DataSets;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
+using FedActors.Data.Sources;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 

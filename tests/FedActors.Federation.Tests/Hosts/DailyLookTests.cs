@@ -1,5 +1,5 @@
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Configuration.Options;
+using FedActors.Daemon.Logging;
 
 namespace FedActors.Federation.Tests.Hosts;
 

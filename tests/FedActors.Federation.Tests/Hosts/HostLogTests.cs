@@ -1,9 +1,11 @@
 using System.Text.Json;
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
 using Microsoft.Extensions.Logging;
 
 namespace FedActors.Federation.Tests.Hosts;

@@ -1,6 +1,6 @@
 using Contracts;
 using FedActors.Core;
-using FedActors.Federation.Hosts;
+using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Hosts;
 

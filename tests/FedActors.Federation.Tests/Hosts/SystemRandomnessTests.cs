@@ -1,6 +1,6 @@
 using Contracts;
 using FedActors.Core.Edges;
-using FedActors.Federation.Hosts;
+using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Hosts;
 

@@ -1,13 +1,13 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
+using FedActors.Data.Published;
+using FedActors.Data.Synthetic;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
-using FedActors.Learning.Datasets;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.InProcess;
 

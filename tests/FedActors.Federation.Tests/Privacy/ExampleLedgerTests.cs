@@ -1,10 +1,12 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Privacy.Accounting;
-using FedActors.Federation.Privacy;
+using FedActors.Learning.Privacy;
 using FedActors.Security.Accounting;
+using FedActors.Sites.Ledgers;
 
 namespace FedActors.Federation.Tests.Privacy;
 

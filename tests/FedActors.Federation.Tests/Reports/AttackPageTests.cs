@@ -1,7 +1,7 @@
 using System.Xml.Linq;
 using Contracts;
-using FedActors.Federation.Reports;
 using FedActors.Learning.Attacks;
+using FedActors.Reports.Pages;
 
 namespace FedActors.Federation.Tests.Reports;
 

@@ -1,6 +1,8 @@
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Reports;
 

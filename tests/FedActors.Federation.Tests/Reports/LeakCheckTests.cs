@@ -1,12 +1,11 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Centres;
-using FedActors.Federation.Configuration;
+using FedActors.Federation.SiteEvaluation;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Reports;
 

@@ -1,14 +1,15 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Privacy;
 using FedActors.Core.Privacy.Accounting;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Privacy;
-using FedActors.Federation.Reports;
 using FedActors.Federation.Tasks;
+using FedActors.Reports.PrivacyPlans;
+using FedActors.Reports.Summaries;
 using FedActors.Security.Accounting;
+using FedActors.Sites.Ledgers;
 
 namespace FedActors.Federation.Tests.Reports;
 

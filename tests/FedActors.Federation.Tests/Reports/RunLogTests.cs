@@ -2,7 +2,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Reports;
 

@@ -1,12 +1,13 @@
 using Contracts;
+using FedActors.Configuration;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Sites;
+using FedActors.Sites.Records;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Sites;
 

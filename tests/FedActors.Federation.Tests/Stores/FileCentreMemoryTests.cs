@@ -1,6 +1,6 @@
 using Contracts;
 using FedActors.Core.Identity;
-using FedActors.Federation.Stores;
+using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Stores;
 

@@ -5,7 +5,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Protocol;
 using FedActors.Core.Regions;
-using FedActors.Federation.Stores;
+using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Stores;
 

@@ -3,7 +3,7 @@ using FedActors.Core;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
-using FedActors.Federation.Stores;
+using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Stores;
 

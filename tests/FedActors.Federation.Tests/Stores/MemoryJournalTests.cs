@@ -2,7 +2,7 @@ using Contracts;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
-using FedActors.Federation.Stores;
+using FedActors.Federation.InProcess;
 
 namespace FedActors.Federation.Tests.Stores;
 

@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Core.Edges;
-using FedActors.Federation.Stores;
+using FedActors.Federation.InProcess;
+using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Stores;
 

@@ -1,6 +1,6 @@
 using Contracts;
 using FedActors.Core.Edges;
-using FedActors.Federation.Stores;
+using FedActors.Federation.InProcess;
 
 namespace FedActors.Federation.Tests.Stores;
 

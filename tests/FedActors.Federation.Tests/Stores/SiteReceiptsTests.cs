@@ -4,8 +4,8 @@ using FedActors.Core.Identity;
 using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
-using FedActors.Federation.Stores;
 using FedActors.Security.Keys;
+using FedActors.Sites.State;
 
 namespace FedActors.Federation.Tests.Stores;
 

@@ -1,6 +1,6 @@
+using FedActors.Configuration.Options;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
-using FedActors.Federation.Configuration;
 using FedActors.Hocon;
 using My.Strategies;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using FedActors.Core.Metrics;
-using FedActors.Federation.Sweeps;
+using FedActors.Reports.Sweeps;
 
 namespace FedActors.Federation.Tests.Sweeps;
 

@@ -1,5 +1,7 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
-using FedActors.Federation.Configuration;
+using FedActors.Data.Examples;
+using FedActors.Data.Synthetic;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
 using FedActors.Learning.Datasets;

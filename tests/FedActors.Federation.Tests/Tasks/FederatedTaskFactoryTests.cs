@@ -1,11 +1,14 @@
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
-using FedActors.Federation.Configuration;
+using FedActors.Data.Examples;
+using FedActors.Data.Tables;
 using FedActors.Federation.Tasks;
-using FedActors.Learning.Tables;
 using FedActors.Learning.Datasets;
 
 namespace FedActors.Federation.Tests.Tasks;

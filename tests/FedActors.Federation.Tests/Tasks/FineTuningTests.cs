@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Globalization;
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;

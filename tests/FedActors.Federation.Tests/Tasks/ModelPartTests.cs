@@ -1,6 +1,6 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;

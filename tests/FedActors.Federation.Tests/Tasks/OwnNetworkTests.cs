@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using FedActors.Configuration.Options;
 using FedActors.Core;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Processes;
 

@@ -1,8 +1,8 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Processes;
 

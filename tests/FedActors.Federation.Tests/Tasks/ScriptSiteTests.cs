@@ -1,13 +1,15 @@
 using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Sites;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Tasks;
 

@@ -1,7 +1,9 @@
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core;
 using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
+using FedActors.Data.Schemas;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Models;
 using FedActors.Learning.Tables;

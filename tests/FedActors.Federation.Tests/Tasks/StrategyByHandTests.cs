@@ -1,7 +1,7 @@
 using System.Text.Json;
+using FedActors.Configuration.Options;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 
 namespace FedActors.Federation.Tests.Tasks;

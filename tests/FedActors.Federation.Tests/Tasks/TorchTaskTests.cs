@@ -1,5 +1,5 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Processes;
 

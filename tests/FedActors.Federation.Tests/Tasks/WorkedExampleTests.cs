@@ -1,12 +1,13 @@
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
 using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
 using FedActors.Learning.Datasets;
+using FedActors.Reports.Summaries;
 
 namespace FedActors.Federation.Tests.Tasks;
 

@@ -5,7 +5,7 @@ using FedActors.Learning.Models;
 using FedActors.Learning.Privacy;
 using FedActors.Learning.Tests.Privacy;
 using FedActors.Learning.Tests.Training;
-using FedActors.Learning.Training;
+using FedActors.Learning.Trainers;
 
 namespace FedActors.Learning.Tests.Attacks;
 

@@ -1,7 +1,7 @@
 using FedActors.Core;
 using FedActors.Core.Identity;
 using FedActors.Core.Randomness;
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
 
 namespace FedActors.Learning.Tests.Datasets;
 

@@ -1,4 +1,4 @@
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
 
 namespace FedActors.Learning.Tests.Datasets;
 

@@ -1,6 +1,6 @@
 using FedActors.Core;
 using FedActors.Core.Randomness;
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
 
 namespace FedActors.Learning.Tests.Datasets;
 

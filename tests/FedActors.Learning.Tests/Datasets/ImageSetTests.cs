@@ -1,4 +1,5 @@
 using FedActors.Core;
+using FedActors.Data.Published;
 using FedActors.Learning.Datasets;
 
 namespace FedActors.Learning.Tests.Datasets;

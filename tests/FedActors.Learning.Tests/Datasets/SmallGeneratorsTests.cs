@@ -1,3 +1,5 @@
+using FedActors.Data.Examples;
+using FedActors.Data.Synthetic;
 using FedActors.Learning.Datasets;
 
 namespace FedActors.Learning.Tests.Datasets;

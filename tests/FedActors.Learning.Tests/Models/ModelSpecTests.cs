@@ -1,7 +1,7 @@
 using FedActors.Core.Vectors;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
-using FedActors.Learning.Training;
+using FedActors.Learning.Trainers;
 
 namespace FedActors.Learning.Tests.Models;
 

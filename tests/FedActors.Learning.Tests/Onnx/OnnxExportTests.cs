@@ -1,5 +1,7 @@
 using FedActors.Core.Randomness;
 using FedActors.Core.Vectors;
+using FedActors.Data.Schemas;
+using FedActors.Data.Values;
 using FedActors.Learning.Models;
 using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;

@@ -1,4 +1,7 @@
 using FedActors.Core.Randomness;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
 using FedActors.Learning.Onnx;
 using FedActors.Learning.Predictions;

@@ -1,5 +1,6 @@
 using FedActors.Core;
 using FedActors.Core.Randomness;
+using FedActors.Data.Partitions;
 using FedActors.Learning.Partitions;
 
 namespace FedActors.Learning.Tests.Partitions;

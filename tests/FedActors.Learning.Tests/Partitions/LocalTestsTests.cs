@@ -1,4 +1,4 @@
-using FedActors.Learning.Partitions;
+using FedActors.Data.Partitions;
 
 namespace FedActors.Learning.Tests.Partitions;
 

@@ -1,3 +1,4 @@
+using FedActors.Data.Partitions;
 using FedActors.Learning.Partitions;
 
 namespace FedActors.Learning.Tests.Partitions;

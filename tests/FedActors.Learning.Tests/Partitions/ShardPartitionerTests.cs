@@ -1,4 +1,5 @@
 using FedActors.Core;
+using FedActors.Data.Partitions;
 using FedActors.Learning.Partitions;
 
 namespace FedActors.Learning.Tests.Partitions;

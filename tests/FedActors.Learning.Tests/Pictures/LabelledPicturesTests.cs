@@ -1,7 +1,7 @@
 using FedActors.Core;
+using FedActors.Data.Images;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Datasets;
-using FedActors.Learning.Pictures;
-using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 using Sdcb.SimdCodecs.Jpeg;
 using Sdcb.SimdCodecs.Png;

@@ -1,6 +1,9 @@
 using FedActors.Core;
 using FedActors.Core.Metrics;
 using FedActors.Core.Vectors;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;

@@ -1,6 +1,7 @@
 using FedActors.Core;
 using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
+using FedActors.Data.Schemas;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
 using FedActors.Learning.Tables;

@@ -4,6 +4,7 @@ using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 using FedActors.Learning.Privacy;
 using FedActors.Learning.Tests.Training;
+using FedActors.Learning.Trainers;
 using FedActors.Learning.Training;
 
 namespace FedActors.Learning.Tests.Privacy;

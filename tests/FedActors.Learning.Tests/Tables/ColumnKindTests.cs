@@ -1,5 +1,11 @@
 using System.Globalization;
 using FedActors.Core;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Options;
+using FedActors.Data.Tables.Scanning;
+using FedActors.Data.Values;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 

@@ -2,9 +2,11 @@ using System.Globalization;
 using System.IO.Compression;
 using System.Text;
 using FedActors.Core.Randomness;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Models;
 using FedActors.Learning.Predictions;
-using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 using static FedActors.Learning.Tests.Tables.ParquetFiles;
 

@@ -1,3 +1,6 @@
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 

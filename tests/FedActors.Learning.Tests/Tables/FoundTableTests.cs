@@ -1,4 +1,9 @@
 using FedActors.Core;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Options;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
 

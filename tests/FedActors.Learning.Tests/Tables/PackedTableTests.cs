@@ -2,7 +2,8 @@ using System.Formats.Tar;
 using System.IO.Compression;
 using System.Text;
 using FedActors.Core;
-using FedActors.Learning.Tables;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;

@@ -1,5 +1,6 @@
 using FedActors.Core;
-using FedActors.Learning.Tables;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Tests.Datasets;
 using ParquetSharp;
 using static FedActors.Learning.Tests.Tables.ParquetFiles;

@@ -1,6 +1,7 @@
 using System.Globalization;
 using FedActors.Core.Randomness;
-using FedActors.Learning.Tables;
+using FedActors.Data.Tables.Formats;
+using FedActors.Data.Values;
 
 namespace FedActors.Learning.Tests.Tables;
 

@@ -1,4 +1,5 @@
 using FedActors.Core;
+using FedActors.Data.Schemas;
 using FedActors.Learning.Tables;
 
 namespace FedActors.Learning.Tests.Tables;

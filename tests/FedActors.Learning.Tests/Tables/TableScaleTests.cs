@@ -2,10 +2,13 @@ using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
-using FedActors.Learning.Tables;
 using FedActors.Learning.Tests.Datasets;
+using FedActors.Learning.Trainers;
 using FedActors.Learning.Training;
 
 namespace FedActors.Learning.Tests.Tables;

@@ -2,7 +2,10 @@ using System.IO.Compression;
 using System.Text;
 using FedActors.Core;
 using FedActors.Core.Randomness;
-using FedActors.Learning.Tables;
+using FedActors.Data.Schemas;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Options;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Learning.Tests.Datasets;
 
 namespace FedActors.Learning.Tests.Tables;

@@ -1,4 +1,4 @@
-using FedActors.Learning.Tables;
+using FedActors.Data.Values;
 
 namespace FedActors.Learning.Tests.Tables;
 

@@ -1,6 +1,9 @@
 using System.IO.Compression;
 using FedActors.Core;
-using FedActors.Learning.Tables;
+using FedActors.Data.Tables;
+using FedActors.Data.Tables.Columns;
+using FedActors.Data.Tables.Options;
+using FedActors.Data.Tables.Scanning;
 using FedActors.Learning.Tests.Datasets;
 using static FedActors.Learning.Tests.Tables.Workbooks;
 

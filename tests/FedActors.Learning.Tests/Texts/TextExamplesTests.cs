@@ -1,7 +1,7 @@
 using System.Text;
 using FedActors.Core;
+using FedActors.Data.Texts;
 using FedActors.Learning.Tests.Datasets;
-using FedActors.Learning.Texts;
 
 namespace FedActors.Learning.Tests.Texts;
 

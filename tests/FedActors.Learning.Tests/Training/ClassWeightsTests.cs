@@ -4,6 +4,7 @@ using FedActors.Core.Randomness;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 using FedActors.Learning.Privacy;
+using FedActors.Learning.Trainers;
 using FedActors.Learning.Training;
 
 namespace FedActors.Learning.Tests.Training;

@@ -5,7 +5,7 @@ using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
-using FedActors.Learning.Training;
+using FedActors.Learning.Trainers;
 
 namespace FedActors.Learning.Tests.Training;
 

@@ -3,6 +3,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Metrics;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
+using FedActors.Learning.Trainers;
 using FedActors.Learning.Training;
 
 namespace FedActors.Learning.Tests.Training;

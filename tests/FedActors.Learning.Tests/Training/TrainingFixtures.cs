@@ -3,7 +3,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Randomness;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
-using FedActors.Learning.Training;
+using FedActors.Learning.Trainers;
 
 namespace FedActors.Learning.Tests.Training;
 

@@ -1,10 +1,10 @@
 using System.Text.Json;
+using FedActors.Computations.Agreement;
 using FedActors.Core.Identity;
-using FedActors.Federation.Agreement;
-using FedActors.Federation.Sites;
 using FedActors.Learning.Tables;
 using FedActors.Network.Identity;
 using FedActors.Seed.Agreeing;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Seed.Tests.Agreeing;
 

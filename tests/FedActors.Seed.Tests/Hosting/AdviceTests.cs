@@ -1,6 +1,6 @@
 using System.Reflection;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon;
 using FedActors.Seed.State;
 
 namespace FedActors.Seed.Tests.Hosting;

@@ -1,9 +1,11 @@
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Sections;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon.Logging;
 using FedActors.Hocon;
 using FedActors.Network.Admin;
 using FedActors.Network.Wire;

@@ -1,12 +1,13 @@
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Metrics;
 using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon.Logging;
 using FedActors.Network.Wire;
 using FedActors.Seed.Agreeing;
 using FedActors.Seed.Hosting;

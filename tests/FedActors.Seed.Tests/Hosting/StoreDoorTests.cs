@@ -1,7 +1,8 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Edges;
-using FedActors.Federation.Configuration;
-using FedActors.Federation.Hosts;
+using FedActors.Daemon;
+using FedActors.Daemon.Logging;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.State;
 using FedActors.Storage;

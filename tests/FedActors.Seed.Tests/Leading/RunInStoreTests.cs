@@ -1,3 +1,4 @@
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
@@ -8,7 +9,6 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Seed.Leading;
 

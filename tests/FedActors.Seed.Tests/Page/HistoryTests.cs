@@ -1,9 +1,9 @@
 using Contracts;
-using FedActors.Federation.Stores;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
+using FedActors.Federation.InProcess;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
 

@@ -1,9 +1,9 @@
+using FedActors.Configuration;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Agreement;
-using FedActors.Federation.Configuration;
 using FedActors.Hocon;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Regions;
+using FedActors.Sites.Terms;
 
 namespace FedActors.Seed.Tests.Regions;
 

@@ -1,5 +1,5 @@
+using FedActors.Configuration;
 using FedActors.Core;
-using FedActors.Federation.Configuration;
 using FedActors.Seed.Regions;
 using Shared;
 

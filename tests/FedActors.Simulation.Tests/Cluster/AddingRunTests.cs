@@ -1,6 +1,6 @@
+using FedActors.Computations;
+using FedActors.Configuration.Options;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Agreement;
-using FedActors.Federation.Configuration;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Faults;
 

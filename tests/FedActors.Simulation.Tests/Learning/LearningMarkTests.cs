@@ -1,4 +1,4 @@
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
 using FedActors.Simulation.Scenarios;
 using FedActors.Simulation.Tests.Scenarios;
 

@@ -1,3 +1,5 @@
+using FedActors.Data.Examples;
+using FedActors.Data.Published;
 using FedActors.Learning.Datasets;
 using FedActors.Simulation.Tests.Scenarios;
 using Shared.Learning;

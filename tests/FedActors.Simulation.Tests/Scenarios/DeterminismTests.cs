@@ -1,4 +1,4 @@
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Cluster;
 
 namespace FedActors.Simulation.Tests.Scenarios;

@@ -1,5 +1,5 @@
 using FedActors.Core.Rounds;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Scenarios;
 

@@ -1,8 +1,8 @@
 using FedActors.Core;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
-using FedActors.Federation.Reports;
-using FedActors.Learning.Datasets;
+using FedActors.Data.Published;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Scenarios;
 

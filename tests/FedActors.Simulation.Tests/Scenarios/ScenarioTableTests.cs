@@ -1,5 +1,5 @@
-using FedActors.Federation.Reports;
 using FedActors.Hocon;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;

@@ -1,4 +1,5 @@
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Declarations;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;

@@ -1,6 +1,11 @@
 using System.Globalization;
 using System.Text.Json;
 using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Options;
+using FedActors.Configuration.Reading;
+using FedActors.Configuration.Sections;
 using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
@@ -8,11 +13,11 @@ using FedActors.Core.Protocol;
 using FedActors.Core.Regions;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Agreement;
+using FedActors.Data.Sources;
 using FedActors.Federation.Configuration;
-using FedActors.Federation.Reports;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Scenarios;
 

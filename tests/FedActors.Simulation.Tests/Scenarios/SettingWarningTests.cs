@@ -1,5 +1,7 @@
 using Contracts;
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Declarations;
+using FedActors.Configuration.Reading;
 using FedActors.Hocon;
 using FedActors.Simulation.Scenarios;
 

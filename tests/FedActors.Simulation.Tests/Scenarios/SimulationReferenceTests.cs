@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
-using FedActors.Federation.Configuration;
+using FedActors.Configuration;
+using FedActors.Configuration.Reading;
 using FedActors.Hocon;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Faults;

@@ -1,8 +1,7 @@
 using FedActors.Core.Rounds;
 using FedActors.Federation.InProcess;
-using FedActors.Federation.Reports;
-using FedActors.Federation.Stores;
 using FedActors.Federation.Tasks;
+using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;

@@ -1,14 +1,15 @@
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Configuration;
 using FedActors.Hocon;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
-using FedActors.Learning.Training;
+using FedActors.Learning.Trainers;
 
 namespace Shared.Learning;
 

@@ -1,5 +1,8 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Randomness;
+using FedActors.Data.Examples;
+using FedActors.Data.Partitions;
+using FedActors.Data.Published;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 using FedActors.Learning.Partitions;

@@ -1,3 +1,4 @@
+using FedActors.Data.Examples;
 using FedActors.Learning.Datasets;
 
 namespace Shared.Learning;

@@ -1,6 +1,7 @@
 using System.Text;
+using FedActors.Configuration.Declarations;
 
-namespace FedActors.Federation.Configuration;
+namespace FedActors.Configuration;
 
 /// <summary>Writes all settings as a page of the documentation.</summary>
 internal static class SettingPage

@@ -1,6 +1,7 @@
 using System.Text;
+using FedActors.Configuration.Declarations;
 
-namespace FedActors.Federation.Configuration;
+namespace FedActors.Configuration;
 
 /// <summary>Writes the files in <c>hocon</c> that explain every setting.</summary>
 internal static class SettingText

@@ -1,0 +1,4 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>The sites' tables do not go together; the message names the sites, what each has, and the setting that mends it.</summary>
+internal sealed class AgreementException(string message) : Exception(message);

@@ -1,0 +1,49 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>Two classes that no site has together and that stand in each other's place: mostly one, which people call by two words.</summary>
+/// <param name="Usual">The one that more sites have, and who.</param>
+internal sealed record ClassTwins((string Word, WordClusters Found) Usual, (string Word, WordClusters Found) Other)
+{
+    /// <summary>The first such pair; null where each site only lacks what it has no rows of.</summary>
+    /// <param name="sites">What each site has; those without classes say nothing.</param>
+    public static ClassTwins? Of(IEnumerable<(string Site, IReadOnlyList<string> Words)> sites)
+    {
+        Told[] told = [.. sites.Where(each => each.Words.Count > 0).Select(each => new Told(each.Site, each.Words, [.. each.Words.Select(CategoryKey.Of)]))];
+        bool haveAsMany = told.Select(each => each.Keys.Count).Distinct().Count() == 1;
+        (string Word, Told[] Sites)[] partial = [.. told.SelectMany(each => each.Words).DistinctBy(CategoryKey.Of)
+            .Select(word => (word, told.Where(each => each.Keys.Contains(CategoryKey.Of(word))).ToArray())).Where(found => found.Item2.Length < told.Length)];
+        for (int i = 0; i < partial.Length; i++)
+        {
+            for (int j = i + 1; j < partial.Length; j++)
+            {
+                if (AreTwins(partial[i], partial[j], haveAsMany))
+                {
+                    (int usual, int other) = partial[j].Sites.Length > partial[i].Sites.Length ? (j, i) : (i, j);
+                    return new ClassTwins(Found(partial[usual]), Found(partial[other]));
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static bool AreTwins((string Word, Told[] Sites) one, (string Word, Told[] Sites) other, bool haveAsMany)
+    {
+        string[] pair = [CategoryKey.Of(one.Word), CategoryKey.Of(other.Word)];
+        if (one.Sites.Any(site => site.Keys.Contains(pair[1])))
+        {
+            return false;
+        }
+
+        // Of words that look alike, one may stand at a site that lacks further classes.
+        HashSet<string> besideOne = [.. one.Sites.SelectMany(site => site.Keys).Except(pair)], besideOther = [.. other.Sites.SelectMany(site => site.Keys).Except(pair)];
+        bool areSpecialised = besideOne.All(word => ClassWords.SaysNone(word) || ClassWords.NamesOne(word)) && ClassWords.NamesOne(one.Word) && ClassWords.NamesOne(other.Word);
+        return (Wording.AreAlike(one.Word, other.Word) && (besideOne.IsSubsetOf(besideOther) || besideOther.IsSubsetOf(besideOne)))
+            || (haveAsMany && !areSpecialised && besideOne.SetEquals(besideOther) && one.Sites.Concat(other.Sites).All(site => site.Keys.Count == besideOne.Count + 1));
+    }
+
+    private static (string Word, WordClusters Found) Found((string Word, Told[] Sites) one) =>
+        (one.Word, new WordClusters([.. one.Sites.Select(site => site.Site)], [.. one.Sites.SelectMany(site => site.Words).DistinctBy(CategoryKey.Of)]));
+
+    private sealed record Told(string Site, IReadOnlyList<string> Words, HashSet<string> Keys);
+}

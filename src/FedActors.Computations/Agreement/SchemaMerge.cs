@@ -1,0 +1,365 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>
+/// Makes one schema of what several sites tell of their tables. Columns belong together by name, classes and categories by their words, in whichever spelling.
+/// What could only be guessed is refused with the names of the sites.
+/// </summary>
+/// <param name="sites">The sites by name, in the order of their numbers; one or more.</param>
+/// <param name="written">What the run's file says of the schema: it is not asked for, and nothing is guessed; null where it says nothing.</param>
+internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> sites, Schema? written = null)
+{
+    /// <summary>More categories than this are free text, not a category.</summary>
+    private const int CategoriesMax = 1000, RowsMagnitudeMax = 28, PercentMagnitude = 7;
+
+    private readonly List<string> _notes = [];
+
+    // Where sites say what their file calls otherwise.
+    private readonly string _spellings = sites.Any(each => each.Table.Picture is not null) ? "data.pictures.spellings" : "data.csv.spellings";
+
+    /// <summary>The highest disclosure threshold of the sites.</summary>
+    public int CellMin => sites.Max(each => each.Table.CellMin ?? DataSetRules.CellMinDefault);
+
+    /// <summary>The schema without scales.</summary>
+    /// <exception cref="AgreementException">The tables do not go together.</exception>
+    public SchemaDraft Run()
+    {
+        if (sites.Any(each => each.Table.Picture is not null))
+        {
+            return Pictures();
+        }
+
+        SchemaLabel label = written?.Label is { } said && (said.IsClass || sites.All(each => each.Table.Classes is null))
+            ? said with { IsYesNo = said.IsYesNo || Wording.AreYesNo(said.Classes), Deviation = said.IsClass ? 1 : Math.Pow(2, sites.Max(each => each.Table.Magnitude)) }
+            : Label();
+        if (written is { IsPart: false })
+        {
+            return Draft([.. written.Columns.Select(column => column.HasCategories ? column : column with { Mean = 0, Deviation = Math.Pow(2, MagnitudeOf(column.Name)) })], label, written.Ignored);
+        }
+
+        var columns = new List<SchemaColumn>();
+        var ignored = new List<string>();
+        Group[] groups = [.. Groups()];
+        RefuseMisspelled(groups);
+        foreach (Group group in groups)
+        {
+            if (ReasonAgainst(group) is { } reason)
+            {
+                _notes.Add($"column \"{group.Name}\" is passed over: {reason}");
+                ignored.Add(group.Name);
+                continue;
+            }
+
+            SchemaColumn column = Column(group);
+            if (column.Categories.Count > CategoriesMax)
+            {
+                _notes.Add($"column \"{group.Name}\" is passed over: the sites have {column.Categories.Count} different values in it");
+                ignored.Add(group.Name);
+                continue;
+            }
+
+            columns.Add(column.HasCategories ? column : column with { Deviation = Math.Pow(2, group.Found.Max(found => found.Column.Magnitude + (column.Unit == SchemaColumn.Percent && found.Column.IsPercent ? PercentMagnitude : 0))) });
+        }
+
+        string[] shared = [.. groups.Where(group => group.Found.Count == sites.Count).Select(group => $"column \"{group.Name}\" is passed over: ")];
+        if (columns.Count == 0 && shared.Length > 0)
+        {
+            throw new AgreementException($"nothing is left to learn from beside \"{label.Name}\". All sites have these columns, and each has a reason against it: "
+                + $"{string.Join("; ", _notes.Where(note => shared.Any(note.StartsWith)))}. `fedactors data show FILE` shows how each is read.");
+        }
+
+        if (columns.Count == 0)
+        {
+            throw new AgreementException($"the sites have no column in common beside \"{label.Name}\": {Listed(sites.Select(each => (One(each.Site), each.Table.Columns.Select(column => column.Name))))}. Name the columns alike, or map them with data.csv.spellings.");
+        }
+
+        return Draft(columns, label, ignored);
+    }
+
+    /// <summary>Pictures have no columns: sites agree on classes, and have pictures of one size.</summary>
+    private SchemaDraft Pictures()
+    {
+        IGrouping<PictureShape?, (string Site, SiteTable Table)>[] alike = [.. sites.GroupBy(each => PictureShape.Of(each.Table.Picture))];
+        return alike is [{ Key: { } shape }] ? new SchemaDraft(new Schema { Columns = [], Picture = shape, Label = written?.Label ?? Label() }, RowsUnit: 1) { Notes = _notes }
+            : throw new AgreementException($"the sites' examples are not alike: {string.Join("; ", alike.Select(same => $"{Have(same.Select(each => each.Site))} {(same.Key is null ? "a table" : $"pictures of {same.Key} (channels, height, width)")}"))}. "
+                + "Set data.pictures.size and data.pictures.grey alike at all sites.");
+    }
+
+    private SchemaDraft Draft(IReadOnlyList<SchemaColumn> columns, SchemaLabel label, IReadOnlyList<string> ignored) => new(
+        new Schema { Columns = columns, Label = label, Ignored = ignored, MissingWords = MissingWordsOf(columns, label) }, 1L << Math.Clamp(sites.Max(each => each.Table.RowsMagnitude), 0, RowsMagnitudeMax)) { Notes = _notes };
+
+    private IReadOnlyList<string> MissingWordsOf(IReadOnlyList<SchemaColumn> columns, SchemaLabel label) =>
+        written is { MissingWords: { Count: > 0 } said } ? said : MissingUnion.Of(sites, columns.SelectMany(column => column.Categories).Concat(label.Classes), _notes);
+
+    private int MagnitudeOf(string column) => sites
+        .SelectMany(each => each.Table.Columns).Where(own => Wording.Key(own.Name) == Wording.Key(column)).Select(own => own.Magnitude).DefaultIfEmpty(0).Max();
+
+    private SchemaLabel Label()
+    {
+        string name = MostUsual(sites.Select(each => each.Table.Label));
+        if (sites.Select(each => each.Table.Classes is null).Distinct().Count() > 1)
+        {
+            (string Site, SiteTable)[] values = [.. sites.Where(each => each.Table.Classes is null)];
+            throw new AgreementException($"{Names(values)} {(values.Length > 1 ? "predict" : "predicts")} a number (data.csv.regression = true) and {Names(sites.Except(values))} a class. Set data.csv.regression alike at all sites.");
+        }
+
+        if (sites[0].Table.Classes is null)
+        {
+            return new SchemaLabel(name) { Deviation = Math.Pow(2, sites.Max(each => each.Table.Magnitude)) };
+        }
+
+        IReadOnlyList<string> classes = United(sites.SelectMany(each => each.Table.Classes!), out bool isYesNo);
+        RefuseStrangers(name, isYesNo);
+        NoteMissing(name, classes);
+        return classes.Count >= 2
+            ? new SchemaLabel(name) { Classes = classes, IsYesNo = isYesNo }
+            : throw new AgreementException(
+                $"the sites name {(classes.Count == 0 ? "no class" : "the same class")} in \"{name}\"{(classes.Count == 0 ? "" : $": {classes[0]}")}. Two or more are needed, "
+                + $"and a site does not name a class that has fewer than {CellMin} rows there (node.policy.cell-min). Name the classes in the run's file: "
+                + $"data.schema = {{ label = {Quoted(name)}, classes = [...] }}. Or choose another column with data.label, or wait for more sites with run.members-min.");
+    }
+
+    /// <summary>A site with fewer classes may have no such rows, or mean by one class what others tell apart: only people know.</summary>
+    private void NoteMissing(string name, IReadOnlyList<string> classes)
+    {
+        (IReadOnlyList<string>, IEnumerable<string>)[] fewer = [.. sites
+            .Select(each => (each.Site, Words: each.Table.Classes!.DistinctBy(CategoryKey.Of).ToArray())).Where(each => each.Words.Length > 0 && each.Words.Length < classes.Count)
+            .Select(each => (One(each.Site), (IEnumerable<string>)each.Words))];
+        if (fewer.Length > 0 && classes.Count > 2)
+        {
+            _notes.Add($"not every site has all {classes.Count} classes of \"{name}\": {Listed(fewer)}{(fewer.Length > 5 ? $"; and {fewer.Length - 5} more" : "")}. If a class means more there than elsewhere, make them alike with {_spellings}");
+        }
+    }
+
+    /// <summary>
+    /// Sites whose classes have no word in common, not even by way of others, mostly say the same in other words, and so do those where one word stands in the place of another:
+    /// then no class may be guessed.
+    /// </summary>
+    private void RefuseStrangers(string name, bool isYesNo)
+    {
+        IReadOnlyList<WordClusters> clusters = isYesNo ? [] : WordClusters.Of(sites.Select(each => (each.Site, each.Table.Classes!)));
+        if (clusters.Count > 1)
+        {
+            throw new AgreementException(
+                $"the sites have no class of \"{name}\" in common: {Listed(clusters)}. "
+                + $"If they mean the same by other words, {HowToMap(clusters)}. If all of these are classes, {HowToDeclare(name)}.");
+        }
+
+        if (!isYesNo && ClassTwins.Of(sites.Select(each => (each.Site, each.Table.Classes!))) is { } twins)
+        {
+            ((string usual, WordClusters most), (string other, WordClusters few)) = (twins.Usual, twins.Other);
+
+            // Numbers are codes, of which one mostly stands for another throughout; in other columns they are something else.
+            string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
+                : HowToMap([most, few], sites.First(each => each.Site == few.Sites[0]).Table.Label);
+            throw new AgreementException(
+                $"no site has both \"{usual}\" and \"{other}\" in \"{name}\": {Listed([most, few])}. "
+                + $"If they mean the same, {howToMap}. If both are classes, {HowToDeclare(name)}.");
+        }
+    }
+
+    private string HowToDeclare(string name)
+    {
+        IReadOnlyList<string> classes = United(sites.SelectMany(each => each.Table.Classes!), out _);
+        return classes.Count > 20 ? "write all classes into the run's file (data.schema)"
+            : $"say so in the run's file: data.schema = {{ label = {Quoted(name)}, classes = [{string.Join(", ", classes.Select(Quoted))}] }}";
+    }
+
+    private static string Quoted(string word) => word.All(char.IsLetter) ? word : $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
+
+    /// <summary>The words that most sites have stay; the others are mapped to them.</summary>
+    private string HowToMap(IReadOnlyList<WordClusters> clusters, string? column = null)
+    {
+        WordClusters[] byUse = [.. clusters.OrderByDescending(cluster => cluster.Sites.Count)];
+        string Setting(WordClusters odd) =>
+            $"{_spellings} = {{ {(column is null ? "" : $"{Quoted(column)} {{ ")}{string.Join(", ", odd.Words.Take(5).Select(word => $"\"{word}\" = ..."))} {(column is null ? "" : "} ")}}}";
+        return $"say at {string.Join(", and at ", byUse.Skip(1).Take(5).Select(odd => $"{Names(odd.Sites)} which is which: {Setting(odd)}"))} "
+            + $"with {string.Join(" or ", byUse[0].Words.Take(5).Select(word => $"\"{word}\""))} in the place of the dots";
+    }
+
+    /// <summary>The columns by what all their spellings have in common, in the order of the first site that has each.</summary>
+    private IEnumerable<Group> Groups()
+    {
+        var groups = new Dictionary<string, Group>(StringComparer.Ordinal);
+        bool hasLarger = sites.Any(each => !each.Table.IsSmall);
+        foreach ((string site, SiteTable table) in sites)
+        {
+            foreach (SiteColumn column in table.Columns)
+            {
+                string key = Wording.Key(column.Name);
+                if (!groups.TryGetValue(key, out Group? group))
+                {
+                    groups.Add(key, group = new Group([]));
+                }
+
+                // The type of a column in a few rows is a guess, which must not contradict a larger site.
+                group.Found.Add((site, table.IsSmall && hasLarger ? new SiteColumn(column.Name, ColumnKind.Category) { Words = [] } : column));
+            }
+        }
+
+        return groups.Values;
+    }
+
+    /// <summary>Columns whose names differ in a few letters are mostly the same, and nobody should lose one without a word. All are told at once, with the names that more sites have.</summary>
+    private void RefuseMisspelled(Group[] groups)
+    {
+        var found = new List<(string Site, string Name, Group Usual)>();
+        Dictionary<string, Group> partial = groups.Where(group => group.Found.Count < sites.Count).ToDictionary(group => Wording.Key(group.Name), StringComparer.Ordinal);
+        foreach (Group group in partial.Values)
+        {
+            foreach ((string site, SiteTable table) in sites.Where(each => !group.Found.Exists(found => found.Site == each.Site)))
+            {
+                if (Wording.Nearest(group.Name, table.Columns.Select(column => column.Name).Where(name => partial.ContainsKey(Wording.Key(name)))) is { } near
+                    && partial[Wording.Key(near)] is var other && (group.Found.Count, Array.IndexOf(groups, other)).CompareTo((other.Found.Count, Array.IndexOf(groups, group))) > 0)
+                {
+                    found.Add((site, near, group));
+                }
+            }
+        }
+
+        if (found.Count > 0)
+        {
+            string told = string.Join("; ", found.Take(5).Select(each => $"{Have(each.Usual.Found.Select(has => has.Site))} a column \"{each.Usual.Name}\", {each.Site} has none and one named \"{each.Name}\""));
+            string howToMap = string.Join(", and ", found.GroupBy(each => each.Site).Take(5).Select(site =>
+                $"at {site.Key}: data.csv.spellings = {{ {string.Join(", ", site.Select(each => $"\"{each.Name}\" = \"{each.Usual.Name}\""))} }}"));
+            throw new AgreementException($"{told}. If they are the same, map {(found.Count == 1 ? "it" : "them")} {howToMap}; if not, leave both out with data.csv.ignored.");
+        }
+    }
+
+    /// <summary>Why a column is not learnt from; null where it is.</summary>
+    private string? ReasonAgainst(Group group)
+    {
+        (string Site, SiteTable Table)[] without = [.. sites.Where(each => !group.Found.Exists(found => found.Site == each.Site))];
+        if (without.Length > 0)
+        {
+            return $"{Have(without.Select(each => each.Site))} no such column";
+        }
+
+        (string Site, SiteColumn Column)[] against = [.. group.Found.Where(found => found.Column.PassedOver is not null)];
+        if (against.Length > 0)
+        {
+            return $"at {Names(against.Select(found => found.Site))} {against[0].Column.PassedOver}";
+        }
+
+        // Zip codes begin with 0 in some regions only.
+        (string Site, SiteColumn Column)[] codes = [.. group.Filled.Where(found => found.Column.Words is { } words && words.All(word => word.All(char.IsAsciiDigit)) && words.Any(word => word is ['0', _, ..]))];
+        return group.Filled.Length == 0 ? CellMin > 1 ? $"no site has {CellMin} values in it that it may describe (node.policy.cell-min)" : "no site has a value in it"
+            : codes.Length > 0 && group.Filled.Any(found => found.Column.Words is null)
+                ? $"{Have(codes.Select(found => found.Site))} codes that begin with 0 in it, and others numbers. To learn from it, name it in data.csv.categorical at all sites"
+            : null;
+    }
+
+    private SchemaColumn Column(Group group)
+    {
+        (string Site, SiteColumn Column)[] filled = group.Filled;
+        ColumnKind[] kinds = [.. filled.Select(found => found.Column.Kind).Distinct()];
+        if (kinds is [ColumnKind.Number] or [ColumnKind.Date])
+        {
+            // 3.5 % is 0.035 beside shares, and 3.5 beside numbers a hundred times as large.
+            (string Site, SiteColumn Column)[] percent = [.. filled.Where(found => found.Column.IsPercent)];
+            (string Site, SiteColumn Column)[] plain = [.. filled.Where(found => percent.Length > 0 && !found.Column.IsPercent && found.Column.Magnitude - percent.Max(each => each.Column.Magnitude) > PercentMagnitude / 2)];
+            if (plain.Length > 0)
+            {
+                _notes.Add($"column \"{group.Name}\" has percentages at {Names(percent.Select(found => found.Site))} and no sign behind them at {Names(plain.Select(found => found.Site))}: 12 % counts as 12");
+                return new SchemaColumn(group.Name, kinds[0]) { Unit = SchemaColumn.Percent };
+            }
+
+            (string Site, SiteColumn Column)[] told = [.. filled.Where(found => found.Column.Unit is not null)];
+            return told.DistinctBy(found => found.Column.Unit).Count() < 2 ? new SchemaColumn(group.Name, kinds[0]) { Unit = told.FirstOrDefault().Column?.Unit }
+                : throw new AgreementException($"column \"{group.Name}\" has another unit at each site: {string.Join(", ", told.Take(5).Select(found => $"{found.Column.Unit} at {found.Site}"))}. "
+                    + "Convert the values, or leave the column out with data.csv.ignored.");
+        }
+
+        if (kinds.Length == 2 && kinds.Contains(ColumnKind.Number) && kinds.Contains(ColumnKind.Date))
+        {
+            string At(ColumnKind kind) => Names(filled.Where(found => found.Column.Kind == kind).Select(found => found.Site));
+            throw new AgreementException($"column \"{group.Name}\" has dates at {At(ColumnKind.Date)} and numbers at {At(ColumnKind.Number)}, as spreadsheets save dates whose cells have the format of numbers. "
+                + "Save it as dates there, or leave it out with data.csv.ignored at all sites.");
+        }
+
+        // Numbers that are 0 or 1 everywhere go with words that mean no and yes; other numbers go with no words.
+        (string Site, SiteColumn Column)[] numbers = [.. filled.Where(found => found.Column.Words is null)], words = [.. filled.Where(found => found.Column.Words is not null)];
+        IReadOnlyList<string> categories = CategoriesOf(group, [.. words.SelectMany(found => found.Column.Words!)], out bool isYesNo, out string? other);
+        if (numbers.Length > 0 && !(isYesNo && numbers.All(found => found.Column.IsBinary)))
+        {
+            string shown = string.Join(", ", categories.Take(3).Select(word => $"\"{word}\""));
+            throw new AgreementException(
+                $"column \"{group.Name}\" has {(kinds.Contains(ColumnKind.Date) ? "dates" : "numbers")} at {Names(numbers.Select(found => found.Site))} and words at {Names(words.Select(found => found.Site))}, such as {shown}. "
+                + "Correct the values, map them with data.csv.spellings, declare the column with data.csv.categorical at all sites, or leave it out with data.csv.ignored.");
+        }
+
+        if (!isYesNo && WordClusters.Of(words.Select(found => (found.Site, found.Column.Words!))) is { Count: > 1 } clusters)
+        {
+            _notes.Add($"column \"{group.Name}\": {Listed(clusters)}, and no word in common. If they mean the same, {HowToMap(clusters)}");
+        }
+
+        return new SchemaColumn(group.Name, isYesNo && categories.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)
+        {
+            Categories = categories, OtherCategory = other, FillCategory = isYesNo && words.Any(found => found.Column.IsTicked) ? categories[0] : null,
+        };
+    }
+
+    /// <summary>The named categories of a column, and one more for the rare ones that no site names.</summary>
+    private IReadOnlyList<string> CategoriesOf(Group group, string[] named, out bool isYesNo, out string? other)
+    {
+        other = null;
+        SiteColumn[] withRare = [.. group.Found.Select(found => found.Column).Where(column => column.HasOther)];
+        if (withRare.Length == 0)
+        {
+            return United(named, out isYesNo);
+        }
+
+        // The rare value of a yes-or-no column is the other answer.
+        if (withRare.All(column => column.Kind == ColumnKind.YesNo) && named.All(word => Wording.YesOrNo(word) is not null))
+        {
+            return United(named.Concat(["no", "yes"]), out isYesNo);
+        }
+
+        isYesNo = false;
+        other = named.FirstOrDefault(word => CategoryKey.Of(word) == SchemaColumn.Other) ?? SchemaColumn.Other;
+        _notes.Add($"column \"{group.Name}\": categories that no site has {CellMin} rows of become \"{other}\" (node.policy.cell-min)");
+        IReadOnlyList<string> all = Distinct([.. named, other]);
+        other = all.First(word => CategoryKey.Of(word) == SchemaColumn.Other);
+        return all;
+    }
+
+    /// <summary>All words, each in its most usual spelling, in ordinal order; where all mean no or yes, these two.</summary>
+    internal static IReadOnlyList<string> United(IEnumerable<string> words, out bool isYesNo)
+    {
+        string[] all = [.. words];
+        bool?[] answers = [.. all.Select(Wording.YesOrNo)];
+        isYesNo = all.Length > 0 && !answers.Contains(null) && answers.Contains(true) && answers.Contains(false);
+        return isYesNo
+            ? [MostUsual(all.Where((_, i) => answers[i] == false)), MostUsual(all.Where((_, i) => answers[i] == true))]
+            : Distinct(all);
+    }
+
+    private static IReadOnlyList<string> Distinct(string[] words) =>
+        [.. words.GroupBy(CategoryKey.Of, StringComparer.Ordinal).Select(same => MostUsual(same)).Order(StringComparer.Ordinal)];
+
+    private static string MostUsual(IEnumerable<string> spellings) => spellings.GroupBy(Wording.Key, StringComparer.Ordinal).OrderByDescending(same => same.Count()).First()
+        .GroupBy(spelling => spelling, StringComparer.Ordinal).OrderByDescending(same => same.Count()).First().Key;
+
+    private static string Names(IEnumerable<(string Site, SiteTable Table)> some) => Names(some.Select(each => each.Site));
+
+    private static string Names(IEnumerable<string> names)
+    {
+        string[] all = [.. names];
+        return all.Length <= 4 ? string.Join(" and ", all) : $"{string.Join(", ", all.Take(3))} and {all.Length - 3} more";
+    }
+
+    private static string Have(IEnumerable<string> names) => $"{Names(names)} {(names.Skip(1).Any() ? "have" : "has")}";
+
+    private static IReadOnlyList<string> One(string site) => [site];
+
+    private static string Listed(IEnumerable<WordClusters> clusters) => Listed(clusters.Select(cluster => (cluster.Sites, cluster.Words.AsEnumerable())));
+
+    private static string Listed(IEnumerable<(IReadOnlyList<string> Sites, IEnumerable<string> Words)> found) =>
+        string.Join("; ", found.Take(5).Select(each => $"{Have(each.Sites)} {string.Join(", ", each.Words.Take(8).Select(word => $"\"{word}\""))}"));
+
+    private sealed record Group(List<(string Site, SiteColumn Column)> Found)
+    {
+        public string Name => MostUsual(Found.Select(found => found.Column.Name));
+
+        public (string Site, SiteColumn Column)[] Filled => [.. Found.Where(found => !found.Column.IsEmpty)];
+    }
+}

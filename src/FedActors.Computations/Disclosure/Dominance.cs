@@ -1,0 +1,69 @@
+namespace FedActors.Computations.Disclosure;
+
+/// <summary>
+/// The dominance rule of statistical disclosure control. If a few extreme values make up most of a column's variance, the largest
+/// follows from mean and deviation, so they are left out of both.
+/// </summary>
+internal static class Dominance
+{
+    private const double ShareMin = 0.8, DeviationsMin = 10;
+
+    /// <summary>The column as if its dominant values were like the others. It has no sample, so a second call changes nothing.</summary>
+    public static ColumnProfile Remove(ColumnProfile column, int cellMin)
+    {
+        // The seed applies the threshold to the ones of a binary column.
+        if (column.Sample.Count <= cellMin || NumberDisclosure.IsBinary(column))
+        {
+            return column with { Sample = [] };
+        }
+
+        double[] sorted = [column.Quantiles[0], .. column.Sample.Skip(1).SkipLast(1).Select(value => (double)value), column.Quantiles[^1]];
+        ReadOnlySpan<double> rest = sorted;
+        (double mean, double squares) = (column.Mean, column.Squares);
+        while (WithoutFew(rest, mean, squares, column.Present, cellMin) is { IsEmpty: false } fewer)
+        {
+            rest = fewer;
+            (mean, squares) = Moments(rest, column.Present);
+        }
+
+        (double least, double greatest) = (rest[0], rest[^1]);
+        return column with
+        {
+            Mean = mean, Squares = squares, Quantiles = [.. column.Quantiles.Select(value => Math.Clamp(value, least, greatest))], Sample = [],
+        };
+    }
+
+    /// <summary>The values without the fewest extremes that dominate them; empty if none do.</summary>
+    private static ReadOnlySpan<double> WithoutFew(ReadOnlySpan<double> sorted, double mean, double squares, long present, int cellMin)
+    {
+        // A long column's sample may lack some extremes, but none is farther away than this.
+        double farthest = Math.Max(mean - sorted[0], sorted[^1] - mean), few = cellMin * farthest * farthest;
+        double median = sorted[sorted.Length / 2];
+        for (int removed = 1; removed < cellMin && sorted.Length > cellMin && few >= ShareMin * squares; removed++)
+        {
+            bool isLow = median - sorted[0] > sorted[^1] - median;
+            double extreme = isLow ? sorted[0] : sorted[^1];
+            sorted = isLow ? sorted[1..] : sorted[..^1];
+            (double restMean, double restSquares) = Moments(sorted, present);
+            if (restSquares <= (1 - ShareMin) * squares && Math.Abs(extreme - restMean) > DeviationsMin * Math.Sqrt(restSquares / present))
+            {
+                return sorted;
+            }
+        }
+
+        return [];
+    }
+
+    /// <summary>The mean, and the sum of squares of so many values like these.</summary>
+    private static (double Mean, double Squares) Moments(ReadOnlySpan<double> values, long present)
+    {
+        var spread = default(RunningMoments);
+        foreach (double value in values)
+        {
+            spread.Add(value);
+        }
+
+        (double mean, double squares) = spread.Moments();
+        return (mean, squares * present / values.Length);
+    }
+}

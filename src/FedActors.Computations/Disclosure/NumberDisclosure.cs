@@ -1,0 +1,57 @@
+namespace FedActors.Computations.Disclosure;
+
+/// <summary>What a site may say of a numeric column. The result describes a possible column, so its figures cannot be checked against each other.</summary>
+internal static class NumberDisclosure
+{
+    /// <param name="rows">The number of rows that is disclosed beside it.</param>
+    /// <param name="isMasked">Whether the figures leave under masks, so that the seed applies the threshold to counts.</param>
+    public static ColumnProfile Limit(ColumnProfile column, long rows, int cellMin, bool isMasked)
+    {
+        if (column.Present < Math.Max(1, cellMin) || column.Quantiles.Count == 0)
+        {
+            return column with { Present = 0, Mean = 0, Squares = 0, Quantiles = [] };
+        }
+
+        column = Dominance.Remove(column, cellMin);
+        if (!(isMasked && IsBinary(column)) && DominantValue(column, cellMin) is { } value)
+        {
+            column = column with { Mean = value, Squares = 0, Quantiles = [value] };
+        }
+
+        long present = Math.Min(column.Present, rows);
+        if (!isMasked && SmallCells.IsSmall(rows - present, cellMin))
+        {
+            present = rows - cellMin >= cellMin ? rows - cellMin : rows;
+        }
+
+        // In a long column the extremes stand for a hundredth of the rows each, and are single rows.
+        IReadOnlyList<double> quantiles = cellMin > 1 && column.Present > column.Quantiles.Count && column.Quantiles is [_, var low, .., var high, _]
+            ? [.. column.Quantiles.Select(each => Math.Clamp(each, low, high))] : column.Quantiles;
+        return column with { Present = present, Squares = present == column.Present ? column.Squares : column.Squares * present / column.Present, Quantiles = quantiles };
+    }
+
+    public static bool IsBinary(ColumnProfile column) =>
+        column.Kind == ColumnKind.Number && column.Quantiles.Count > 0 && column.Quantiles.All(value => value is 0 or 1);
+
+    /// <summary>The value that all but a few rows have, if there is one: mean and deviation would give those few away.</summary>
+    private static double? DominantValue(ColumnProfile column, int cellMin)
+    {
+        IReadOnlyList<double> quantiles = column.Quantiles;
+        IGrouping<double, double> most = quantiles.GroupBy(value => value).MaxBy(same => same.Count())!;
+        double value = most.Key, others = quantiles.Count - most.Count();
+        if (others == 0)
+        {
+            return null;
+        }
+
+        if (column.Present > quantiles.Count)
+        {
+            // Two lower bounds: each inner quantile stands for a hundredth of the rows, and no row is farther away than the extremes.
+            double farthest = Math.Max(value - quantiles[0], quantiles[^1] - value);
+            double squares = column.Squares + (column.Present * Math.Pow(column.Mean - value, 2));
+            others = Math.Max((others - 2) * column.Present / (quantiles.Count - 1), squares / (farthest * farthest));
+        }
+
+        return others < cellMin - 0.01 ? value : null;
+    }
+}

@@ -1,0 +1,79 @@
+namespace FedActors.Computations.Disclosure;
+
+/// <summary>Suppresses counts below a threshold. Sites apply it to what leaves unmasked, and seeds to the totals that they publish.</summary>
+internal static class SmallCells
+{
+    public static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
+
+    /// <summary>
+    /// Sets small counts to 0. The rows that no count covers then are the total minus the counts, so that number must not be small either: if it
+    /// is, it takes rows from the largest count. Each count ends at or below its true value.
+    /// </summary>
+    /// <param name="rows">The total that is published beside the counts.</param>
+    public static void Suppress(Span<long> counts, long rows, int cellMin)
+    {
+        int largest = 0;
+        long rest = rows;
+        for (int i = 0; i < counts.Length; i++)
+        {
+            counts[i] = IsSmall(counts[i], cellMin) ? 0 : counts[i];
+            largest = counts[i] > counts[largest] ? i : largest;
+            rest -= counts[i];
+        }
+
+        if (IsSmall(rest, cellMin) && !counts.IsEmpty)
+        {
+            long left = counts[largest] - (cellMin - rest);
+            counts[largest] = left >= cellMin ? left : 0;
+        }
+    }
+
+    /// <summary>Moves the rows of sparse bins towards the median until each bin is empty or holds enough rows.</summary>
+    /// <param name="bins">Rows in each bin; estimates may be fractions.</param>
+    public static void Merge(Span<double> bins, int cellMin)
+    {
+        // Sums arrive as float32, so that five rows may read as 4.9999.
+        double least = cellMin - 0.01, total = 0;
+        foreach (ref double bin in bins)
+        {
+            total += bin = Math.Max(0, bin);
+        }
+
+        int middle = 0;
+        for (double below = bins[0]; below < total / 2 && middle < bins.Length - 1; below += bins[middle])
+        {
+            middle++;
+        }
+
+        int lower = Carry(bins, 0, middle, least), upper = Carry(bins, bins.Length - 1, middle, least);
+        if (bins[middle] < least)
+        {
+            int nearest = lower >= 0 && (upper < 0 || middle - lower <= upper - middle) ? lower : upper;
+            if (nearest >= 0)
+            {
+                bins[nearest] += bins[middle];
+            }
+
+            bins[middle] = 0;
+        }
+    }
+
+    /// <returns>The bin nearest to the middle that keeps its rows; -1 if there is none.</returns>
+    private static int Carry(Span<double> bins, int from, int middle, double least)
+    {
+        int kept = -1;
+        for (int step = Math.Sign(middle - from), i = from; i != middle; i += step)
+        {
+            if (bins[i] < least)
+            {
+                (bins[i + step], bins[i]) = (bins[i + step] + bins[i], 0);
+            }
+            else
+            {
+                kept = i;
+            }
+        }
+
+        return kept;
+    }
+}

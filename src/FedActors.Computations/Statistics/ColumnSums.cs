@@ -1,0 +1,134 @@
+namespace FedActors.Computations.Statistics;
+
+/// <summary>One site's part in the sums of all columns, from the profile of its table and within its disclosure threshold.</summary>
+/// <param name="layout">Where each sum stands.</param>
+/// <param name="isMasked">Whether the part leaves under masks. Counts are exact then, and the seed applies the threshold to their totals.</param>
+internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int cellMin, bool isMasked)
+{
+    /// <summary>
+    /// The rows that are counted. A few rows without a usable label are not: the number of training rows leaves too, and the difference would
+    /// give them away.
+    /// </summary>
+    public long Rows { get; } = profile.Rows - (Unusable(layout.Fields[^1], profile) is var few && SmallCells.IsSmall(few, cellMin) ? few : 0);
+
+    /// <summary>Adds what this site's rows bring in a round.</summary>
+    /// <param name="round">1 or 2.</param>
+    /// <param name="sums">The vector after the round before.</param>
+    /// <param name="part">Receives the part; as long as the vector.</param>
+    public void Fill(int round, ReadOnlySpan<float> sums, Span<float> part)
+    {
+        part.Clear();
+        if (Rows < cellMin)
+        {
+            return;
+        }
+
+        part[0] = round == 1 ? (float)(Rows / layout.RowsUnit) : 0;
+        for (int field = 0; field < layout.Fields.Count; field++)
+        {
+            ColumnLayout.Field wanted = layout.Fields[field];
+            if (profile.Find(wanted.Name) is not { } column)
+            {
+                continue;
+            }
+
+            if (wanted.Words is null)
+            {
+                Measure(NumberDisclosure.Limit(column, Rows, cellMin, isMasked), round, layout.FrameOf(sums, field, round), part, field);
+            }
+            else if (round == 1)
+            {
+                long[] counts = Limit(Count(column, wanted));
+                for (int i = 0; i < counts.Length; i++)
+                {
+                    part[layout.OffsetOf(field) + i] = (float)(counts[i] / layout.RowsUnit);
+                }
+            }
+        }
+    }
+
+    private static long Unusable(ColumnLayout.Field label, TableProfile profile) => profile.Find(label.Name) is not { } column ? 0
+        : profile.Rows - (label.Words is null ? column.Present : Count(column, label).Sum());
+
+    private static long[] Count(ColumnProfile column, ColumnLayout.Field wanted)
+    {
+        IReadOnlyList<string> words = wanted.Words!;
+        if (column.Categories.Count == 0 && Wording.AreYesNo(words))
+        {
+            // Written as 0 and 1 here, and as words elsewhere.
+            long ones = (long)Math.Round(column.Present * column.Mean), zeros = column.Present - ones;
+            return Wording.YesOrNo(words[0]) == false ? [zeros, ones] : [ones, zeros];
+        }
+
+        var places = new WordPlaces(words);
+        int other = wanted.Other is { } name ? places.Of(name) : -1;
+        long[] counts = new long[words.Count];
+        foreach (CategoryCount category in column.Categories)
+        {
+            if ((places.Of(category.Value) is >= 0 and var known ? known : other) is >= 0 and var place)
+            {
+                counts[place] += category.Count;
+            }
+        }
+
+        return counts;
+    }
+
+    private long[] Limit(long[] counts)
+    {
+        // Rows that are not counted are in some category of each other column; which one is not known here.
+        int largest = Array.IndexOf(counts, counts.Max());
+        counts[largest] = Math.Max(0, counts[largest] - Math.Max(0, counts.Sum() - Rows));
+        SmallCells.Suppress(counts, Rows, isMasked ? 1 : cellMin);
+        return counts;
+    }
+
+    private void Measure(ColumnProfile column, int round, (double Centre, double Unit) frame, Span<float> part, int field)
+    {
+        double share = column.Present / layout.RowsUnit, distance = (column.Mean - frame.Centre) / frame.Unit;
+        double spread = column.Present == 0 ? 0 : column.Squares / column.Present / (frame.Unit * frame.Unit);
+        Span<float> moments = part.Slice(layout.MomentsOf(field, round), ColumnLayout.Moments);
+        (moments[0], moments[1], moments[2]) = ((float)share, (float)(share * distance), (float)(share * ((distance * distance) + spread)));
+        if (round < ColumnLayout.Rounds || layout.Bins == 0 || column.Quantiles.Count == 0)
+        {
+            return;
+        }
+
+        double[] bins = new double[layout.Bins];
+        double before = 0;
+        for (int bin = 0; bin < bins.Length; bin++)
+        {
+            double below = bin == bins.Length - 1 ? 1 : ShareBelow(column.Quantiles, frame.Centre + (ColumnLayout.Edges[bin] * frame.Unit));
+
+            // Whole rows: the fractions of an interpolation would tell the values between which it was made.
+            double rows = Math.Round(below * column.Present);
+            (bins[bin], before) = (rows - before, rows);
+        }
+
+        SmallCells.Merge(bins, isMasked ? 1 : cellMin);
+        for (int bin = 0; bin < bins.Length; bin++)
+        {
+            part[layout.HistogramOf(field) + bin] = (float)(bins[bin] / layout.RowsUnit);
+        }
+    }
+
+    /// <summary>The share of values below a bound, between two quantiles in proportion.</summary>
+    private static double ShareBelow(IReadOnlyList<double> quantiles, double bound)
+    {
+        if (bound <= quantiles[0])
+        {
+            return 0;
+        }
+
+        int parts = Math.Max(1, quantiles.Count - 1);
+        for (int i = 1; i < quantiles.Count; i++)
+        {
+            if (bound < quantiles[i])
+            {
+                return (i - 1 + ((bound - quantiles[i - 1]) / (quantiles[i] - quantiles[i - 1]))) / parts;
+            }
+        }
+
+        return 1;
+    }
+}

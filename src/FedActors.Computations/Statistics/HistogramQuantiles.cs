@@ -1,0 +1,68 @@
+namespace FedActors.Computations.Statistics;
+
+/// <summary>Estimates quantiles from the summed histogram of a column. No site discloses its extremes, and yet each estimate lies within the data.</summary>
+internal static class HistogramQuantiles
+{
+    private static readonly double[] Shares = [0.05, 0.25, 0.5, 0.75, 0.95];
+
+    /// <param name="bins">Rows in each bin; sparse bins are merged in place.</param>
+    /// <param name="frame">What <see cref="ColumnLayout.Edges"/> are measured in.</param>
+    public static double[] Of(Span<double> bins, (double Centre, double Unit) frame, double mean, int cellMin)
+    {
+        SmallCells.Merge(bins, cellMin);
+        int first = bins.IndexOfAnyExcept(0), last = bins.LastIndexOfAnyExcept(0);
+        if (first == last)
+        {
+            return Constant(mean);
+        }
+
+        double total = 0;
+        foreach (double bin in bins)
+        {
+            total += bin;
+        }
+
+        double[] found = new double[Shares.Length];
+        for (int i = 0; i < found.Length; i++)
+        {
+            double left = Shares[i] * total;
+            int bin = first;
+            for (; bin < last && left > bins[bin]; bin++)
+            {
+                left -= bins[bin];
+            }
+
+            // Where the data end within the outermost bins is not known; their inner edges are certain to lie within the data.
+            double[] edges = ColumnLayout.Edges;
+            double place = bin == first ? edges[first] : bin == last ? edges[last - 1]
+                : edges[bin - 1] + (left / bins[bin] * (edges[bin] - edges[bin - 1]));
+            found[i] = frame.Centre + (frame.Unit * place);
+        }
+
+        return found;
+    }
+
+    public static double[] Constant(double value) => [.. Shares.Select(_ => value)];
+
+    public static double[] OfZerosAndOnes(double mean) => [.. Shares.Select(share => share > 1 - mean ? 1.0 : 0.0)];
+
+    /// <summary>Whether a column holds only 0 and 1: its mean square then equals its mean, and its rows lie in the bins of these two.</summary>
+    public static bool AreZerosAndOnes(ReadOnlySpan<double> bins, (double Centre, double Unit) frame, double mean, double deviation)
+    {
+        if (mean is <= 0 or >= 1 || Math.Abs((deviation * deviation / (mean * (1 - mean))) - 1) > 0.002)
+        {
+            return false;
+        }
+
+        int BinOf(double value) => ColumnLayout.Edges.Count(edge => frame.Centre + (edge * frame.Unit) <= value);
+        double total = 0, outside = 0;
+        for (int bin = 0; bin < bins.Length; bin++)
+        {
+            total += bins[bin];
+            outside += Math.Abs(bin - BinOf(0)) <= 1 || Math.Abs(bin - BinOf(1)) <= 1 ? 0 : bins[bin];
+        }
+
+        // Each site interpolates one row or so between the two.
+        return outside <= 0.25 * total;
+    }
+}

@@ -1,0 +1,58 @@
+namespace FedActors.Configuration.Declarations;
+
+/// <summary>The scopes that declarations combine with <c>&amp;</c> and <c>|</c>.</summary>
+internal static class Scopes
+{
+    public static SettingScope Everywhere { get; } = SettingScope.Of(SettingPlace.AnyFile);
+
+    /// <summary>Whoever leads the run decides it; nodes and regions are told.</summary>
+    public static SettingScope TheRun { get; } = SettingScope.Of(SettingPlace.RunFile);
+
+    /// <summary>A region decides it for its own rounds.</summary>
+    public static SettingScope RunOrRegion { get; } = SettingScope.Of(SettingPlace.RunFile | SettingPlace.Region);
+
+    /// <summary>Within one process nobody falls silent or loses a connection.</summary>
+    public static SettingScope OverNetwork { get; } =
+        SettingScope.Of(SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region);
+
+    /// <summary>Processes that train.</summary>
+    public static SettingScope Trainers { get; } = SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Node);
+
+    public static SettingScope Nodes { get; } = SettingScope.Of(SettingPlace.Node);
+
+    public static SettingScope Stored { get; } = SettingScope.Of(SettingPlace.Store);
+
+    /// <summary>A run whose sites are asked for their data.</summary>
+    public static SettingScope SentToSites => SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & Source(DataSource.Declared);
+
+    /// <summary>The process reads a table itself.</summary>
+    public static SettingScope OwnTable => Source(DataSource.Csv, DataSource.Sql);
+
+    public static SettingScope When(string words, Func<FederationOptions, bool> holds) => SettingScope.When(words, use => holds(use.Options));
+
+    /// <summary>The setting at that path has one of these values.</summary>
+    public static SettingScope When<T>(string path, Func<FederationOptions, T?> get, params T[] values)
+        where T : struct, Enum => When(Either(path, values), options => get(options) is { } value && values.Contains(value));
+
+    /// <summary>The same for a setting that is not among the run's options.</summary>
+    public static SettingScope Written<T>(string path, T usual, params T[] values)
+        where T : struct, Enum => SettingScope.When(Either(path, values), use => values.Contains(use.Root.Choice(path, usual)));
+
+    public static SettingScope Model(params ModelKind[] kinds) => When("model.kind", o => o.Model.Kind, kinds);
+
+    public static SettingScope Source(params DataSource[] sources) => When("data.source", o => o.Data.Source, sources) with
+    {
+        Advice = use => use.Options.Data.Source != DataSource.Declared || use.Place == SettingPlace.Node || sources.Contains(DataSource.Declared) ? null
+            : "With data.source = declared the sites hold the data, so it belongs in each node's file; a run picks a site's table with data.set.",
+    };
+
+    /// <summary>Whether a node with these options takes the model and the data request from each run.</summary>
+    public static bool FollowsRun(FederationOptions node) => node.Data is { Centres: 1 } and ({ IsTable: true } or { Source: DataSource.Pictures });
+
+    private static string Either<T>(string path, T[] values)
+        where T : struct, Enum
+    {
+        string[] names = [.. values.Select(SettingType.Kebab)];
+        return $"{path} = {(names.Length == 1 ? names[0] : $"{string.Join(", ", names[..^1])} or {names[^1]}")}";
+    }
+}

@@ -1,0 +1,116 @@
+namespace FedActors.Configuration.Options;
+
+/// <summary>The model; its inputs and outputs come from the data.</summary>
+internal sealed record ModelOptions
+{
+    public const string NoSettings = "{}";
+
+    public Normalisation Normalisation { get; init; }
+
+    public int Groups { get; init; } = 4;
+
+    public ModelKind Kind { get; init; } = ModelKind.Softmax;
+
+    public IReadOnlyList<int> Hidden { get; init; } = [200, 200];
+
+    public Activation Activation { get; init; } = Activation.Relu;
+
+    public InitialisationKind Initialisation { get; init; } = InitialisationKind.Auto;
+
+    public StartingModel? From { get; init; }
+
+    public string? Script { get; init; }
+
+    /// <summary>The script's own settings, as a JSON object.</summary>
+    public string Settings { get; init; } = NoSettings;
+
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    public bool HasScriptInputs => Settings != NoSettings || Arguments.Count > 0;
+
+    public string? Assembly { get; init; }
+
+    public string? Class { get; init; }
+
+    public string? Checkpoint { get; init; }
+
+    public IReadOnlyList<string> Layers { get; init; } = ConvolutionalNetwork.Usual;
+
+    /// <summary>The tensors that are trained, as <see cref="Core.Vectors.TensorPatterns"/> reads them; none for all.</summary>
+    public IReadOnlyList<string> Trained { get; init; } = [];
+
+    public string? Whole { get; init; }
+
+    /// <summary>The vector of a run that exists already, in a store or at the seeds. It is no setting.</summary>
+    public ModelShape? Layout { get; init; }
+
+    /// <summary>Whether a process beside this one trains the model.</summary>
+    public bool IsOfProcess => IsBuiltInNetwork || IsKnownToSites;
+
+    /// <summary>Whether it is a network of this release that libtorch trains.</summary>
+    public bool IsBuiltInNetwork => Kind is ModelKind.Cnn or ModelKind.Resnet18 or ModelKind.Lstm;
+
+    /// <summary>Whether only a file at the sites knows the model's tensors, so that seeds take them from <see cref="From"/>.</summary>
+    public bool IsKnownToSites => IsOfScript || Kind is ModelKind.Module or ModelKind.Torchscript;
+
+    /// <summary>Whether a script of the site trains, which may have data of its own.</summary>
+    public bool IsOfScript => Kind == ModelKind.Python || IsAdapted;
+
+    /// <summary>Whether the script was written for another framework. It has its own data, optimizer and loop.</summary>
+    public bool IsAdapted => Kind is ModelKind.Flower or ModelKind.Nvflare;
+
+    public int Parameters { get; init; } = 8;
+
+    /// <summary>The settings that make models with the same tensors compute different things; null if this release does not define the model.</summary>
+    public string? Design => Kind switch
+    {
+        ModelKind.Mlp => $"mlp, activation {SettingType.Kebab(Activation)}, normalisation {SettingType.Kebab(Normalisation)}"
+            + (Normalisation == Normalisation.Group ? $" of {Groups}" : ""),
+        ModelKind.Cnn => $"cnn, layers {string.Join(", ", Layers.Select(NetworkLayer.Parse))}",
+        _ => Kind == ModelKind.None || IsKnownToSites ? null : SettingType.Kebab(Kind),
+    };
+}
+
+internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Resnet18, Lstm, Module, Torchscript, Flower, Nvflare }
+
+internal enum InitialisationKind
+{
+    /// <summary>Zeros for models without hidden layers, whose loss is convex; pytorch for the others.</summary>
+    Auto,
+
+    /// <summary>Uniform in ±1/sqrt(inputs), as PyTorch's Linear.</summary>
+    Pytorch,
+
+    /// <summary>Uniform in ±sqrt(6 / (inputs + outputs)), biases zero.</summary>
+    GlorotUniform,
+
+    /// <summary>Uniform in ±sqrt(6 / inputs), biases zero.</summary>
+    HeUniform,
+
+    /// <summary>All zero; a model with hidden layers never leaves zero.</summary>
+    Zeros,
+}
+
+/// <summary>The process that trains models which FedActors does not train itself.</summary>
+internal sealed record TrainerOptions
+{
+    public string Python { get; init; } = "python3";
+
+    /// <summary>This site's own settings for the script, as a JSON object. They override the run's.</summary>
+    public string Settings { get; init; } = ModelOptions.NoSettings;
+
+    public IReadOnlyList<string> Arguments { get; init; } = [];
+
+    public long? ExamplesMax { get; init; }
+
+    public TimeSpan SilenceMax { get; init; } = TimeSpan.FromMinutes(10);
+
+    public long? MemoryBytesMax { get; init; }
+}
+
+/// <summary>The one site that a node trains for.</summary>
+/// <param name="Centre">Its part of the data, from 0.</param>
+/// <param name="IsTrial">Whether the script is started before any run is known.</param>
+internal sealed record LocalSite(int Centre, string? Name, bool IsTrial);
+
+internal enum TrainingDevice { Auto, Cpu, Cuda }

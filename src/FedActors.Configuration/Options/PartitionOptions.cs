@@ -1,0 +1,48 @@
+namespace FedActors.Configuration.Options;
+
+/// <summary>How one data set is divided among centres; only for sources that are not split by centre already.</summary>
+internal sealed record PartitionOptions
+{
+    public PartitionKind Kind { get; init; } = PartitionKind.Iid;
+
+    public double Alpha { get; init; } = 0.5;
+
+    public int ClassesPerCentre { get; init; } = 2;
+
+    public ClassAssignment Assignment { get; init; } = ClassAssignment.Random;
+
+    public int ShardsPerCentre { get; init; } = 2;
+
+    public SizeDistribution Distribution { get; init; } = SizeDistribution.LogNormal;
+
+    public double Sigma { get; init; } = 1;
+
+    public double Exponent { get; init; } = 1;
+
+    public int ExamplesMin { get; init; } = 10;
+
+    public double Correlation { get; init; } = 0.9;
+
+    public double TestShare { get; init; }
+}
+
+internal enum PartitionKind { Iid, Dirichlet, InnerDirichlet, Pathological, Shards, Quantity, Natural, Continuous }
+
+/// <summary>How the centres' sizes are spread with partition kind quantity.</summary>
+internal enum SizeDistribution
+{
+    /// <summary>Sizes in proportion to exp(sigma z), z standard normal.</summary>
+    LogNormal,
+
+    /// <summary>Sizes in proportion to rank^-exponent: a few large centres and a long tail of small ones.</summary>
+    PowerLaw,
+
+    /// <summary>Centre i is i + 1 times as large as centre 0.</summary>
+    Linear,
+
+    /// <summary>Centre i is (i + 1)^2 times as large as centre 0.</summary>
+    Square,
+
+    /// <summary>Each centre is e times as large as the one before.</summary>
+    Exponential,
+}

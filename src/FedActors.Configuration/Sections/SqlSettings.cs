@@ -1,0 +1,77 @@
+using static FedActors.Configuration.Declarations.Scopes;
+using static FedActors.Configuration.Reading.SettingType;
+
+namespace FedActors.Configuration.Sections;
+
+/// <summary>The settings of <c>data.sql</c>.</summary>
+internal static class SqlSettings
+{
+    public const string OnlyAtSites = "a query belongs in a site's own file: a seed runs none and sends none. Set data.source = declared, "
+        + "and choose the run's rows with data.set and data.where.";
+
+    private static readonly string[] Connections = ["connection", "connection-file"];
+
+    /// <summary>Is read, but neither written into an effective configuration nor quoted in an error.</summary>
+    private static readonly SettingType<string?> Private = TextOrNull with
+    {
+        Read = (section, name, usual) => section.Json(name) is ['{' or '[', ..]
+            ? throw section.Error(name, "found a section or list; wanted is one text in double quotes.")
+            : TextOrNull.Read(section, name, usual),
+        Json = _ => null,
+    };
+
+    private static readonly SettingSection<SqlOptions> Query = new SettingSection<SqlOptions>()
+        .Set("driver", OneOf<SqlDriver>().OrNull(SqlDriver.Postgresql), o => o.Driver,
+            "The kind of database; host takes a DbDataSource from the services of the program that hosts the node. Required with source = sql.")
+        .Set("connection", Private, o => o.Connection,
+            "The driver's connection string; also a postgresql:// address, or the path of a SQLite file. ${NAME} takes it from the environment. It is never stored, logged or sent.").CountsNever()
+        .Set("connection-file", Private, o => o.ConnectionFile, "The file that holds the connection string, instead; it is read for each run.").CountsNever()
+        .Set("service", TextOrNull, o => o.Service, "With driver = host: the key of the DbDataSource; null for the one without a key.").CountsNever()
+        .Set("query", TextOrNull, o => o.Query, "The SELECT statement whose result is the table; required with source = sql. It is run once for each run.")
+        .Set("timeout", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)), o => o.Timeout, "How long the query may take.").CountsNever()
+        .With(CsvSettings.OfQuery, o => o.Table);
+
+    /// <summary>Messages about a table name settings of <c>data.csv</c>, so that these apply to a query too unless <c>data.sql</c> sets them.</summary>
+    public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
+        .Section("sql", Query, o => o.Source == DataSource.Sql ? o.Sql with { Table = o.Csv } : o.Sql, WithSql, "A table that a query returns.")
+        .CountsWhen(o => o.Source == DataSource.Sql).In((Trainers & Source(DataSource.Sql)).Strictly)
+        .Then(Complete);
+
+    private static DataOptions WithSql(DataOptions data, SqlOptions sql)
+    {
+        if (data.Source != DataSource.Sql)
+        {
+            return data with { Sql = sql };
+        }
+
+        // A list of sections that is not written is read as empty.
+        CsvOptions own = sql.Table, categories = own.Categories.Count > 0 ? own : data.Csv, spellings = own.Table.Spellings.Count > 0 ? own : data.Csv;
+        own = own with
+        {
+            Categories = categories.Categories, Table = own.Table with { Categories = categories.Table.Categories, Spellings = spellings.Table.Spellings },
+        };
+        return data with { Sql = sql with { Table = own }, Csv = own };
+    }
+
+    private static DataOptions Complete(ConfigSection section, DataOptions data)
+    {
+        ConfigSection sql = section.Section("sql");
+        if (data.Source != DataSource.Sql)
+        {
+            return data is { Source: DataSource.Declared, Sql.Query: not null } ? throw sql.Error("query", OnlyAtSites) : data;
+        }
+
+        sql.RequiredString("query");
+        string[] given = [.. Connections.Where(sql.HasValue)];
+        (string Name, string Problem)? flaw = data.Sql switch
+        {
+            { Driver: null } => ("driver", "found none; wanted is postgresql, sqlite, odbc or host."),
+            { Driver: SqlDriver.Host } when given.Length > 0 => (given[0], "driver = host connects through the program's DbDataSource; remove it."),
+            { Driver: not SqlDriver.Host, Service: not null } => ("service", "it applies to driver = host only; remove it."),
+            _ => given.Length > 1 ? (given[1], $"{given[0]} is set too; remove one of the two.") : null,
+        };
+        return flaw is var (name, problem) ? throw sql.Error(name, problem)
+            : given.Length == 0 ? data
+            : data with { Sql = data.Sql with { BaseDirectory = ConfigurationLoader.DirectoryOf(sql.OriginOf(given[0])) } };
+    }
+}

@@ -1,0 +1,123 @@
+using System.Text.Encodings.Web;
+using System.Text.Json.Nodes;
+using System.Threading.Channels;
+
+namespace FedActors.Daemon.Logging;
+
+/// <summary>
+/// The <see cref="ILogger"/> of a seed or node process: one line for each entry, as text or JSON. A thread of its own writes the lines, so
+/// that a slow reader or a full disk never blocks an actor. Lines that do not fit into its queue are counted and reported later.
+/// </summary>
+internal sealed class HostLog : ILogger, IDisposable
+{
+    private const int WaitingMax = 4096;
+
+    // The lines go to files and pipes, not into web pages.
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly TimeSpan FlushMax = TimeSpan.FromSeconds(1);
+
+    private readonly LogOptions _options = new() { Level = LogVerbosity.Debug };
+    private readonly TextWriter _output = TextWriter.Null;
+    private readonly TimeProvider _time = TimeProvider.System;
+    private readonly Channel<string> _waiting = Channel.CreateBounded<string>(WaitingMax);
+    private readonly Thread? _thread;
+    private long _lost;
+
+    /// <summary>A log that writes no lines, for a program that has its own.</summary>
+    public HostLog(Action<LogEntry> other) => Copy = other;
+
+    /// <param name="output">Where to; not disposed.</param>
+    /// <param name="time">The clock of the lines.</param>
+    public HostLog(LogOptions options, TextWriter output, TimeProvider time)
+    {
+        (_options, _output, _time) = (options, output, time);
+        _thread = new Thread(Write) { IsBackground = true, Name = "log" };
+        _thread.Start();
+    }
+
+    /// <summary>Also receives each entry: a telemetry collector, the live page.</summary>
+    public Action<LogEntry>? Copy { get; set; }
+
+    public IDisposable? BeginScope<TState>(TState state)
+        where TState : notnull => null;
+
+    public bool IsEnabled(LogLevel logLevel) => logLevel != LogLevel.None && VerbosityOf(logLevel) <= _options.Level;
+
+    public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+    {
+        if (!IsEnabled(logLevel))
+        {
+            return;
+        }
+
+        LogEntry entry = LogEntry.Of(logLevel, eventId, state, exception, formatter);
+        Copy?.Invoke(entry);
+        if (_thread is not null && !_waiting.Writer.TryWrite(Line(entry)))
+        {
+            Interlocked.Increment(ref _lost);
+        }
+    }
+
+    /// <summary>Writes what waits, for a moment at most, and ends.</summary>
+    public void Dispose()
+    {
+        _waiting.Writer.TryComplete();
+        _thread?.Join(FlushMax);
+    }
+
+    private void Write()
+    {
+        foreach (string line in _waiting.Reader.ReadAllAsync().ToBlockingEnumerable())
+        {
+            try
+            {
+                if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
+                {
+                    _output.WriteLine(Line(new LogEntry(
+                        LogLevel.Warning, "lines-lost", $"{lost} lines were not written: whoever reads them was too slow", [new("count", lost)])));
+                }
+
+                _output.WriteLine(line);
+                _output.Flush();
+            }
+            catch (Exception error) when (error is IOException or ObjectDisposedException or UnauthorizedAccessException)
+            {
+                // Nobody reads any more. The process has other work than to talk.
+                Interlocked.Increment(ref _lost);
+            }
+        }
+    }
+
+    private string Line(LogEntry entry)
+    {
+        (LogVerbosity level, string text) = (VerbosityOf(entry.Level), LogEvents.OneLine(entry.Text));
+        if (_options.Format == LogFormat.Text)
+        {
+            return $"{_time.GetLocalNow():HH:mm:ss} {level switch { LogVerbosity.Error => "error: ", LogVerbosity.Warning => "warning: ", _ => "" }}{text}";
+        }
+
+        var line = new JsonObject { ["time"] = _time.GetUtcNow(), ["level"] = level.ToString().ToLowerInvariant(), ["event"] = entry.Name, ["text"] = text };
+        foreach ((string name, object? value) in entry.Fields)
+        {
+            line[name] = value switch
+            {
+                null or double.NaN => null,
+                bool flag => flag,
+                int number => number,
+                long number => number,
+                double number when double.IsFinite(number) => number,
+                _ => LogEvents.OneLine($"{value}"),
+            };
+        }
+
+        return line.ToJsonString(Readable);
+    }
+
+    private static LogVerbosity VerbosityOf(LogLevel level) => level switch
+    {
+        >= LogLevel.Error => LogVerbosity.Error,
+        LogLevel.Warning => LogVerbosity.Warning,
+        LogLevel.Information => LogVerbosity.Info,
+        _ => LogVerbosity.Debug,
+    };
+}

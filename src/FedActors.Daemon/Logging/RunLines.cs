@@ -1,0 +1,181 @@
+namespace FedActors.Daemon.Logging;
+
+/// <summary>Says what happens in a run: one line a round, one for whoever comes and goes. Called on the aggregator's turn, one at a time.</summary>
+internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int roundsMax)
+{
+    // Rounds without training pass by the hundred a second; nobody reads that.
+    private static readonly TimeSpan RoundLineEvery = TimeSpan.FromMilliseconds(100);
+
+    // The store is asked for a round each second, and a site that takes no part says so in each round: that is told again when it is news, or after a wait that doubles.
+    private static readonly TimeSpan TroubleAgain = TimeSpan.FromSeconds(10), TroubleAgainMax = TimeSpan.FromMinutes(10);
+    private const int ToldMax = 1000;
+
+    private readonly Dictionary<string, (Instant SaidAt, TimeSpan Wait, int Unsaid)> _told = [];
+
+    // A round's record has one list for the sites that were lost and those that declined.
+    private readonly HashSet<TaskKey> _declined = [];
+    private readonly HashSet<string> _metricProblems = [];
+    private string? _storeTrouble;
+    private (RoundNumber Round, string Reason) _failure;
+    private Instant? _lastRoundLine;
+    private int _members;
+    private int _roundsUnsaid;
+
+    public void Observe(Instant now, RunEvent happened)
+    {
+        switch (happened)
+        {
+            case RunEvent.MemberJoined joined:
+                _members = joined.Members;
+                Say(LogLevel.Information, "joined", $"{nameOf(joined.Client)} joined; {Members()}", ("site", nameOf(joined.Client)), ("members", joined.Members));
+                break;
+            case RunEvent.MemberLeft left:
+                _members = left.Members;
+                Say(LogLevel.Information, "left", $"{nameOf(left.Client)} is gone: {left.Reason}; {Members()}",
+                    ("site", nameOf(left.Client)), ("reason", left.Reason), ("members", left.Members));
+                break;
+            case RunEvent.MemberDescribed { Flaw: { } flaw } described:
+                Say(LogLevel.Warning, "not-described", $"what {nameOf(described.Client)} says of its machine is not kept: {flaw}", ("site", nameOf(described.Client)), ("reason", flaw));
+                break;
+            case RunEvent.MemberUnfit unfit:
+                Say(LogLevel.Warning, "unfit", $"{nameOf(unfit.Client)} is not selected: {unfit.Reason}", ("site", nameOf(unfit.Client)), ("reason", unfit.Reason));
+                break;
+            case RunEvent.MemberEmpty { Reason: { } reason } empty:
+                Say(LogLevel.Warning, "unfit", $"{nameOf(empty.Client)} is not selected: {reason}", ("site", nameOf(empty.Client)), ("reason", reason));
+                break;
+            case RunEvent.WaitingForMembers waiting:
+                Say(LogLevel.Information, "waiting", $"waiting for nodes: {waiting.Members} of {waiting.Needed} can take part", ("members", waiting.Members), ("needed", waiting.Needed));
+                break;
+            case RunEvent.WaitingForAbove { Round: { } up }: Say(LogLevel.Debug, "handed-up", $"round {up}: the sum is with the run above", ("round", up.Value)); break;
+            case RunEvent.WaitingForAbove: Say(LogLevel.Information, "waiting", "the region's nodes are here; waiting for the run above to ask for a round"); break;
+            case RunEvent.RoundStarted started:
+                Say(LogLevel.Debug, "round-started", $"round {started.Plan.Round}, attempt {started.Plan.Attempt}: {started.Plan.Slots.Count} nodes asked",
+                    ("round", started.Plan.Round.Value), ("attempt", started.Plan.Attempt), ("asked", started.Plan.Slots.Count));
+                break;
+            case RunEvent.ClientsInvited invited:
+                Say(LogLevel.Debug, "invited", $"round {invited.Plan.Round}: {invited.Plan.Slots.Count - invited.FirstSlot} further nodes asked",
+                    ("round", invited.Plan.Round.Value), ("asked", invited.Plan.Slots.Count));
+                break;
+            case RunEvent.ClientAsked asked:
+                Say(LogLevel.Debug, "asked", $"round {asked.Key.Round}: {nameOf(asked.Client)} is asked to train", ("round", asked.Key.Round.Value), ("site", nameOf(asked.Client)));
+                break;
+            case RunEvent.SlotEnded ended: OnSlotEnded(now, ended); break;
+            case RunEvent.RoundCommitted committed: OnCommitted(now, committed.Record); break;
+            case RunEvent.RoundFailed failed:
+                Say((failed.Round, failed.Reason) == _failure ? LogLevel.Debug : LogLevel.Warning, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} failed and is tried again: {DeclineAdvice.Explain(failed.Reason)}",
+                    ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
+                _failure = (failed.Round, failed.Reason);
+                _declined.Clear();
+                break;
+            case RunEvent.JournalTrouble trouble: OnTrouble(now, trouble); break;
+            case RunEvent.UpdateLate late:
+                Say(LogLevel.Debug, "late", $"{nameOf(late.Client)} came late with {late.Key}{(late.Counted ? "; it counts" : "")}",
+                    ("site", nameOf(late.Client)), ("round", late.Key.Round.Value), ("counted", late.Counted));
+                break;
+            case RunEvent.SlotReopened reopened:
+                Say(LogLevel.Debug, "slot-reopened", $"round {reopened.Key.Round}: {nameOf(reopened.Client)} is back and goes on", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
+                break;
+            case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the open round is finished, no other starts until it is resumed"); break;
+            case RunEvent.Resumed: Say(LogLevel.Information, "resumed", "the run is resumed"); break;
+        }
+    }
+
+    private void OnSlotEnded(Instant now, RunEvent.SlotEnded ended)
+    {
+        if (ended.Outcome == SlotOutcome.Declined)
+        {
+            _declined.Add(ended.Key);
+        }
+
+        (string site, string outcome) = (nameOf(ended.Client), OutcomeWords.Name(ended.Outcome));
+        string detail = ended.Detail is { Length: > 0 } given ? $": {given}" : "";
+        int? unsaid = ended.Outcome is SlotOutcome.Refused or SlotOutcome.Declined ? News(now, $"{site} {outcome}{detail}") : null;
+        Say(unsaid is null ? LogLevel.Debug : LogLevel.Warning, "slot-ended",
+            $"round {ended.Key.Round}: {site} {outcome}{detail}{(unsaid > 0 ? $", as {Figures.Count(unsaid.Value, "time")} before" : "")}",
+            ("round", ended.Key.Round.Value), ("site", site), ("outcome", OutcomeWords.Key(ended.Outcome)), ("detail", ended.Detail));
+    }
+
+    private void OnTrouble(Instant now, RunEvent.JournalTrouble trouble)
+    {
+        // Most reasons end with what happens next, so that nothing is added to them.
+        _storeTrouble = trouble.Reason;
+        if (News(now, trouble.Reason) is not null)
+        {
+            Say(LogLevel.Warning, "store-trouble", $"round {trouble.Round} is not committed yet, the store did not take it: {trouble.Reason}",
+                ("round", trouble.Round.Value), ("reason", trouble.Reason));
+        }
+    }
+
+    /// <summary>How often that went unsaid since it was told last; null where it is not the time to tell it again.</summary>
+    private int? News(Instant now, string trouble)
+    {
+        TimeSpan wait = TroubleAgain;
+        int unsaid = 0;
+        if (_told.TryGetValue(trouble, out (Instant SaidAt, TimeSpan Wait, int Unsaid) told))
+        {
+            if (now - told.SaidAt < told.Wait)
+            {
+                _told[trouble] = told with { Unsaid = told.Unsaid + 1 };
+                return null;
+            }
+
+            wait = told.Wait * 2 < TroubleAgainMax ? told.Wait * 2 : TroubleAgainMax;
+            unsaid = told.Unsaid;
+        }
+        else if (_told.Count == ToldMax)
+        {
+            _told.Clear();
+        }
+
+        _told[trouble] = (now, wait, 0);
+        return unsaid;
+    }
+
+    private void OnCommitted(Instant now, RoundRecord record)
+    {
+        if (_storeTrouble is { } over)
+        {
+            _told.Remove(over);
+            _storeTrouble = null;
+        }
+
+        int round = record.Round.Value;
+        int declined = record.Dropouts.Count(slot => _declined.Contains(new TaskKey(record.Round, record.Attempt, slot))), lost = record.Dropouts.Count - declined;
+        _declined.RemoveWhere(key => key.Round.Value <= round);
+        if (record.Metrics.Problem is { } problem && _metricProblems.Count < ToldMax && _metricProblems.Add(problem))
+        {
+            Say(LogLevel.Warning, "metrics-trouble", $"round {round}: {problem}", ("round", round), ("reason", problem));
+        }
+
+        if (_lastRoundLine is { } last && now - last < RoundLineEvery && round < roundsMax)
+        {
+            _roundsUnsaid++;
+            return;
+        }
+
+        _lastRoundLine = now;
+        int carried = record.Accepted.Count(update => update.Key.Round != record.Round || update.Key.Attempt != record.Attempt);
+        RoundMetrics metrics = record.Metrics;
+        double? accuracy = metrics.Accuracy, loss = metrics.Loss;
+        double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
+        string late = record.Stragglers.Count > 0 ? $"  late {record.Stragglers.Count}" : "", dropouts = (lost > 0 ? $"  vanished {lost}" : "") + (declined > 0 ? $"  declined {declined}" : "");
+        long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
+        string on = MetricWords.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
+        string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
+        string named = (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricWords.Named(trained)}" : "")
+            + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricWords.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
+        string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
+        Say(LogLevel.Information, "round",
+            $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}" +
+            $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{dropouts}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
+            ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
+            ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),
+            ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("epsilon", record.Privacy?.Epsilon));
+        _roundsUnsaid = 0;
+    }
+
+    private string Members() => Figures.Count(_members, "node");
+
+    private void Say(LogLevel level, string happened, string text, params ReadOnlySpan<(string Name, object? Value)> fields) =>
+        log.Event(level, happened, text, fields);
+}

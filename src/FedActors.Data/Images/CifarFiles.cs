@@ -1,0 +1,107 @@
+namespace FedActors.Data.Images;
+
+/// <summary>
+/// The binary files of CIFAR-10 and CIFAR-100 (A. Krizhevsky, 2009): each picture is a byte for its class, of which CIFAR-100 has two, the coarse one first, and 3,072 for 32 x 32 pixels in red,
+/// green and blue.
+/// </summary>
+internal sealed class CifarFiles
+{
+    private static readonly PictureShape Shape = new(3, 32, 32);
+
+    private readonly string _directory;
+    private readonly string[] _train;
+    private readonly string _test, _names;
+    private readonly int _labels, _classes;
+
+    private CifarFiles(string directory, string[] train, string test, string names, int labels, int classes) =>
+        (_directory, _train, _test, _names, _labels, _classes) = (directory, train, test, names, labels, classes);
+
+    /// <summary>The files in a folder, or in the one below it that the archives make; null where there are none.</summary>
+    public static CifarFiles? Find(string directory)
+    {
+        foreach (string place in (string[])[directory, Path.Combine(directory, "cifar-10-batches-bin"), Path.Combine(directory, "cifar-100-binary")])
+        {
+            if (File.Exists(Path.Combine(place, "data_batch_1.bin")))
+            {
+                return new CifarFiles(place, [.. Directory.GetFiles(place, "data_batch_*.bin").Order(StringComparer.Ordinal)], "test_batch.bin", "batches.meta.txt", labels: 1, classes: 10);
+            }
+
+            if (File.Exists(Path.Combine(place, "train.bin")))
+            {
+                return new CifarFiles(place, [Path.Combine(place, "train.bin")], "test.bin", "fine_label_names.txt", labels: 2, classes: 100);
+            }
+        }
+
+        return null;
+    }
+
+    /// <exception cref="MalformedInputException">Another size is wanted.</exception>
+    public PictureShape ShapeFor(PictureOptions options) => options.Size is [int height, int width] && (height, width) != (Shape.Height, Shape.Width)
+        ? throw new MalformedInputException(_directory, $"CIFAR has pictures of {Shape.Height} x {Shape.Width} pixels; data.pictures.size is [{height}, {width}]. Remove it.")
+        : options.Grey ? Shape with { Channels = 1 } : Shape;
+
+    public string[] Names()
+    {
+        string file = Path.Combine(_directory, _names);
+        string[] names = File.Exists(file) ? [.. File.ReadLines(file).Select(line => line.Trim()).Where(line => line.Length > 0)] : [.. Enumerable.Range(0, _classes).Select(number => $"{number}")];
+        return names.Length == _classes ? names : throw new MalformedInputException(file, $"it names {names.Length} classes; there are {_classes}. Fetch the set again.");
+    }
+
+    /// <exception cref="MalformedInputException">A file is damaged, or something else is wanted than they have.</exception>
+    public LabelledPictures Read(PictureOptions options)
+    {
+        PictureShape shape = ShapeFor(options);
+        string[] names = Names();
+        string test = Path.Combine(_directory, _test);
+
+        // Other sites may have classes that these files lack.
+        int[] wanted = [.. options.Classes.Select(name => Array.FindIndex(names, known => CategoryKey.Of(known) == CategoryKey.Of(name)))];
+        if (wanted.Length > 0 && wanted.Max() < 0)
+        {
+            throw new MalformedInputException("data.pictures.classes", $"none of {PictureFolder.Some(options.Classes)} is a class of {_directory}; it has {PictureFolder.Some(names)}.");
+        }
+
+        ExampleSet Chosen(ExampleSet all) => wanted.Length == 0 ? all : all.OfClasses(wanted);
+        ExampleSet trained = Chosen(Load(_train, shape));
+        ExampleSet? tested = File.Exists(test) ? Chosen(Load([test], shape)) : null;
+        IReadOnlyList<string> kept = wanted.Length == 0 ? names : options.Classes;
+        return new LabelledPictures(trained, tested, kept,
+            [$"{_directory}: {trained.Count} pictures{(tested is null ? "" : $" and {tested.Count} for testing")} of {shape} in {kept.Count} classes ({PictureFolder.Some(kept)})"]);
+    }
+
+    private ExampleSet Load(string[] files, PictureShape shape)
+    {
+        int record = _labels + Shape.Length, plane = Shape.Height * Shape.Width;
+        bool isGrey = shape.Channels == 1;
+        byte[][] contents = [.. files.Select(File.ReadAllBytes)];
+        var pixels = new float[contents.Sum(bytes => bytes.Length / record) * shape.Length];
+        var labels = new List<int>();
+        foreach ((string file, byte[] bytes) in files.Zip(contents))
+        {
+            if (bytes.Length == 0 || bytes.Length % record != 0)
+            {
+                throw new MalformedInputException(file, $"it has {bytes.Length} bytes; each picture has {record}. Fetch the set again.");
+            }
+
+            for (int start = 0; start < bytes.Length; start += record)
+            {
+                int label = bytes[start + _labels - 1];
+                if (label >= _classes)
+                {
+                    throw new MalformedInputException(file, $"the picture at offset {start} is of class {label}; classes are 0 to {_classes - 1}. Fetch the set again.");
+                }
+
+                ReadOnlySpan<byte> picture = bytes.AsSpan(start + _labels, Shape.Length);
+                Span<float> into = pixels.AsSpan(labels.Count * shape.Length, shape.Length);
+                for (int i = 0; i < into.Length; i++)
+                {
+                    into[i] = (isGrey ? (0.299f * picture[i]) + (0.587f * picture[i + plane]) + (0.114f * picture[i + (2 * plane)]) : picture[i]) / 255;
+                }
+
+                labels.Add(label);
+            }
+        }
+
+        return ExampleSet.Classification(pixels, shape.Length, [.. labels], _classes).WithPicture(shape);
+    }
+}

@@ -1,0 +1,63 @@
+namespace FedActors.Data.Partitions;
+
+/// <summary>Centres of equal size, each with a mixture of classes of its own that is drawn from a symmetric Dirichlet distribution.</summary>
+/// <remarks>
+/// D. A. E. Acar et al., "Federated learning based on dynamic regularization" (FedDyn), ICLR 2021, section 4: centres take turns at random, and each
+/// draws the class of its next example from its mixture, among the classes that have examples left. <see cref="DirichletPartitioner"/> divides each
+/// class among the centres instead, so that sizes differ too.
+/// </remarks>
+/// <param name="alpha">Positive and finite; 0.1 leaves a centre one or two classes, 100 is nearly iid.</param>
+internal sealed class InnerDirichletPartitioner(double alpha) : IPartitioner
+{
+    public int[][] Partition(PartitionInput input, int centres, ulong seed)
+    {
+        IReadOnlyList<int> labels = Dealing.RequireLabels(input, "The inner Dirichlet partition");
+        Dealing.RequireEnough(input, centres, examplesMin: 1);
+        SeededRandom random = Dealing.Stream(seed);
+        var decks = new Stack<int>[input.Classes];
+        for (int c = 0; c < decks.Length; c++) { decks[c] = []; }
+        foreach (int i in Dealing.ShuffledIndices(input.Examples, Dealing.Stream(seed, part: 1))) { decks[labels[i]].Push(i); }
+
+        double[][] mixtures = [.. Enumerable.Range(0, centres).Select(_ => Enumerable.Range(0, input.Classes).Select(_ => random.NextGamma(alpha)).ToArray())];
+        int[] sizes = Dealing.EvenSizes(input.Examples, centres);
+        List<int>[] partition = [.. sizes.Select(size => new List<int>(size))];
+        List<int> open = [.. Enumerable.Range(0, centres)];
+        while (open.Count > 0)
+        {
+            int turn = random.NextInt(open.Count), centre = open[turn];
+            partition[centre].Add(decks[NextClass(mixtures[centre], decks, random)].Pop());
+            if (partition[centre].Count == sizes[centre])
+            {
+                open.RemoveAt(turn);
+            }
+        }
+
+        return [.. partition.Select(p => p.Order().ToArray())];
+    }
+
+    /// <summary>By the mixture among the classes that are left; by what is left of them where the mixture has none of these.</summary>
+    private static int NextClass(double[] mixture, Stack<int>[] decks, SeededRandom random)
+    {
+        double total = 0;
+        for (int c = 0; c < decks.Length; c++) { total += decks[c].Count > 0 ? mixture[c] : 0; }
+        bool isMixed = total > 0;
+        total = isMixed ? total : decks.Sum(deck => deck.Count);
+        double drawn = random.NextDouble() * total;
+        int last = 0;
+        for (int c = 0; c < decks.Length; c++)
+        {
+            double weight = decks[c].Count == 0 ? 0 : isMixed ? mixture[c] : decks[c].Count;
+            if (weight > 0)
+            {
+                last = c;
+                drawn -= weight;
+                if (drawn < 0)
+                {
+                    break;
+                }
+            }
+        }
+
+        return last;
+    }
+}

@@ -1,0 +1,60 @@
+namespace FedActors.Data.Published;
+
+/// <summary>A published data set: where it is and what its files contain.</summary>
+/// <param name="BaseAddress">The address the file names are appended to; ends with a slash.</param>
+internal sealed record DatasetManifest(string Name, Uri BaseAddress, IReadOnlyList<DatasetFile> Files)
+{
+    /// <summary>Fashion-MNIST (H. Xiao, K. Rasul, R. Vollgraf, 2017; MIT licence) at its official address.</summary>
+    public static DatasetManifest FashionMnist { get; } = new(
+        "fashion-mnist",
+        new Uri("http://fashion-mnist.s3-website.eu-central-1.amazonaws.com/"),
+        [
+            Idx("train-images-idx3-ubyte.gz", 47_040_016, "c59f468a2f672dc815687fe0f83887768d799fd8a3f3276145d20f83aa44d888"),
+            Idx("train-labels-idx1-ubyte.gz", 60_008, "bad3541b69d912435c50bb6ba87bec294ff4f6a2e1246121d8633921760443d9"),
+            Idx("t10k-images-idx3-ubyte.gz", 7_840_016, "5b4141f0afbad91edebe8549f8fcffe087ea10ca49f1dbef5c9a5cd8815ce37b"),
+            Idx("t10k-labels-idx1-ubyte.gz", 10_008, "0402a96d92fd2663957122ceb108a494c5af83dab82d92729df917d7dec38c34"),
+        ]);
+
+    /// <summary>The same at a mirror; null where that is no http or https address.</summary>
+    public DatasetManifest? At(string mirror) =>
+        Uri.TryCreate(mirror.EndsWith('/') ? mirror : $"{mirror}/", UriKind.Absolute, out Uri? address) && address.Scheme is "http" or "https" ? this with { BaseAddress = address } : null;
+
+    private static DatasetFile Idx(string name, long length, string digest) => new(name, length, Sha256Digest.Parse(digest));
+}
+
+/// <summary>One file of a published data set.</summary>
+/// <param name="Name">The file's name at the server and on disk; contents are inflated where they are gzip.</param>
+/// <param name="ContentLength">Bytes of the uncompressed contents.</param>
+/// <param name="ContentDigest">SHA-256 of the uncompressed contents, which stays when a mirror compresses anew.</param>
+internal sealed record DatasetFile(string Name, long ContentLength, Sha256Digest ContentDigest);
+
+/// <summary>Finds data sets that are already on this machine.</summary>
+internal static class DatasetLocation
+{
+    /// <summary>The environment variable that names the directory with the data sets, or one data set itself.</summary>
+    public const string Variable = "FEDACTORS_DATA";
+
+    /// <summary>
+    /// The first directory that is there of: the variable's directory joined with the name; the variable's directory itself; then, from
+    /// the current directory upwards, <c>data/NAME</c> and <c>shared/data/NAME</c>. Null if there is none.
+    /// </summary>
+    /// <param name="name">A directory name such as <c>fashion-mnist</c>.</param>
+    public static string? Find(string name) => Find(name, Environment.GetEnvironmentVariable(Variable), Environment.CurrentDirectory);
+
+    internal static string? Find(string name, string? variable, string start) => Candidates(name, variable, start).FirstOrDefault(Directory.Exists);
+
+    private static IEnumerable<string> Candidates(string name, string? variable, string start)
+    {
+        if (!string.IsNullOrWhiteSpace(variable))
+        {
+            yield return Path.Combine(variable, name);
+            yield return variable;
+        }
+
+        for (DirectoryInfo? directory = new(start); directory is not null; directory = directory.Parent)
+        {
+            yield return Path.Combine(directory.FullName, "data", name);
+            yield return Path.Combine(directory.FullName, "shared", "data", name);
+        }
+    }
+}

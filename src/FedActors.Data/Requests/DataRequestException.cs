@@ -1,0 +1,12 @@
+namespace FedActors.Data.Requests;
+
+/// <summary>A table cannot meet a <see cref="DataRequest"/>. The message is for the site and may quote its data.</summary>
+/// <param name="forOperator">See <see cref="ForOperator"/>.</param>
+internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
+{
+    /// <summary>A sentence that may leave the site: it has words of the request only, and no value, count, path or other column.</summary>
+    public string ForOperator { get; } = forOperator;
+
+    /// <summary>Whether the request is valid and its filter selects no row.</summary>
+    public bool SelectsNoRow { get; init; }
+}

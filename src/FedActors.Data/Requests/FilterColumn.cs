@@ -1,0 +1,131 @@
+namespace FedActors.Data.Requests;
+
+/// <summary>Tests the cells of one column against a filter's values, as training reads these cells. Null is the answer for a missing cell.</summary>
+internal sealed class FilterColumn
+{
+    private readonly Table _table;
+    private readonly RowFilter.Condition _condition;
+    private readonly ColumnProfile _profile;
+    private readonly int _place;
+    private readonly ColumnEncoder _encoder;
+
+    public FilterColumn(Table table, ColumnProfile profile, RowFilter.Condition condition)
+    {
+        (_table, _profile, _condition) = (table, profile, condition);
+        _place = table.PlaceOf(profile.Name)!.Value;
+        _encoder = EncoderOf(profile.Kind);
+    }
+
+    private bool HasWords => _profile.Kind is ColumnKind.Category or ColumnKind.YesNo;
+
+    public Func<CellRows, bool?> IsMissing() => HasWords
+        ? row => _encoder.Rank(row[_place]) == ColumnEncoder.Missing
+        : row => _encoder.Read(row[_place], out _) == ColumnEncoder.Missing;
+
+    /// <summary>Compares cells with a number or date.</summary>
+    /// <param name="holds">Decides from the sign of the cell minus the value.</param>
+    public Func<CellRows, bool?> Compare(string value, Func<int, bool> holds)
+    {
+        if (_profile.Present == 0)
+        {
+            return _ => null;
+        }
+
+        (ColumnKind kind, double bound) = Ordered(value);
+        Func<CellRows, double?> read = Numbers(kind);
+        return row => read(row) is { } number ? holds(number.CompareTo(bound)) : null;
+    }
+
+    /// <param name="matched">Receives the values that a cell has.</param>
+    public Func<CellRows, bool?> IsOneOf(IReadOnlyList<string> values, HashSet<string> matched)
+    {
+        if (_profile.Present == 0)
+        {
+            return _ => null;
+        }
+
+        if (!HasWords)
+        {
+            ILookup<double, string> numbers = values.ToLookup(value => Ordered(value).Number);
+            Func<CellRows, double?> read = Numbers(_profile.Kind);
+            return row => read(row) is { } number ? Note(numbers[number], matched) : null;
+        }
+
+        string[][] byRank = [.. _profile.Categories.Select(category => values.Where(value => Means(value, category.Value)).ToArray())];
+        ILookup<string, string> byKey = values.ToLookup(KeyOf, StringComparer.Ordinal);
+        return row => _encoder.Rank(row[_place]) switch
+        {
+            ColumnEncoder.Missing => null,
+
+            // A profile does not list the values of a column that has very many.
+            ColumnEncoder.Unknown => Note(byKey[KeyOf(row[_place].ToString())], matched),
+            var rank => Note(byRank[rank], matched),
+        };
+    }
+
+    private static bool Note(IEnumerable<string> values, HashSet<string> matched)
+    {
+        if (!values.Any())
+        {
+            return false;
+        }
+
+        matched.UnionWith(values);
+        return true;
+    }
+
+    private string KeyOf(string value) => CategoryKey.Of(_table.Options.SpelledValue(value, _profile.Name));
+
+    private bool Means(string value, string category)
+    {
+        bool? yes = _profile.Kind == ColumnKind.YesNo ? Wording.YesOrNo(KeyOf(value)) : FilterValue.YesOrNo(value);
+        return CategoryKey.Of(value) == CategoryKey.Of(category) || KeyOf(value) == CategoryKey.Of(category)
+            || (yes is not null && yes == Wording.YesOrNo(category))
+            || (!_table.Readings[_place].AreCodes && FilterValue.Ordered(value) is var (kind, number)
+                && Read(EncoderOf(kind), category, out double cell) == 0 && cell == number);
+    }
+
+    private (ColumnKind Kind, double Number) Ordered(string value)
+    {
+        // One site writes yes and no where another writes 1 and 0.
+        bool isFlag = _profile.Kind == ColumnKind.Number && _profile.Quantiles.All(number => number is 0 or 1);
+        (ColumnKind Kind, double)? read = isFlag && FilterValue.YesOrNo(value) is { } yes ? (ColumnKind.Number, yes ? 1 : 0) : FilterValue.Ordered(value);
+        return read is { } found && (HasWords || found.Kind == _profile.Kind) ? found : throw Misfit(_profile.Kind == ColumnKind.Date
+            ? "holds dates. Compare it with a date such as 2024-02-01."
+            : "holds numbers. Compare it with a number such as 1.5.");
+    }
+
+    /// <summary>Classes and codes may be numbers too, so that a column of words is refused only at a cell that is none.</summary>
+    private Func<CellRows, double?> Numbers(ColumnKind kind)
+    {
+        if ((_profile.Doubt ?? (kind == ColumnKind.Date ? _profile.DateDoubt : _profile.NumberDoubt)) is { } doubt)
+        {
+            throw Misfit($"is unclear: {doubt}");
+        }
+
+        ColumnEncoder encoder = EncoderOf(kind);
+        return row => Read(encoder, row[_place], out double number) switch
+        {
+            ColumnEncoder.Missing => null,
+            ColumnEncoder.Unknown => throw Misfit(
+                $"has \"{Cells.Shorten(row[_place].ToString())}\" in line {row.Line}, which is no {(kind == ColumnKind.Date ? "date" : "number")}. Compare words by =, != or in."),
+            _ => number,
+        };
+    }
+
+    private static int Read(ColumnEncoder encoder, ReadOnlySpan<char> cell, out double number)
+    {
+        int found = encoder.Read(cell, out number);
+        number = encoder.Column.Kind == ColumnKind.Date ? FilterValue.Instant(number) : number;
+        return found;
+    }
+
+    private ColumnEncoder EncoderOf(ColumnKind kind) => new(
+        _place, new SchemaColumn(_profile.Name, kind) { Categories = [.. _profile.Categories.Select(category => category.Value)] },
+        _table.Readings[_place], new Cells(_table.Options.MissingWords), _table.Options);
+
+    private DataRequestException Misfit(string problem) => new(
+        _table.Profile.Source, $"data.where has {_condition}, but column \"{_profile.Name}\" {problem}",
+        $"data.where has {_condition}, which does not fit the kind of that column at the site. Compare numbers with numbers, dates with "
+        + "dates such as 2024-02-01, and words by =, != or in. The site's log says more.");
+}

@@ -1,0 +1,31 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Data.Requests;
+
+/// <summary>Reads the values of a filter. Unlike cells they have one spelling, so that a filter means the same at every site.</summary>
+internal static partial class FilterValue
+{
+    private const double MillisecondsPerDay = 86_400_000;
+
+    /// <summary>The kind of a value with an order, and its number; null for a word.</summary>
+    public static (ColumnKind Kind, double Number)? Ordered(string text)
+    {
+        NumberSigns signs = NumberSigns.None;
+        DateSigns dates = DateSigns.None;
+        return Number().IsMatch(text) && NumberText.TryRead(text, '.', out double number, ref signs) ? (ColumnKind.Number, number)
+            : IsoDate().IsMatch(text) && DateText.TryRead(text, DateOrder.DayFirst, out double days, ref dates) ? (ColumnKind.Date, Instant(days))
+            : null;
+    }
+
+    /// <summary>Days as whole milliseconds, so that two spellings of one instant are equal.</summary>
+    public static double Instant(double days) => Math.Round(days * MillisecondsPerDay);
+
+    /// <summary>Yes or no in a word that can mean nothing else: "f" may be a sex.</summary>
+    public static bool? YesOrNo(string text) => Wording.Key(text) switch { "yes" or "true" => true, "no" or "false" => false, _ => null };
+
+    [GeneratedRegex(@"\A[+-]?([0-9]+\.?[0-9]*|\.[0-9]+)([eE][+-]?[0-9]+)?%?\z")]
+    private static partial Regex Number();
+
+    [GeneratedRegex(@"\A([0-9]{4}-[0-9]{2}-[0-9]{2}|([0-9]{4}-[0-9]{2}-[0-9]{2}[T ])?[0-9]{1,2}:[0-9]{2}(:[0-9]{2}(\.[0-9]+)?)?Z?)\z")]
+    private static partial Regex IsoDate();
+}

@@ -1,0 +1,89 @@
+namespace FedActors.Data.Requests;
+
+/// <summary>Applies the label and the columns of a request to a table's options. A request can only narrow what the table offers.</summary>
+/// <param name="isOfRun">Whether the request is for many sites, some of which may lack a column that it ignores.</param>
+internal sealed class RequestedColumns(Table table, DataRequest request, bool isOfRun)
+{
+    private readonly TableOptions _own = table.Options;
+
+    public IEnumerable<string> Notes => request.Ignored.Where(name => table.Profile.Find(name) is null)
+        .Select(name => $"the run ignores \"{name}\", which is no column here");
+
+    /// <exception cref="DataRequestException">The request names a column that the table does not offer.</exception>
+    public TableOptions Options()
+    {
+        string? label = request.Label is { } named ? Offered(named, "label").Name : _own.Label;
+        bool isOwnLabel = _own.Label is null || DataRequest.Names([_own.Label], label!);
+        string[] used = [.. request.Columns.Select(name => Offered(name, "columns").Name)];
+        foreach (string name in request.Ignored)
+        {
+            if (table.Profile.Find(name) is null && (!isOfRun || IsMistyped(name)))
+            {
+                throw NotOffered(name, "ignored");
+            }
+
+            if (label is not null && DataRequest.Names([label], name))
+            {
+                string problem = $"data.ignored names \"{name}\", which is the column to predict. Name another in data.label.";
+                throw new DataRequestException(table.Profile.Source, problem, problem);
+            }
+        }
+
+        // The site's own label is an outcome, which would leak into the prediction of another.
+        bool IsUnused(string name) => used.Length > 0 ? !used.Contains(name)
+            : DataRequest.Names(request.Ignored, name) || (!isOwnLabel && DataRequest.Names([_own.Label!], name));
+        string[] unused = [.. table.Profile.Columns.Select(column => column.Name)
+            .Where(name => !IsExcluded(name) && (label is null || !DataRequest.Names([label], name)) && IsUnused(name))];
+        bool isRegression = request.Regression ?? (isOwnLabel && _own.IsRegression);
+        return unused.Length == 0 && isRegression == _own.IsRegression && isOwnLabel && (_own.Label is not null || label is null) ? _own : _own with
+        {
+            Label = label, IsRegression = isRegression, Ignored = [.. _own.Ignored, .. unused], Unused = [.. _own.Unused, .. unused],
+        };
+    }
+
+    /// <param name="setting">The setting of <c>data</c> that names the column.</param>
+    public ColumnProfile Offered(string name, string setting) =>
+        table.Profile.Find(name) is { } column && !IsExcluded(name) ? column : throw NotOffered(name, setting);
+
+    /// <summary>Refuses a label whose values are not what the request wants to predict.</summary>
+    public static void RequireLabelFits(Table table, DataRequest request)
+    {
+        ColumnProfile label = SchemaFit.Require(table.Profile, table.Options.Label!);
+        string named = request.Label is null ? "the site's label" : $"\"{request.Label}\"";
+        if (table.Options.IsRegression && label.Kind != ColumnKind.Number)
+        {
+            string problem = $"the run predicts a number, but {named} holds none. Set data.regression = false.";
+            throw new DataRequestException(table.Profile.Source, problem, problem);
+        }
+
+        try
+        {
+            if (!table.Options.IsRegression)
+            {
+                SchemaFit.RequireClasses(table.Profile, label, table.Options);
+            }
+        }
+        catch (MalformedInputException)
+        {
+            string problem = $"the run predicts classes, but {named} has too many values for that. Set data.regression = true if it is a number.";
+            throw new DataRequestException(table.Profile.Source, problem, problem);
+        }
+    }
+
+    /// <summary>A mistyped name would leave a leaking column in the model.</summary>
+    private bool IsMistyped(string ignored) => Wording.Nearest(ignored, table.Profile.Columns.Select(column => column.Name).Where(name =>
+        !IsExcluded(name) && !DataRequest.Names([.. request.Ignored, request.Label ?? _own.Label ?? ""], name))) is not null;
+
+    private bool IsExcluded(string name) => DataRequest.Names(_own.Ignored.Concat(_own.Owners()), name);
+
+    /// <summary>The operator does not learn whether the column is absent or excluded.</summary>
+    private DataRequestException NotOffered(string name, string setting)
+    {
+        string[] offered = [.. table.Profile.Columns.Select(column => column.Name).Where(column => !IsExcluded(column))];
+        string problem = table.Profile.Find(name) is not null ? "which the table's own settings exclude (ignored, key or group)."
+            : $"and there is no such column; the table has {Cells.List(offered)}.{(Wording.Nearest(name, offered) is { } near ? $" Is it \"{near}\"?" : "")}";
+        return new DataRequestException(
+            table.Profile.Source, $"data.{setting} names \"{name}\", {problem}",
+            $"data.{setting} names \"{name}\", and the site offers no such column. Correct the name, or ask the site.");
+    }
+}

@@ -1,0 +1,63 @@
+namespace FedActors.Data.Requests;
+
+/// <summary>Finds the rows of a table for which a filter is true, by SQL's three-valued logic: null is unknown, and selects no row.</summary>
+internal sealed class RowSelector
+{
+    private readonly Table _table;
+    private readonly Func<CellRows, bool?> _test;
+    private readonly List<(string Column, IReadOnlyList<string> Values, HashSet<string> Matched)> _lists = [];
+
+    /// <param name="table">It has every column of the filter.</param>
+    /// <exception cref="DataRequestException">A comparison does not fit its column.</exception>
+    public RowSelector(Table table, RowFilter filter)
+    {
+        _table = table;
+        _test = Bind(filter);
+    }
+
+    /// <summary>For the site's own log, after <see cref="Lines"/>: the values that no row has, which may be mistyped.</summary>
+    public IEnumerable<string> Notes => _lists.Where(list => list.Matched.Count < list.Values.Distinct().Count()).Select(list =>
+        $"data.where names {Cells.List(list.Values.Except(list.Matched))}, which no row has in \"{list.Column}\"");
+
+    /// <summary>The lines of the selected rows, ascending.</summary>
+    public long[] Lines() => [.. _table.EachRow().Where(row => _test(row) == true).Select(row => row.Line)];
+
+    // No short circuit: whether a comparison fits its column must not depend on the other conditions, or the error would answer them.
+    private Func<CellRows, bool?> Bind(RowFilter filter) => filter switch
+    {
+        RowFilter.Or any => any.Parts.Select(Bind).Aggregate((left, right) => row => left(row) | right(row)),
+        RowFilter.And all => all.Parts.Select(Bind).Aggregate(Both),
+        RowFilter.Not negated => Negated(Bind(negated.Part)),
+        _ => Bind((RowFilter.Condition)filter),
+    };
+
+    private Func<CellRows, bool?> Bind(RowFilter.Condition condition)
+    {
+        var column = new FilterColumn(_table, _table.Profile.Find(condition.Column)!, condition);
+        Func<CellRows, bool?> IsOneOf(IReadOnlyList<string> values)
+        {
+            _lists.Add((condition.Column, values, []));
+            return column.IsOneOf(values, _lists[^1].Matched);
+        }
+
+        return condition switch
+        {
+            RowFilter.In list => IsOneOf(list.Values),
+            RowFilter.Between range => Both(column.Compare(range.Low, sign => sign >= 0), column.Compare(range.High, sign => sign <= 0)),
+            RowFilter.Comparison comparison => comparison.Operator switch
+            {
+                "=" => IsOneOf([comparison.Value]),
+                "!=" => Negated(IsOneOf([comparison.Value])),
+                "<" => column.Compare(comparison.Value, sign => sign < 0),
+                "<=" => column.Compare(comparison.Value, sign => sign <= 0),
+                ">" => column.Compare(comparison.Value, sign => sign > 0),
+                _ => column.Compare(comparison.Value, sign => sign >= 0),
+            },
+            _ => column.IsMissing(),
+        };
+    }
+
+    private static Func<CellRows, bool?> Both(Func<CellRows, bool?> left, Func<CellRows, bool?> right) => row => left(row) & right(row);
+
+    private static Func<CellRows, bool?> Negated(Func<CellRows, bool?> test) => row => !test(row);
+}

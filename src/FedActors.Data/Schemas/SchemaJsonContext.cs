@@ -1,0 +1,10 @@
+namespace FedActors.Data.Schemas;
+
+/// <summary>How <see cref="SchemaText"/> becomes JSON.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.KebabCaseLower, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault,
+    RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true, Converters = [typeof(PlainText)])]
+[JsonSerializable(typeof(SchemaText))]
+[JsonSerializable(typeof(string))]
+[JsonSerializable(typeof(double))]
+internal sealed partial class SchemaJsonContext : JsonSerializerContext;

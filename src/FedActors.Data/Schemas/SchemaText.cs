@@ -1,0 +1,105 @@
+namespace FedActors.Data.Schemas;
+
+/// <summary>The members of a schema as JSON and configurations spell them.</summary>
+internal sealed record SchemaText(string Label)
+{
+    /// <summary>Null where the run's file says only what is predicted.</summary>
+    public IReadOnlyList<SchemaColumnText>? Columns { get; init; }
+
+    /// <summary>Channels, height and width of pictures; null for tables.</summary>
+    public IReadOnlyList<int>? Picture { get; init; }
+
+    /// <summary>The classes; null where a number is predicted.</summary>
+    public IReadOnlyList<string>? Classes { get; init; }
+
+    public bool YesNo { get; init; }
+
+    public double Mean { get; init; }
+
+    /// <summary>Null for 1.</summary>
+    public double? Deviation { get; init; }
+
+    public IReadOnlyList<string>? Ignored { get; init; }
+
+    /// <summary>Null for the usual ones.</summary>
+    public IReadOnlyList<string>? MissingWords { get; init; }
+
+    public static SchemaText Of(Schema schema) => new(schema.Label.Name)
+    {
+        Columns = schema.Picture is null ? [.. schema.Columns.Select(SchemaColumnText.Of)] : null,
+        Picture = schema.Picture?.ToArray(),
+        Classes = schema.Label.IsClass ? schema.Label.Classes : null,
+        YesNo = schema.Label.IsYesNo,
+        Mean = schema.Label.Mean,
+        Deviation = schema.Label.Deviation == 1 ? null : schema.Label.Deviation,
+        Ignored = schema.Ignored.Count == 0 ? null : schema.Ignored,
+        MissingWords = schema.MissingWords.Count == 0 ? null : schema.MissingWords,
+    };
+
+    public Schema ToSchema() => new()
+    {
+        Label = new SchemaLabel(Label) { Classes = Classes ?? [], IsYesNo = YesNo, Mean = Mean, Deviation = Deviation ?? 1 },
+        Columns = [.. (Columns ?? []).Select(column => column.ToColumn())],
+        Picture = Picture is null ? null : Picture.All(size => size is > 0 and <= 100_000) && PictureShape.Of(Picture) is { } shape ? shape
+            : throw new JsonException($"picture is [{string.Join(", ", Picture)}]; wanted are channels, height and width, for example [3, 32, 32]."),
+        Ignored = Ignored ?? [],
+        MissingWords = MissingWords ?? [],
+    };
+}
+
+internal sealed record SchemaColumnText(string Name, string Kind)
+{
+    public IReadOnlyList<string>? Values { get; init; }
+
+    public double Mean { get; init; }
+
+    /// <summary>Null for 1.</summary>
+    public double? Deviation { get; init; }
+
+    /// <summary>What files write behind each number; null for nothing.</summary>
+    public string? Unit { get; init; }
+
+    /// <summary>Null for none.</summary>
+    public double? Limit { get; init; }
+
+    /// <summary>A number or a category; null for none.</summary>
+    public JsonElement? Missing { get; init; }
+
+    /// <summary>The category of all values that are not listed; null for none.</summary>
+    public string? Other { get; init; }
+
+    public static SchemaColumnText Of(SchemaColumn column) => new(column.Name, NameOf(column.Kind))
+    {
+        Values = column.HasCategories ? column.Categories : null,
+        Mean = column.Mean,
+        Deviation = column.Deviation == 1 ? null : column.Deviation,
+        Limit = column.Limit,
+        Unit = column.Unit,
+        Other = column.OtherCategory,
+        Missing = column.FillCategory is { } word ? JsonSerializer.SerializeToElement(word, SchemaJsonContext.Default.String)
+            : column.FillNumber is { } number ? JsonSerializer.SerializeToElement(number, SchemaJsonContext.Default.Double) : null,
+    };
+
+    public SchemaColumn ToColumn() => new(Name, KindOf(Kind))
+    {
+        Categories = Values ?? [],
+        Mean = Mean,
+        Deviation = Deviation ?? 1,
+        Unit = Unit,
+        OtherCategory = Other,
+        Limit = Limit is null or > 0 ? Limit : throw new JsonException($"the limit of column \"{Name}\" is {Limit}; wanted is a number above 0."),
+        FillCategory = Missing is { ValueKind: JsonValueKind.String } word ? word.GetString() : null,
+        FillNumber = Missing is { ValueKind: JsonValueKind.Number } number ? number.GetDouble() : null,
+    };
+
+    private static string NameOf(ColumnKind kind) => kind == ColumnKind.YesNo ? "yes-no" : kind.ToString().ToLowerInvariant();
+
+    private static ColumnKind KindOf(string kind) => kind switch
+    {
+        "number" => ColumnKind.Number,
+        "category" => ColumnKind.Category,
+        "yes-no" => ColumnKind.YesNo,
+        "date" => ColumnKind.Date,
+        _ => throw new JsonException($"a column's kind is \"{kind}\"; wanted is number, category, yes-no or date."),
+    };
+}

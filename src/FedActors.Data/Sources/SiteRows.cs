@@ -1,0 +1,142 @@
+namespace FedActors.Data.Sources;
+
+/// <summary>The rows and columns of a table that one run uses. Nodes, <c>fedactors run</c> and <c>simulate</c> all select them here.</summary>
+internal sealed class SiteRows : IDisposable
+{
+    private readonly SourceRows _source;
+    private readonly bool _ownsSource;
+
+    private SiteRows(SourceRows source, bool ownsSource, Table table, DataOptions data, IReadOnlyList<string> notes)
+    {
+        (_source, _ownsSource, Table, Notes) = (source, ownsSource, table, notes);
+        Data = data with { Request = DataRequest.None, Csv = data.Csv with { Table = table.Options }, Rows = this };
+    }
+
+    /// <summary>The selected rows, with the request's label and columns in its options.</summary>
+    public Table Table { get; }
+
+    /// <summary>The options with which a task trains on exactly these rows, without reading the source again.</summary>
+    public DataOptions Data { get; }
+
+    /// <summary>For the site's own log. They describe its rows and must not leave it.</summary>
+    public IReadOnlyList<string> Notes { get; }
+
+    /// <summary>A hash of each selected row's content, in the order of the source; see <see cref="RowFingerprints"/>.</summary>
+    public ulong[] Fingerprints => field ??= _source.FingerprintsOf(Table.Lines);
+
+    /// <summary>Reads the source afresh. The source's own <see cref="DataOptions.Request"/> applies first, and the run can only narrow it.</summary>
+    /// <exception cref="DataRequestException">The table cannot meet the request.</exception>
+    /// <exception cref="MalformedInputException">The source is missing or damaged.</exception>
+    public static SiteRows Open(DataOptions source, DataRequest request)
+    {
+        if (request.Validate() is var (setting, problem))
+        {
+            throw new DataRequestException($"data.{setting}", problem, $"data.{setting}: {problem}");
+        }
+
+        return Select(SourceRows.Snapshot(source, TakesAll(source.Request) && TakesAll(request)), source, request);
+    }
+
+    /// <summary>The same for a process that trains on its own table at once.</summary>
+    /// <param name="directory">Where the file is, whatever the configuration says; null to obey it.</param>
+    public static SiteRows OpenLocal(DataOptions source, string? directory) =>
+        Select(SourceRows.ForTraining(source, directory, TakesAll(source.Request)), source, DataRequest.None);
+
+    /// <summary>Those of these rows that have one of the fingerprints. The result is valid until this is disposed.</summary>
+    /// <exception cref="DataRequestException">No row is left.</exception>
+    public SiteRows Only(IReadOnlySet<ulong> fingerprints)
+    {
+        long[] lines = [.. Table.Lines.Where((_, row) => fingerprints.Contains(Fingerprints[row]))];
+        const string Problem = "none of the rows that the run began with is left.";
+        Table table = lines.Length == 0 ? throw new DataRequestException(Table.Profile.Source, Problem, Problem)
+            : lines.Length == Table.Lines.Length ? Table : Table.Select(Table.Options, lines, isReadNext: false);
+        return new SiteRows(_source, ownsSource: false, table, Data, Notes);
+    }
+
+    /// <summary>Whether each of these lines is a test row. That depends on the source alone, not on the filter or the label.</summary>
+    public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed) => _source.AreTestRows(lines, share, seed);
+
+    /// <summary>Refuses a schema that would read a column which the site or the request excludes.</summary>
+    /// <param name="isOfRun">Whether the schema comes from a seed. One in the table's own file overrides <c>data.csv.ignored</c>.</param>
+    /// <exception cref="DataRequestException">It names such a column.</exception>
+    public void RequireOffered(Schema schema, bool isOfRun)
+    {
+        HashSet<string> excluded = [.. (isOfRun ? Table.Options.Ignored.Concat(Table.Options.Owners()) : Table.Options.Unused).Select(Wording.Key)];
+        if (schema.Columns.Select(column => column.Name).Append(schema.Label.Name).FirstOrDefault(name => excluded.Contains(Wording.Key(name))) is { } used)
+        {
+            throw new DataRequestException(
+                Table.Profile.Source, $"the run's schema uses \"{used}\", which is excluded by ignored, columns, key or group. Remove it from one of them.",
+                $"the run's schema uses \"{used}\", and the site offers no such column to this run.");
+        }
+    }
+
+    public void Dispose()
+    {
+        if (_ownsSource)
+        {
+            Table.TakeKept()?.Dispose();
+            _source.Dispose();
+        }
+    }
+
+    /// <summary>Whether the values of the first scan are likely to be those that are trained on, so that keeping them saves a pass.</summary>
+    private static bool TakesAll(DataRequest request) => request is { Where: null, Columns: [], Ignored: [] };
+
+    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request)
+    {
+        try
+        {
+            List<string> notes = [];
+            Table table = Narrow(source.Table, data.Request, isOfRun: false, notes);
+            table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, notes);
+            if (table.Options.Label is null)
+            {
+                const string Problem = "neither the run nor the data set names the column to predict. Set data.label in the run's file.";
+                throw new DataRequestException(table.Profile.Source, Problem, Problem);
+            }
+
+            CsvOptions csv = data.Csv with { TestShare = request.TestShare ?? data.TestShare };
+            return new SiteRows(source, ownsSource: true, table, data with { Csv = csv, Split = request.Shuffled == true ? SplitKind.Shuffled : data.Split }, notes);
+        }
+        catch
+        {
+            source.Dispose();
+            throw;
+        }
+    }
+
+    private static Table Narrow(Table table, DataRequest request, bool isOfRun, List<string> notes)
+    {
+        var columns = new RequestedColumns(table, request, isOfRun);
+        TableOptions options = columns.Options();
+        notes.AddRange(columns.Notes);
+        long[] lines = table.Lines;
+        if (request.Where is { } where)
+        {
+            RowFilter filter = RowFilter.Parse(where);
+            foreach (string name in filter.Columns)
+            {
+                columns.Offered(name, "where");
+            }
+
+            var selector = new RowSelector(table, filter);
+            lines = selector.Lines();
+            string all = table.Lines.Length == 1 ? "1 row" : $"{table.Lines.Length} rows";
+            notes.AddRange([$"data.where selects {lines.Length} of {all}: {filter}", .. selector.Notes]);
+            if (lines.Length == 0)
+            {
+                throw new DataRequestException(
+                    table.Profile.Source, string.Join("; ", [$"no row meets data.where = \"{filter}\"", .. selector.Notes]) + ". Correct the filter.",
+                    $"the site cannot offer rows for data.where = \"{filter}\". Widen the filter.") { SelectsNoRow = true };
+            }
+        }
+
+        Table narrowed = ReferenceEquals(options, table.Options) && lines.Length == table.Lines.Length ? table : table.Select(options, lines, isReadNext: true);
+        if (options.Label is not null && (request.Label is not null || request.Regression is not null))
+        {
+            RequestedColumns.RequireLabelFits(narrowed, request);
+        }
+
+        return narrowed;
+    }
+}

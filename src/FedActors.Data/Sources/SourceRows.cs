@@ -1,0 +1,101 @@
+namespace FedActors.Data.Sources;
+
+/// <summary>All rows of a source as it was read once, before any request applies.</summary>
+internal sealed class SourceRows : IDisposable
+{
+    private readonly SourceSnapshot? _snapshot;
+    private readonly bool _hasLastingOrder;
+    private Task<ulong[]>? _early;
+
+    private SourceRows(DataOptions source, string? directory, TableOptions options, bool isCopied, bool isReadNext)
+    {
+        bool isSql = source.Source == DataSource.Sql;
+        string path = isSql ? SqlSource.Name : source.Csv.PathIn(directory);
+
+        // A new part of a folder may have any name.
+        _hasLastingOrder = !isSql && !Directory.Exists(path);
+        _snapshot = isSql ? new(_ => SqlSource.Read(source.Sql)) : isCopied ? new(SnapshotFile.CopyOf) : null;
+        try
+        {
+            // A query's rows always need fingerprints, and their spelling is known, so another core makes them during the scan.
+            options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
+            Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
+                ? Task.Run(() => RowFingerprints.Of(layout.Names.Index(), options, rows)) : null);
+        }
+        catch
+        {
+            _snapshot?.Dispose();
+            throw;
+        }
+    }
+
+    public Table Table { get; }
+
+    private ulong[] Fingerprints => field ??= _early?.GetAwaiter().GetResult() is { } early && early.Length == Table.Lines.Length
+        ? early : RowFingerprints.Of(Table);
+
+    /// <summary>For a site, which reads the rows several times during a run and must find the same ones each time.</summary>
+    public static SourceRows Snapshot(DataOptions source, bool isReadNext) => new(source, null, OptionsOf(source), isCopied: true, isReadNext);
+
+    /// <summary>For training at once: if no request narrows the table, a file is parsed only once.</summary>
+    public static SourceRows ForTraining(DataOptions source, string? directory, bool isReadNext)
+    {
+        // A site filters before it knows the schema.
+        TableOptions options = source is { SchemaInForce: { } schema, Request.Where: null } ? OptionsOf(source).By(schema) : OptionsOf(source);
+        return new(source, directory, options, isCopied: false, isReadNext);
+    }
+
+    /// <param name="lines">Some of the table's lines, ascending.</param>
+    public ulong[] FingerprintsOf(long[] lines) =>
+        lines.Length == Table.Lines.Length ? Fingerprints : [.. lines.Select(line => Fingerprints[RowOf(line)])];
+
+    /// <summary>Whether each of these lines is a test row. The answer for a line does not depend on which others are asked for.</summary>
+    public bool[] AreTestRows(IReadOnlyList<long> lines, double share, ulong seed)
+    {
+        if (share == 0)
+        {
+            return new bool[lines.Count];
+        }
+
+        bool[] isTest = _hasLastingOrder ? ByPosition(share, seed) : [.. Contents().Select(content => TestSplit.ByContent(content, share, seed))];
+        return [.. lines.Select(line => isTest[RowOf(line)])];
+    }
+
+    public void Dispose()
+    {
+        Table.TakeKept()?.Dispose();
+        _snapshot?.Dispose();
+    }
+
+    /// <summary>The label also finds the sheet and the header line.</summary>
+    private static TableOptions OptionsOf(DataOptions source) =>
+        source.Csv.Table.Label is null ? source.Csv.Table with { Label = source.Label, IsRegression = source.IsRegression } : source.Csv.Table;
+
+    private int RowOf(long line) => Array.BinarySearch(Table.Lines, line) is >= 0 and var row ? row
+        : throw new MalformedInputException(Table.Profile.Source, "the file has changed while it was read. Start again when it is complete.");
+
+    /// <summary>Groups have the position of their first row.</summary>
+    private bool[] ByPosition(double share, ulong seed)
+    {
+        if (GroupOfRows() is not { } groups)
+        {
+            return TestSplit.ByPosition(Table.Lines.Length, share, seed);
+        }
+
+        foreach (CellRows row in Table.EachRow())
+        {
+            groups.Add(row);
+        }
+
+        bool[] isTest = TestSplit.ByPosition(groups.OfRows.Max() + 1, share, seed);
+        return [.. groups.OfRows.Select(group => isTest[group])];
+    }
+
+    private IEnumerable<ulong> Contents() => GroupOfRows() is { } groups
+        ? Table.EachRow().Select((row, i) => groups.KeyOf(row) is { } key ? RowFingerprints.Hash(key) : Fingerprints[i])
+        : Fingerprints;
+
+    private GroupColumn? GroupOfRows() => Table.Options.Group is { } group
+        ? new GroupColumn(Table.PlaceOf(SchemaFit.Require(Table.Profile, group).Name)!.Value, new Cells(Table.Options.MissingWords))
+        : null;
+}

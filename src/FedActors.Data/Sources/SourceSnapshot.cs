@@ -1,0 +1,24 @@
+namespace FedActors.Data.Sources;
+
+/// <summary>Keeps each file of a source as it was when it was first opened.</summary>
+/// <param name="take">Makes the snapshot of a path.</param>
+internal sealed class SourceSnapshot(Func<string, SnapshotFile> take) : IDisposable
+{
+    private readonly Dictionary<string, SnapshotFile> _files = new(StringComparer.Ordinal);
+
+    public Stream Open(string path)
+    {
+        lock (_files)
+        {
+            return (_files.GetValueOrDefault(path) ?? (_files[path] = take(path))).OpenRead();
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_files)
+        {
+            _files.Values.ToList().ForEach(file => file.Dispose());
+        }
+    }
+}

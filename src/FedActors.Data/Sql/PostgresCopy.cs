@@ -1,0 +1,48 @@
+using Npgsql;
+
+namespace FedActors.Data.Sql;
+
+/// <summary>Has PostgreSQL write a query's result as CSV, in a read-only transaction. No row passes through a data reader.</summary>
+internal static class PostgresCopy
+{
+    /// <summary>Returns whether there is a row.</summary>
+    public static bool Write(NpgsqlConnection connection, string query, TimeSpan timeout, Stream file)
+    {
+        using NpgsqlTransaction transaction = connection.BeginTransaction();
+
+        // The server ends a query that takes too long; the client waits a little longer for it to say so.
+        TimeSpan wait = timeout + TimeSpan.FromSeconds(5);
+        using var command = new NpgsqlCommand(null, connection, transaction) { CommandTimeout = (int)wait.TotalSeconds };
+        command.CommandText = "set transaction read only; set local datestyle = iso; set local intervalstyle = postgres; "
+            + $"set local extra_float_digits = 3; set local statement_timeout = {(long)timeout.TotalMilliseconds}";
+        command.ExecuteNonQuery();
+
+        // The line break ends a comment at the end of the query.
+        command.CommandText = $"select * from ({query}\n) as q limit 0";
+        string[] types;
+        using (NpgsqlDataReader described = command.ExecuteReader())
+        {
+            SqlSource.WriteHeader(described, file);
+            types = [.. Enumerable.Range(0, described.FieldCount).Select(i => described.GetPostgresType(i).Name)];
+        }
+
+        string values = string.Join(", ", types.Select((type, i) => AsText($"c{i}", type))), names = string.Join(", ", types.Select((_, i) => $"c{i}"));
+        using var rows = (NpgsqlCopyTextReader)connection.BeginTextExport($"copy (select {values} from ({query}\n) as q ({names})) to stdout (format csv)");
+        rows.Timeout = (int)wait.TotalMilliseconds;
+        long header = file.Position;
+        rows.BaseStream.CopyTo(file);
+        return file.Position > header;
+    }
+
+    /// <summary>Converts the types that PostgreSQL spells otherwise than other sources do.</summary>
+    private static string AsText(string column, string type) => type switch
+    {
+        "boolean" => $"case when {column} then 'yes' when not {column} then 'no' end",
+        "real" or "double precision" or "date" or "timestamp without time zone" => $"nullif(nullif({column}, 'infinity'), '-infinity')",
+        "timestamp with time zone" => $"nullif(nullif({column}, 'infinity'), '-infinity') at time zone 'UTC'",
+        "time with time zone" => $"({column} at time zone 'UTC')::time",
+        "interval" => $"extract(epoch from {column}) * interval '1 second'",
+        "money" => $"{column}::numeric",
+        _ => column,
+    };
+}

@@ -1,0 +1,109 @@
+using System.Data.Common;
+using System.Data.Odbc;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+
+namespace FedActors.Data.Sql;
+
+/// <summary>Makes the connection of a SQL source, and keeps its credentials out of messages.</summary>
+internal static class SqlConnections
+{
+    private static readonly string[] SecretKeys = ["pass", "pwd", "psw", "secret", "token", "key"];
+
+    /// <summary>A connection that is not open yet.</summary>
+    /// <exception cref="MalformedInputException">The settings describe none.</exception>
+    public static DbConnection Create(SqlOptions sql)
+    {
+        if (sql.Driver == SqlDriver.Host)
+        {
+            return sql.Hosted?.Invoke(sql.Service)?.CreateConnection() ?? throw new MalformedInputException("data.sql.driver", sql.Hosted is null
+                ? "host needs a program that hosts the node with AddFedActorsNode. Set postgresql, sqlite or odbc."
+                : $"the program has no DbDataSource {(sql.Service is null ? "without a key" : $"with the key \"{sql.Service}\"")} among its services. Register one.");
+        }
+
+        string text = TextOf(sql).Trim();
+        try
+        {
+            return sql.Driver switch
+            {
+                SqlDriver.Postgresql => Postgres(text),
+                SqlDriver.Sqlite => Sqlite(text, sql.BaseDirectory),
+                _ => new OdbcConnection(text),
+            };
+        }
+        catch (Exception error) when (error is ArgumentException or FormatException or KeyNotFoundException or OverflowException)
+        {
+            // The driver's message may quote the password.
+            string example = sql.Driver switch
+            {
+                SqlDriver.Postgresql => "Host=db;Database=ward;Username=reader;Password=...",
+                SqlDriver.Sqlite => "Data Source=ward.db",
+                _ => "DSN=ward;UID=reader;PWD=...",
+            };
+            throw new MalformedInputException("data.sql.connection", $"the driver does not understand the connection string. Wanted is, for example, \"{example}\".");
+        }
+    }
+
+    /// <summary>A driver's message without the connection string and its secrets.</summary>
+    public static string WithoutSecrets(string message, string connection)
+    {
+        IEnumerable<string> secrets = connection.Split(';').Select(pair => pair.Split('=', 2))
+            .Where(pair => pair.Length == 1 || SecretKeys.Any(key => pair[0].Contains(key, StringComparison.OrdinalIgnoreCase)))
+            .Select(pair => pair[^1].Trim(' ', '"', '\'', '{', '}'));
+        return secrets.Prepend(connection).Where(secret => secret.Length > 0)
+            .Aggregate(message, (text, secret) => text.Replace(secret, "***", StringComparison.Ordinal));
+    }
+
+    private static string TextOf(SqlOptions sql)
+    {
+        try
+        {
+            return sql.ConnectionFile is { } file ? File.ReadAllText(Path.Combine(sql.BaseDirectory, file)) : sql.Connection
+                ?? throw new MalformedInputException("data.sql.connection", "there is none. Set it, or data.sql.connection-file.");
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new MalformedInputException("data.sql.connection-file", "the file is missing or cannot be read. Name a file that holds the connection string.");
+        }
+    }
+
+    private static NpgsqlConnection Postgres(string text)
+    {
+        bool isAddress = text.StartsWith("postgres://", StringComparison.Ordinal) || text.StartsWith("postgresql://", StringComparison.Ordinal);
+        NpgsqlConnectionStringBuilder builder = isAddress ? OfAddress(new Uri(text)) : new(text);
+        if (!text.Contains("gss", StringComparison.OrdinalIgnoreCase))
+        {
+            // Trying it prints an error on machines without Kerberos.
+            builder.GssEncryptionMode = GssEncryptionMode.Disable;
+        }
+
+        builder.Pooling = false;
+        return new NpgsqlConnection(builder.ConnectionString);
+    }
+
+    private static NpgsqlConnectionStringBuilder OfAddress(Uri address)
+    {
+        string?[] user = [.. address.UserInfo.Split(':', 2).Select(part => part.Length == 0 ? null : Uri.UnescapeDataString(part))];
+        var builder = new NpgsqlConnectionStringBuilder
+        {
+            Host = address.IdnHost, Port = address.Port > 0 ? address.Port : NpgsqlConnection.DefaultPort, Username = user[0],
+            Password = user.ElementAtOrDefault(1), Database = Uri.UnescapeDataString(address.AbsolutePath.TrimStart('/')),
+        };
+        foreach (string[] pair in address.Query.TrimStart('?').Split('&', StringSplitOptions.RemoveEmptyEntries).Select(pair => pair.Split('=', 2)))
+        {
+            string value = Uri.UnescapeDataString(pair[^1]);
+            builder[pair[0] switch { "sslrootcert" => "Root Certificate", "user" => "Username", var key => key }] =
+                pair[0] == "sslmode" ? value.Replace("-", "", StringComparison.Ordinal) : value;
+        }
+
+        return builder;
+    }
+
+    private static SqliteConnection Sqlite(string text, string directory)
+    {
+        SqliteConnectionStringBuilder builder = text.Contains('=', StringComparison.Ordinal) ? new(text) : new() { DataSource = text };
+        bool isPath = !builder.DataSource.StartsWith("file:", StringComparison.Ordinal);
+        (builder.DataSource, builder.Mode, builder.Pooling) = (isPath ? Path.Combine(directory, builder.DataSource) : builder.DataSource, SqliteOpenMode.ReadOnly, false);
+        return new SqliteConnection(builder.ConnectionString);
+    }
+}

@@ -1,0 +1,82 @@
+using System.IO.Compression;
+
+namespace FedActors.Data.Streams;
+
+/// <summary>The contents of a gzip file, refused if the file is truncated, damaged or beyond <see cref="TableLimits"/>.</summary>
+/// <remarks>
+/// <see cref="GZipStream"/> takes the end of a truncated file for the end of its contents, unless a switch is set for the whole
+/// process. This class appends one byte: a complete file stops before it, and a truncated file consumes it and asks for more.
+/// </remarks>
+internal sealed class CheckedGzip : ForwardStream
+{
+    private readonly Padded _packed;
+    private readonly GZipStream _contents;
+    private readonly string _source;
+    private long _unpackedBytes;
+    private bool _hasEnded;
+
+    private CheckedGzip(Padded packed, GZipStream contents, string source)
+        : base(contents) => (_packed, _contents, _source) = (packed, contents, source);
+
+    /// <summary>Opens the contents of a file, or the file itself if it is not compressed with gzip.</summary>
+    public static Stream Open(Stream file, string source)
+    {
+        bool isGzip = file.ReadByte() == 0x1F && file.ReadByte() == 0x8B;
+        file.Position = 0;
+        if (!isGzip)
+        {
+            return file;
+        }
+
+        var packed = new Padded(file);
+        return new CheckedGzip(packed, new GZipStream(packed, CompressionMode.Decompress), source);
+    }
+
+    public override int Read(Span<byte> buffer)
+    {
+        if (_hasEnded || buffer.IsEmpty)
+        {
+            return 0;
+        }
+
+        int count;
+        try
+        {
+            count = _contents.Read(buffer);
+        }
+        catch (InvalidDataException)
+        {
+            throw Refuse(_packed.ReadsBeyondEnd > 0 ? "is cut off" : "is damaged");
+        }
+
+        if (_packed.ReadsBeyondEnd > (count == 0 ? 1 : 0))
+        {
+            throw Refuse("is cut off");
+        }
+
+        (_unpackedBytes, _hasEnded) = (_unpackedBytes + count, count == 0);
+        TableLimits.RequireExpansion(_source, _packed.FileLength, _unpackedBytes);
+        return count;
+    }
+
+    private MalformedInputException Refuse(string flaw) => new(_source, $"the gzip file {flaw}. Copy or export it again.");
+
+    private sealed class Padded(Stream file) : ForwardStream(file)
+    {
+        public long FileLength { get; } = file.Length;
+
+        public int ReadsBeyondEnd { get; private set; }
+
+        public override int Read(Span<byte> buffer)
+        {
+            int count = file.Read(buffer);
+            if (count > 0 || ++ReadsBeyondEnd > 1)
+            {
+                return count;
+            }
+
+            buffer[0] = 0;
+            return 1;
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using Microsoft.Win32.SafeHandles;
+
+namespace FedActors.Data.Streams;
+
+/// <summary>Bytes in a temporary file that has no name, so that nobody else opens it and it is gone even if this process is killed.</summary>
+internal sealed class SnapshotFile : IDisposable
+{
+    private const int BufferBytes = 1 << 16;
+
+    private readonly FileStream _file;
+    private readonly SafeFileHandle _handle;
+    private readonly long _length;
+
+    private SnapshotFile(FileStream file) => (_file, _handle, _length) = (file, file.SafeFileHandle, file.Length);
+
+    /// <exception cref="IOException">The temporary directory is missing or full.</exception>
+    public static SnapshotFile Write(Action<Stream> write)
+    {
+        string path = Path.Combine(Path.GetTempPath(), $"fedactors-rows-{Path.GetRandomFileName()}");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.None, BufferSize = BufferBytes };
+        if (OperatingSystem.IsWindows())
+        {
+            options.Options = FileOptions.DeleteOnClose;
+        }
+        else
+        {
+            options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        }
+
+        var file = new FileStream(path, options);
+        try
+        {
+            if (!OperatingSystem.IsWindows())
+            {
+                File.Delete(path);
+            }
+
+            write(file);
+            file.Flush();
+            return new SnapshotFile(file);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
+    }
+
+    public static SnapshotFile CopyOf(string path)
+    {
+        var source = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete, bufferSize: 0);
+        try
+        {
+            SnapshotFile copy = Write(source.CopyTo);
+            source.Dispose();
+            return copy;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Without room for a copy, the open file still keeps its rows if it is appended to or replaced.
+            return new SnapshotFile(source);
+        }
+    }
+
+    /// <summary>A reader with a position of its own.</summary>
+    public Stream OpenRead() => new BufferedStream(new Reader(_handle, _length), BufferBytes);
+
+    public void Dispose() => _file.Dispose();
+
+    private sealed class Reader(SafeFileHandle handle, long length) : Stream
+    {
+        public override bool CanRead => true;
+
+        public override bool CanSeek => true;
+
+        public override bool CanWrite => false;
+
+        public override long Length => length;
+
+        public override long Position { get; set; }
+
+        public override int Read(byte[] buffer, int offset, int count) => Read(buffer.AsSpan(offset, count));
+
+        public override int Read(Span<byte> buffer)
+        {
+            int count = RandomAccess.Read(handle, buffer[..(int)Math.Clamp(length - Position, 0, buffer.Length)], Position);
+            Position += count;
+            return count;
+        }
+
+        public override long Seek(long offset, SeekOrigin origin) =>
+            Position = offset + origin switch { SeekOrigin.Begin => 0, SeekOrigin.Current => Position, _ => length };
+
+        public override void Flush()
+        {
+        }
+
+        public override void SetLength(long value) => throw new NotSupportedException();
+
+        public override void Write(byte[] buffer, int offset, int count) => throw new NotSupportedException();
+    }
+}

@@ -1,0 +1,151 @@
+namespace FedActors.Data.Tables;
+
+/// <summary>Turns the cells of one column into features, classes or targets, by the schema.</summary>
+/// <param name="place">Where the column stands in the file.</param>
+/// <param name="reading">How this file spells it.</param>
+/// <param name="cells">Which cells hold no value.</param>
+/// <param name="options">What a person has said about the file.</param>
+internal sealed class ColumnEncoder(int place, SchemaColumn column, ColumnReading reading, Cells cells, TableOptions options)
+{
+    /// <summary>A missing value, as a number or category.</summary>
+    public const int Missing = -1;
+
+    /// <summary>A value that the schema does not have.</summary>
+    public const int Unknown = -2;
+
+    private readonly Dictionary<string, int> _ranks = new(StringComparer.Ordinal);
+    private readonly double _mean = column.Mean, _deviation = column.Deviation, _limit = column.Limit ?? double.PositiveInfinity;
+    private readonly char _openDecimal = reading.OpenDecimal;
+
+    // A few rows do not show by themselves what a unit is; another than the run's is no number.
+    private readonly string? _unit = column.Unit ?? reading.Unit;
+
+    public int Place => place;
+
+    /// <summary>Whether an empty cell says no. Where yes stands for a missing value in the run, it says nothing.</summary>
+    public bool IsTicked { get; } = reading.AreTicks && (column.FillCategory is not { } usual || Wording.YesOrNo(usual) == false);
+
+    public SchemaColumn Column => column;
+
+    /// <summary>What the file holds in this column; null if the scan has dropped it.</summary>
+    public ColumnProfile? Profile
+    {
+        get;
+        init => (field, Serials) = (value, DateSerials.Of(column, value));
+    }
+
+    /// <summary>How dates and Excel's serial numbers are converted; null if they are not.</summary>
+    public DateSerials? Serials { get; private init; }
+
+    /// <summary>Whether the schema has a value that stands for a missing one.</summary>
+    public bool CanFill => column.FillNumber is not null || column.FillCategory is not null;
+
+    /// <summary>How many features the column becomes.</summary>
+    public int Width { get; } = column.Width;
+
+    /// <summary>The category that stands for a missing one; -1 for none.</summary>
+    public int FillRank { get; } = column.FillCategory is { } fill ? column.Categories.Index().First(category => category.Item == fill).Index : -1;
+
+    /// <summary>The category of values that the schema does not list; -1 for none.</summary>
+    public int OtherRank { get; } = column.OtherCategory is { } other ? column.Categories.ToList().IndexOf(other) : -1;
+
+    /// <summary>Reads a cell of any kind: <see cref="Rank"/> for categories, <see cref="Read"/> for numbers and dates.</summary>
+    public int Decode(ReadOnlySpan<char> cell, out double number)
+    {
+        number = 0;
+        return column.HasCategories ? Rank(cell) : Read(cell, out number);
+    }
+
+    /// <summary>Reads a number or date as the file has it.</summary>
+    /// <param name="number">The number, in days for a date.</param>
+    /// <returns>0, <see cref="Missing"/> or <see cref="Unknown"/>.</returns>
+    public int Read(ReadOnlySpan<char> cell, out double number)
+    {
+        NumberSigns signs = NumberSigns.None;
+        DateSigns dates = DateSigns.None;
+        bool isRead = column.Kind == ColumnKind.Date
+            ? DateText.TryRead(cell, reading.OpenDates, out number, ref dates)
+            : NumberText.TryRead(UnitText.Without(cell, _unit), _openDecimal, out number, ref signs);
+        if (!isRead && column.Kind == ColumnKind.Number && options.SpelledNumber(cell, column.Name) is { } meant)
+        {
+            return Read(meant, out number);
+        }
+
+        if (!isRead && TryReadDuration(cell, out number))
+        {
+            return 0;
+        }
+
+        if (!isRead && Serials is { } serials && (column.Kind == ColumnKind.Date
+            ? NumberText.TryRead(cell, _openDecimal, out number, ref signs) : DateText.TryRead(cell, reading.OpenDates, out number, ref dates)))
+        {
+            // Excel computes the serial 0 from an empty cell.
+            bool isNone = column.Kind == ColumnKind.Date && (cells.IsMissing(number, _openDecimal) || (number == 0 && serials.Offset != 0));
+            number += serials.Offset;
+            return isNone ? Missing : 0;
+        }
+
+        bool isMissing = isRead && (column.Kind == ColumnKind.Date ? cells.IsMissing(cell) : cells.IsMissing(number, _openDecimal));
+        return isRead && !isMissing ? 0 : isMissing || cells.IsMissingNumber(cell) ? Missing : Unknown;
+    }
+
+    /// <summary>The number as the model sees it. It is taken as float32 first, as all statistics of a run are.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public float Scale(double number) => (float)Math.Clamp(((float)number - _mean) / _deviation, -_limit, _limit);
+
+    /// <summary>Which of its categories a cell holds, or <see cref="Missing"/> or <see cref="Unknown"/>.</summary>
+    public int Rank(ReadOnlySpan<char> cell)
+    {
+        cell = IsTicked ? Ticks.Word(cell) : cell;
+        Dictionary<string, int>.AlternateLookup<ReadOnlySpan<char>> ranks = _ranks.GetAlternateLookup<ReadOnlySpan<char>>();
+        if (!ranks.TryGetValue(cell, out int rank))
+        {
+            rank = Find(cell.ToString());
+            if (_ranks.Count < ColumnScan.WordsMax * 10)
+            {
+                ranks[cell] = rank;
+            }
+        }
+
+        return rank;
+    }
+
+    /// <summary>pandas writes "3 days" if all durations are whole days, which makes a number with a unit, and "3 days 00:00:00" otherwise.</summary>
+    private bool TryReadDuration(ReadOnlySpan<char> cell, out double days)
+    {
+        DateSigns signs = DateSigns.None;
+        bool isWhole = DateText.TryReadDays(cell, out int whole);
+        days = whole;
+        return column.Kind == ColumnKind.Date ? isWhole
+            : column.Unit == "days" && (cell.Contains(" day", StringComparison.Ordinal) || cell.IndexOf(':') is 1 or 2) && DateText.TryRead(cell, reading.OpenDates, out days, ref signs);
+    }
+
+    private int Find(string cell)
+    {
+        NumberSigns signs = NumberSigns.None;
+        if (cells.IsMissing(cell) || (cells.HaveNumbers && NumberText.TryRead(cell, _openDecimal, out double number, ref signs) && cells.IsMissing(number, _openDecimal)))
+        {
+            return Missing;
+        }
+
+        string key = CategoryKey.Of(options.SpelledValue(cell, column.Name));
+        for (int i = 0; i < column.Categories.Count; i++)
+        {
+            if (CategoryKey.Of(column.Categories[i]) == key)
+            {
+                return i;
+            }
+        }
+
+        bool? meant = column.Kind == ColumnKind.YesNo ? Wording.YesOrNo(key) : null;
+        for (int i = 0; meant is not null && i < column.Categories.Count; i++)
+        {
+            if (Wording.YesOrNo(column.Categories[i]) == meant)
+            {
+                return i;
+            }
+        }
+
+        return cells.IsMissingNumber(cell) ? Missing : Unknown;
+    }
+}

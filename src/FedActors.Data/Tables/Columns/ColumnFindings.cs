@@ -1,0 +1,157 @@
+namespace FedActors.Data.Tables.Columns;
+
+/// <summary>Turns what a scan has gathered into the profile of a column.</summary>
+internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, ColumnScan column)
+{
+    // Few values, each of them often: codes and no measurements, so that a word among them is one more code.
+    private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
+
+    // Beyond it, different numbers are alike in the sample.
+    private const int ExactMax = 1 << 24;
+
+    public ColumnProfile Profile()
+    {
+        string? doubt = null;
+        ColumnKind kind = column.Words is null ? ColumnKind.Number : KindOfWords(out doubt);
+        doubt ??= judge.Doubt(column, kind);
+        return (kind is ColumnKind.Category ? OfWords(doubt) : OfNumbers(kind, doubt)) with
+        {
+            NumberDoubt = judge.Doubt(column, ColumnKind.Number), DateDoubt = judge.Doubt(column, ColumnKind.Date),
+            NumbersMean = MeanOf(column.Numbers), DatesMean = MeanOf(column.Dates),
+        };
+    }
+
+    private static double? MeanOf(RunningMoments spread) => spread.Count > 0 ? spread.Moments().Mean : null;
+
+    private ColumnKind KindOfWords(out string? doubt)
+    {
+        doubt = null;
+        long[] cells = [.. column.Uncounted], spellings = [.. column.Uncounted];
+        foreach (WordCount word in column.Words!.Values)
+        {
+            cells[(int)word.Kind] += word.Count;
+            spellings[(int)word.Kind]++;
+        }
+
+        long numbers = cells[(int)WordKind.Number], dates = cells[(int)WordKind.Date], words = cells[(int)WordKind.Word];
+        if (column.IsCategory || column.Reading.AreCodes || column.Reading.AreTicks || numbers + dates == 0)
+        {
+            return ColumnKind.Category;
+        }
+
+        if (words == 0 && (dates == 0 || numbers == 0))
+        {
+            return dates == 0 ? ColumnKind.Number : ColumnKind.Date;
+        }
+
+        ColumnKind most = numbers >= dates ? ColumnKind.Number : ColumnKind.Date;
+        WordKind main = most == ColumnKind.Number ? WordKind.Number : WordKind.Date;
+        long others = numbers + dates + words - cells[(int)main], otherSpellings = spellings[(int)WordKind.Number] + spellings[(int)WordKind.Date] + spellings[(int)WordKind.Word] - spellings[(int)main];
+        bool areCodes = spellings[(int)main] <= CodesMax && cells[(int)main] >= 2 * spellings[(int)main] && others * 20 >= cells[(int)main];
+        bool areNamedCodes = main == WordKind.Number && words > 0 && column.Words.Values.Any(word => word.Kind == WordKind.Word) && Identifiers.NamesCodes(column.Name)
+            && column.Sample.All(value => float.IsNaN(value) || float.IsInteger(value));
+        if (areCodes || areNamedCodes || others > cells[(int)main] || otherSpellings > Math.Max(3, spellings[(int)main] / 10))
+        {
+            return ColumnKind.Category;
+        }
+
+        FoundCell odd = column.Words.Values.Where(word => word.Kind is WordKind.Word or WordKind.Number or WordKind.Date && word.Kind != main).MinBy(word => word.First.Line)!.First;
+        string[] missing = [.. column.Words.Values.Where(word => word.Kind == WordKind.Word && !word.First.Text.ContainsAny('"', '\\')).Select(word => $"\"{Cells.Shorten(word.First.Text)}\"").Take(WordsShown)];
+        doubt = $"{odd} is no {(most == ColumnKind.Number ? "number" : "date")}, and most values of the column are. Correct it, "
+            + (missing.Length == 0 ? "" : $"set data.csv.missing = [{string.Join(", ", missing)}] if {(missing.Length == 1 ? "it stands for a missing value" : "these stand for missing values")}, ")
+            + "or name the column in data.csv.categorical.";
+        return most;
+    }
+
+    private ColumnProfile OfNumbers(ColumnKind kind, string? doubt)
+    {
+        RunningMoments spread = kind == ColumnKind.Date ? column.Dates : column.Numbers;
+        (double mean, double squares) = spread.Moments();
+        float[] sample = [.. column.Sample.Where(value => !float.IsNaN(value))];
+        Array.Sort(sample);
+        long dashes = column.Words?.Values.Where(word => word.Kind == WordKind.Dash).Sum(word => word.Count) ?? 0;
+        return new ColumnProfile(column.Name, kind)
+        {
+            Present = spread.Count,
+            Missing = column.Missing + dashes,
+            Mean = mean,
+            Squares = squares,
+            Quantiles = QuantilesOf(sample, spread),
+            Sample = sample,
+            PassedOver = IsWanted(kind) ? null : kind == ColumnKind.Number ? WhyNoMeasurement(sample, spread) : null,
+            Doubt = doubt,
+            RepeatsPersons = kind == ColumnKind.Number && spread.Greatest <= ExactMax && Identifiers.NamesWhose(column.Name) && Repeat(sample.Distinct().Count(), sample.Length),
+            Unit = column.Reading.Unit,
+            IsPercent = kind == ColumnKind.Number && (column.NumberSigns & NumberSigns.Percent) != 0,
+        };
+    }
+
+    private bool IsWanted(ColumnKind kind) => column.IsCategory || (options.Label is { } label && Wording.Key(label) == Wording.Key(column.Name))
+        || (kind == ColumnKind.Number && options.Numeric.Any(name => Wording.Key(name) == Wording.Key(column.Name)));
+
+    private string? WhyNoMeasurement(float[] sample, RunningMoments spread)
+    {
+        if (column.CountsUp && column.Missing == 0 && spread.Count >= DifferentMin && spread.Least is 0 or 1)
+        {
+            return "it numbers the rows";
+        }
+
+        int different = sample.All(float.IsInteger) ? sample.Distinct().Count() : 0;
+        return different > CodesMax && Identifiers.NamesWhose(column.Name) ? "it says whose the row is"
+            : different >= CodesMax && spread.Least >= 1000 && different * 10L >= sample.Length * 9L && Identifiers.Names(column.Name) ? "it is named as an identifier, and nearly every value is different"
+            : null;
+    }
+
+    private static double[] QuantilesOf(float[] sorted, RunningMoments spread)
+    {
+        int count = Math.Min(QuantileCount, sorted.Length);
+        if (count < 2)
+        {
+            return spread.Count == 0 ? [] : [spread.Least];
+        }
+
+        double[] quantiles = [.. Enumerable.Range(0, count).Select(i => (double)sorted[(int)Math.Round((double)i * (sorted.Length - 1) / (count - 1))])];
+        (quantiles[0], quantiles[^1]) = (spread.Least, spread.Greatest);
+        return quantiles;
+    }
+
+    private ColumnProfile OfWords(string? doubt)
+    {
+        bool isCode = (column.IsCategory || column.Reading.AreCodes) && column.Words!.Values.All(word => word.Kind is WordKind.Number or WordKind.Missing or WordKind.Dash) && column.Numbers.Count > 0;
+        HashSet<WordCount> dashes = [.. isCode ? column.Words!.Values.Where(word => word.Kind == WordKind.Dash) : Dashes.BesideYesNo(column, options)];
+        CategoryCount[] categories = [.. column.Words!.Values
+            .Where(word => word.Kind != WordKind.Missing && !dashes.Contains(word))
+            .GroupBy(word => CategoryKey.Of(options.SpelledValue(word.First.Text, column.Name)), StringComparer.Ordinal)
+            .Select(same => new CategoryCount(
+                CategoryKey.Plain(options.SpelledValue(Usual(same).First.Text, column.Name)),
+                same.Sum(word => word.Count)))
+            .OrderBy(category => category.Value, StringComparer.Ordinal)];
+        long uncounted = column.Uncounted[(int)WordKind.Word] + column.Uncounted[(int)WordKind.Number] + column.Uncounted[(int)WordKind.Date] + column.Uncounted[(int)WordKind.Dash];
+        long present = categories.Sum(category => category.Count) + uncounted;
+        bool areMany = categories.Length > ColumnScan.WordsMax || uncounted > 0;
+        bool areYesNo = !areMany && categories.Length is 1 or 2 && categories.Select(category => Wording.YesOrNo(category.Value)) is var meant
+            && meant.All(yes => yes is not null) && meant.Distinct().Count() == categories.Length;
+        return new ColumnProfile(column.Name, areYesNo ? ColumnKind.YesNo : ColumnKind.Category)
+        {
+            Present = present,
+            Missing = column.Missing + dashes.Sum(word => word.Count),
+            Categories = areMany ? [] : categories,
+            RepeatsPersons = Identifiers.NamesWhose(column.Name) && categories.All(category => category.Value.Any(char.IsAsciiDigit)) && Repeat(categories.Length, present - uncounted),
+            IsTicked = areYesNo && column.Reading.AreTicks,
+            PassedOver = areMany ? $"it has more than {ColumnScan.WordsMax} different values"
+                : IsWanted(ColumnKind.Category) ? null
+                : present >= DifferentMin && categories.Length == present ? "every value is different"
+                : categories.Length > CodesMax && categories.Length * 2 > present ? "nearly every value is different"
+                : Identifiers.TellWhose(column.Name, categories) ? "it says whose the row is"
+                : categories.Length > CodesMax && Identifiers.AreNumbers(categories, present) ? "its values look like numbers of persons or things, each in a few rows"
+                : null,
+            Doubt = doubt,
+        };
+    }
+
+    /// <summary>Whether there are too many values for codes, and one row in twenty repeats one.</summary>
+    private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
+
+    private static WordCount Usual(IEnumerable<WordCount> spellings) =>
+        spellings.OrderByDescending(word => word.Count).ThenBy(word => word.First.Text, StringComparer.Ordinal).First();
+}

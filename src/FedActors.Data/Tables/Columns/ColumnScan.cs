@@ -1,0 +1,298 @@
+namespace FedActors.Data.Tables.Columns;
+
+/// <summary>
+/// Gathers what one column holds, cell by cell. It takes the column for numbers until a cell is none; then it asks for another pass, in which it counts words.
+/// </summary>
+internal sealed class ColumnScan(string name, bool isCategory, Cells cells, TableOptions options)
+{
+    /// <summary>The most different values of a category.</summary>
+    public const int WordsMax = 1000;
+
+    private readonly List<float> _sample = [];
+    private readonly HashSet<WordKind> _kinds = [];
+    private Dictionary<string, WordCount>? _words = isCategory ? new(StringComparer.Ordinal) : null;
+    private Dictionary<string, WordCount>.AlternateLookup<ReadOnlySpan<char>> _spelled;
+    private NumberSigns _numberSigns, _plainSigns;
+    private DateSigns _dateSigns;
+    private CodeFinder _codes;
+    private RunningMoments _numbers, _dates;
+    private double _last, _plainMax = double.NaN;
+    private char _openDecimal = '.';
+    private bool _countsUp = true, _isAboveOne;
+
+    public string Name => name;
+
+    /// <summary>Whether somebody has said that its values are words, or classes.</summary>
+    public bool IsCategory => isCategory;
+
+    /// <summary>What tells whether its numbers are codes.</summary>
+    public ref readonly CodeFinder Codes => ref _codes;
+
+    /// <summary>How its open spellings are read in this pass.</summary>
+    public ColumnReading Reading { get; private set; } = new();
+
+    public ref readonly RunningMoments Numbers => ref _numbers;
+
+    public ref readonly RunningMoments Dates => ref _dates;
+
+    public NumberSigns NumberSigns => _numberSigns;
+
+    public DateSigns DateSigns => _dateSigns;
+
+    /// <summary>The words by spelling; null while all cells are numbers.</summary>
+    public IReadOnlyDictionary<string, WordCount>? Words => _words;
+
+    /// <summary>Cells of other spellings than the first thousand, by what they are.</summary>
+    public long[] Uncounted { get; } = new long[5];
+
+    public long Missing { get; private set; }
+
+    /// <summary>Those that are a dash, which accounts write for 0.</summary>
+    public long Dashes { get; private set; }
+
+    /// <summary>Where the spelling of numbers, or of dates, leaves two readings open.</summary>
+    public FoundCell OpenNumber { get; private set; }
+
+    public FoundCell OpenDate { get; private set; }
+
+    /// <summary>The first limit such as &lt;0.5, and the first percentage.</summary>
+    public FoundCell Limit { get; private set; }
+
+    /// <summary>A number above 1 without a percent sign.</summary>
+    public FoundCell AboveOne { get; private set; }
+
+    /// <summary>A number that float32 cannot hold.</summary>
+    public FoundCell TooLarge { get; private set; }
+
+    /// <summary>Whether each value is the one before and one more.</summary>
+    public bool CountsUp => _countsUp && _numbers.Count > 1;
+
+    /// <summary>Numbers of evenly chosen rows, NaN where there is none.</summary>
+    public List<float> Sample => _sample;
+
+    /// <summary>Whether the column has to be read once more, for its words.</summary>
+    public bool WantsWords { get; private set; }
+
+    /// <summary>Whether all is known, so that a further pass leaves it out.</summary>
+    public bool IsDone { get; set; }
+
+    /// <summary>Takes a plain number that tells nothing new but its size, as most do; false, and nothing is taken, for others.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public bool TryAddPlain(double number, NumberSigns signs) => number <= _plainMax && (signs & ~_plainSigns) == 0 && _numbers.AddWithin(number);
+
+    public void AddSample(float number, CellRows rows, int place)
+    {
+        _sample.Add(number);
+        if (_codes.IsOpen)
+        {
+            _codes.Look(rows[place], rows.Line);
+        }
+    }
+
+    /// <summary>Takes a cell; returns what a kept row has for it.</summary>
+    public float Add(ReadOnlySpan<char> cell, long line, bool isSampled)
+    {
+        if (WantsWords)
+        {
+            return KeptRows.Lost;
+        }
+
+        if (isSampled)
+        {
+            _sample.Add(float.NaN);
+        }
+
+        if (_words is not null)
+        {
+            return AddWord(cell, line, isSampled);
+        }
+
+        NumberSigns before = _numberSigns;
+        if (NumberText.TryRead(cell, _openDecimal, out double number, ref _numberSigns))
+        {
+            if (cells.IsMissing(number, _openDecimal))
+            {
+                _numberSigns = before;
+                return AddMissing();
+            }
+
+            // Most numbers tell nothing new but their size.
+            bool isPlain = _numberSigns == before && !isSampled && !_countsUp && (_isAboveOne || number <= 1);
+            if (!isPlain || !_numbers.AddWithin(number))
+            {
+                AddNumber(number, cell, line, isSampled, before);
+            }
+
+            _plainMax = _countsUp ? double.NaN : _isAboveOne ? double.MaxValue : 1;
+            _plainSigns = _numberSigns & ~(_openDecimal == '.' ? NumberSigns.CommaIsOpen : NumberSigns.PointIsOpen);
+            return (float)number;
+        }
+
+        if (options.SpelledNumber(cell, name) is { } meant)
+        {
+            _ = isSampled && _sample.Remove(float.NaN);
+            return Add(meant, line, isSampled);
+        }
+
+        // A cross is missing among numbers, and may be all that there is.
+        if (cells.IsMissingNumber(cell) && !(_numbers.Count == 0 && Ticks.Is(cell)))
+        {
+            Dashes += cell is "-" ? 1 : 0;
+            return AddMissing();
+        }
+
+        (WantsWords, _plainMax) = (true, double.NaN);
+        return KeptRows.Lost;
+    }
+
+    public void Thin(int[] kept)
+    {
+        if (IsDone)
+        {
+            return;
+        }
+
+        float[] rest = [.. kept.Where(i => i < _sample.Count).Select(i => _sample[i])];
+        _sample.Clear();
+        _sample.AddRange(rest);
+    }
+
+    public void Settle(ColumnReading reading) => Reading = reading;
+
+    /// <summary>Forgets all cells, to read them once more.</summary>
+    public void Restart(ColumnReading reading)
+    {
+        _plainMax = double.NaN;
+        _words = WantsWords || reading.AreCodes || reading.AreDates || _words is not null ? new(StringComparer.Ordinal) : null;
+        (Reading, _openDecimal, WantsWords, IsDone) = (reading, reading.OpenDecimal, false, false);
+        (_numbers, _dates, _numberSigns, _dateSigns, Missing, Dashes, _countsUp, _isAboveOne) = (default, default, NumberSigns.None, DateSigns.None, 0, 0, true, false);
+        (OpenNumber, OpenDate, Limit, AboveOne, TooLarge, _codes) = (default, default, default, default, default, default);
+        _sample.Clear();
+        _kinds.Clear();
+        Array.Clear(Uncounted);
+    }
+
+    private float AddMissing()
+    {
+        Missing++;
+        _countsUp = false;
+        return float.NaN;
+    }
+
+    private void AddNumber(double number, ReadOnlySpan<char> cell, long line, bool isSampled, NumberSigns before)
+    {
+        if (_numbers.Add(number) && TooLarge.Line == 0 && !float.IsFinite((float)number))
+        {
+            TooLarge = new FoundCell(line, cell.ToString());
+        }
+
+        if (_countsUp)
+        {
+            _countsUp = _numbers.Count == 1 || number == _last + 1;
+            _last = number;
+        }
+
+        if (isSampled)
+        {
+            _sample[^1] = (float)number;
+            _codes.Look(cell, line);
+        }
+
+        if (_numberSigns != before)
+        {
+            NumberSigns shown = _numberSigns & ~before;
+            OpenNumber = (shown & (NumberSigns.PointIsOpen | NumberSigns.CommaIsOpen)) != 0 ? new FoundCell(line, cell.ToString()) : OpenNumber;
+            Limit = (shown & NumberSigns.Limit) != 0 ? new FoundCell(line, cell.ToString()) : Limit;
+        }
+
+        if (number > 1 && !_isAboveOne && !cell.Contains('%'))
+        {
+            (_isAboveOne, AboveOne) = (true, new FoundCell(line, cell.ToString()));
+        }
+    }
+
+    private float AddWord(ReadOnlySpan<char> cell, long line, bool isSampled)
+    {
+        cell = Reading.AreTicks ? Ticks.Word(cell) : cell;
+        if (_words!.Count == 0)
+        {
+            _spelled = _words.GetAlternateLookup<ReadOnlySpan<char>>();
+        }
+
+        if (!_spelled.TryGetValue(cell, out WordCount? word))
+        {
+            word = Classify(cell, line);
+
+            // Of each kind one is there, however late it comes: a message may have to name it.
+            if (_kinds.Add(word.Kind) || _words.Count < WordsMax * 2)
+            {
+                _spelled[cell] = word;
+            }
+            else
+            {
+                Uncounted[(int)word.Kind]++;
+            }
+        }
+
+        word.Count++;
+        switch (word.Kind)
+        {
+            case WordKind.Number:
+                AddNumber(word.Value, cell, line, isSampled, _numberSigns);
+                break;
+            case WordKind.Date:
+                _dates.Add(word.Value);
+                if (isSampled)
+                {
+                    _sample[^1] = (float)word.Value;
+                }
+
+                break;
+            case WordKind.Missing:
+                Missing++;
+                break;
+        }
+
+        return word.Code;
+    }
+
+    private WordCount Classify(ReadOnlySpan<char> cell, long line)
+    {
+        NumberSigns before = _numberSigns;
+        DateSigns datesBefore = _dateSigns;
+        var found = new FoundCell(line, cell.ToString());
+        double value;
+        if (cells.IsMissing(cell))
+        {
+            return Found(found, WordKind.Missing, 0);
+        }
+
+        if (!Reading.AreDates && NumberText.TryRead(UnitText.Without(cell, Reading.Unit), Reading.OpenDecimal, out value, ref _numberSigns))
+        {
+            if (cells.IsMissing(value, Reading.OpenDecimal))
+            {
+                _numberSigns = before;
+                return Found(found, WordKind.Missing, 0);
+            }
+
+            OpenNumber = ((_numberSigns & ~before) & (NumberSigns.PointIsOpen | NumberSigns.CommaIsOpen)) != 0 ? found : OpenNumber;
+            Limit = ((_numberSigns & ~before) & NumberSigns.Limit) != 0 ? found : Limit;
+            return Found(found, WordKind.Number, value);
+        }
+
+        if (options.SpelledNumber(cell, name) is { } meant && NumberText.TryRead(meant, Reading.OpenDecimal, out value, ref _numberSigns))
+        {
+            return Found(found, WordKind.Number, value);
+        }
+
+        if (DateText.TryRead(cell, Reading.OpenDates, out value, ref _dateSigns))
+        {
+            OpenDate = ((_dateSigns & ~datesBefore) & DateSigns.Open) != 0 ? found : OpenDate;
+            return Found(found, WordKind.Date, value);
+        }
+
+        return Found(found, cells.IsMissingNumber(cell) ? WordKind.Dash : WordKind.Word, 0);
+    }
+
+    private WordCount Found(FoundCell first, WordKind kind, double value) => new(first, kind, value) { Code = _words!.Count < WordsMax * 2 ? _words.Count : KeptRows.Lost };
+}

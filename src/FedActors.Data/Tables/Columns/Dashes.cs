@@ -1,0 +1,39 @@
+namespace FedActors.Data.Tables.Columns;
+
+/// <summary>Decides whether a dash among words is a missing value. Beside "+" it is a result, and beside "yes" alone it may mean no.</summary>
+internal static class Dashes
+{
+    /// <summary>The dashes and dots of a column whose other values all say yes or no, some of them no.</summary>
+    public static IReadOnlyList<WordCount> BesideYesNo(ColumnScan column, TableOptions options)
+    {
+        if (column.Words is not { } words || !words.Values.Any(word => word.Kind == WordKind.Dash))
+        {
+            return [];
+        }
+
+        string Meant(WordCount word) => CategoryKey.Plain(options.SpelledValue(word.First.Text, column.Name));
+        IReadOnlyList<string> declared = Declared(column, options);
+        ILookup<bool, WordCount> byDash = words.Values.Where(word => word.Kind != WordKind.Missing)
+            .ToLookup(word => word.Kind == WordKind.Dash && Cells.IsStrokes(Meant(word)) && !declared.Contains(Meant(word)));
+        bool?[] answers = [.. byDash[false].Select(word => Wording.YesOrNo(Meant(word)))];
+        return answers.Contains(false) && !answers.Contains(null) ? [.. byDash[true]] : [];
+    }
+
+    /// <summary>A warning about classes that often stand for a missing value; null if there are none or the user has declared them.</summary>
+    public static string? AmongClasses(ColumnScan label, TableOptions options)
+    {
+        if (label.Words is not { } words || Declared(label, options).Count > 0 || words.Keys.Any(word => word.StartsWith('+'))
+            || words.Values.All(word => word.Kind != WordKind.Word))
+        {
+            return null;
+        }
+
+        string[] odd = [.. words.Values.Where(word => word.Kind == WordKind.Dash).Except(BesideYesNo(label, options)).Select(word => word.First.Text)
+            .Where(text => options.SpelledValue(text, label.Name) == text && Wording.YesOrNo(text) is null && Wording.Key(text) is not ("none" or "keine"))];
+        return odd.Length == 0 ? null : $"{label.Name} has the class {Cells.List(odd)}. If that stands for a missing answer, "
+            + $"set data.csv.missing = [{Cells.List(odd)}]";
+    }
+
+    private static IReadOnlyList<string> Declared(ColumnScan column, TableOptions options) =>
+        options.Categories.FirstOrDefault(declared => Wording.Key(declared.Key) == Wording.Key(column.Name)).Value ?? [];
+}

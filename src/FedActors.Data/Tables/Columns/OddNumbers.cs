@@ -1,0 +1,66 @@
+namespace FedActors.Data.Tables.Columns;
+
+/// <summary>Finds numbers that probably stand for missing values: -999, 9999 and the like, apart from all others and again and again.</summary>
+internal static class OddNumbers
+{
+    private const int TimesMin = 3, OthersMin = 5, OddMax = 3;
+
+    /// <summary>A sentence about those of all columns, with the setting that makes them missing; null where there is none.</summary>
+    public static string? Note(IEnumerable<ColumnScan> columns)
+    {
+        (string Name, float Number, string Text)[] found = [.. columns.Where(column => !column.IsCategory && !column.Reading.AreCodes).SelectMany(column => Of(column.Sample).Select(number => (column.Name, number, TextOf(number, column))))];
+        string[] numbers = [.. found.OrderBy(odd => odd.Number).Select(odd => odd.Text).Distinct()];
+        string[] places = [.. found.Select(odd => $"{odd.Name} ({odd.Text})")];
+        return found.Length == 0 ? null : $"odd values, far from all others and again and again: {string.Join(", ", places.Take(5))}{(places.Length > 5 ? ", ..." : "")}. "
+            + $"If they stand for missing ones, set data.csv.missing = [{string.Join(", ", numbers.Select(number => $"\"{number}\""))}]";
+    }
+
+    /// <summary>The number, or the date as the file writes it: 9999-12-31.</summary>
+    private static string TextOf(float number, ColumnScan column) =>
+        column.Words?.Values.FirstOrDefault(word => word.Kind == WordKind.Date && (float)word.Value == number)?.First.Text ?? number.ToString(NumberFormatInfo.InvariantInfo);
+
+    private static IReadOnlyList<float> Of(List<float> sample)
+    {
+        // Nearly all columns end here, before anything is sorted.
+        (float Number, int Times) least = (float.PositiveInfinity, 0), greatest = (float.NegativeInfinity, 0);
+        (float afterLeast, float beforeGreatest) = (float.PositiveInfinity, float.NegativeInfinity);
+        foreach (float number in sample)
+        {
+            (least, afterLeast) = number == least.Number ? ((number, least.Times + 1), afterLeast)
+                : number < least.Number ? ((number, 1), least.Number)
+                : (least, number < afterLeast ? number : afterLeast);
+            (greatest, beforeGreatest) = number == greatest.Number ? ((number, greatest.Times + 1), beforeGreatest)
+                : number > greatest.Number ? ((number, 1), greatest.Number)
+                : (greatest, number > beforeGreatest ? number : beforeGreatest);
+        }
+
+        if (!IsOdd(least, afterLeast, greatest.Number) && !IsOdd(greatest, beforeGreatest, least.Number))
+        {
+            return [];
+        }
+
+        List<(float Number, int Times)> rest = [.. sample.Where(float.IsFinite).CountBy(number => number).Select(same => (same.Key, same.Value)).OrderBy(same => same.Key)];
+        var odd = new List<float>();
+        while (odd.Count < OddMax && rest.Count > OthersMin)
+        {
+            int place = IsOdd(rest[0], rest[1].Number, rest[^1].Number) ? 0 : IsOdd(rest[^1], rest[^2].Number, rest[0].Number) ? rest.Count - 1 : -1;
+            if (place < 0)
+            {
+                break;
+            }
+
+            odd.Add(rest[place].Number);
+            rest.RemoveAt(place);
+        }
+
+        return odd;
+    }
+
+    /// <summary>Whether the outermost number is odd: further from its neighbour than all others are from each other, or written as nobody measures and still far.</summary>
+    private static bool IsOdd((float Number, int Times) outermost, float neighbour, float other)
+    {
+        double gap = Math.Abs((double)outermost.Number - neighbour), range = Math.Abs((double)neighbour - other), size = Math.Abs((double)outermost.Number);
+        bool isNegativeAlone = outermost.Number <= -9 && neighbour >= 0, areNines = size >= 99 && size < 1e9 && size + 1 == Math.Pow(10, Math.Round(Math.Log10(size + 1)));
+        return outermost.Times >= TimesMin && float.IsInteger(outermost.Number) && (gap > range || ((isNegativeAlone || areNines) && gap * 10 > range));
+    }
+}

@@ -1,0 +1,125 @@
+using nietras.SeparatedValues;
+
+namespace FedActors.Data.Tables.Formats;
+
+/// <summary>Rows of a text with a character between its fields (RFC 4180, any line ends), split by Sep.</summary>
+internal sealed class DelimitedRows : CellRows
+{
+    // DOS marked the end of a file with Ctrl+Z.
+    private const string Ends = "\0\u001A";
+
+    private readonly SepReader _reader;
+    private readonly char[] _last = new char[PlainNumber.Room];
+    private int _count;
+    private long _line;
+    private bool _beginsQuoted;
+
+    public DelimitedRows(TextReader text, char delimiter) => _reader = new Sep(delimiter)
+        .Reader(options => options with { HasHeader = false, DisableColCountCheck = true, Unescape = true, DisableFastFloat = true })
+        .From(text);
+
+    public override long Line => _line;
+
+    public override int Count => _count;
+
+    public override bool BeginsQuoted => _beginsQuoted;
+
+    public override ReadOnlySpan<char> this[int cell]
+    {
+        get
+        {
+            ReadOnlySpan<char> text = _reader.Current[cell].Span;
+            return text.Length > 0 && (text[0] <= ' ' || text[^1] <= ' ' || text[0] is '\u00A0' or '=' or '\'' || text[^1] == '\u00A0') ? Unquoted(text.Trim(Ends).Trim()) : text;
+        }
+    }
+
+    public override bool Read()
+    {
+        if (!MoveNext())
+        {
+            return false;
+        }
+
+        SepReader.Row row = _reader.Current;
+        _line = _line == 0 ? 1 : row.LineNumberFrom;
+        _count = row.ColCount;
+        _beginsQuoted = row.Span.StartsWith('"');
+        if (row.LineNumberToExcl - row.LineNumberFrom > 1)
+        {
+            RequireClosedQuotes(row.Span);
+        }
+
+        return true;
+    }
+
+    public override void ReadPlain(ReadOnlySpan<int> places, Span<double> numbers, Span<NumberSigns> signs)
+    {
+        SepReader.Row row = _reader.Current;
+        ReadOnlySpan<char> text = row.Span;
+        ref char end = ref Unsafe.Add(ref MemoryMarshal.GetReference(text), text.Length);
+        for (int i = 0; i < places.Length; i++)
+        {
+            ReadOnlySpan<char> cell = row[places[i]].Span;
+            ref char start = ref MemoryMarshal.GetReference(cell);
+            if (cell.IsEmpty || Unsafe.ByteOffset(ref start, ref end) < PlainNumber.Room * sizeof(char))
+            {
+                // Nothing behind the row is read.
+                cell.CopyTo(_last);
+                start = ref _last[0];
+            }
+
+            numbers[i] = PlainNumber.Read(ref start, cell.Length, out signs[i]);
+        }
+    }
+
+    public override void Dispose() => _reader.Dispose();
+
+    private bool MoveNext()
+    {
+        try
+        {
+            return _reader.MoveNext();
+        }
+        catch (NotSupportedException)
+        {
+            // Sep's buffer holds a row of 16 million characters.
+            throw Refuse("from here on no line ends for 16 million characters. Close the quote that is open, or correct data.csv.delimiter.");
+        }
+    }
+
+    /// <summary>
+    /// Quotes after a space, as in <c>1, "a, b"</c>, are no field's first character, so that Sep leaves them. <c>="02139"</c> and <c>'02139</c> keep Excel from reading a number.
+    /// </summary>
+    private static ReadOnlySpan<char> Unquoted(ReadOnlySpan<char> text) =>
+        text is ['=', '"', .. var protectedText, '"'] ? protectedText.Trim()
+        : text is ['\'', >= '0' and <= '9', ..] && text[^1] != '\'' ? text[1..]
+        : text is ['"', _, .., '"'] ? text[1..^1].ToString().Replace("\"\"", "\"", StringComparison.Ordinal).Trim() : text;
+
+    /// <summary>A field may hold line ends, but a quote that nobody closed holds them too, and all rows up to the next quote.</summary>
+    private void RequireClosedQuotes(ReadOnlySpan<char> row)
+    {
+        char delimiter = _reader.Spec.Sep.Separator;
+        bool isOpen = false;
+        for (int i = 0; i < row.Length; i++)
+        {
+            if (row[i] != '"')
+            {
+                continue;
+            }
+
+            bool isFirst = !isOpen && row[..i].TrimEnd(' ') is var before && (before.Length == 0 || before[^1] == delimiter || row[i - 1] == '"');
+            if (!isOpen && !isFirst)
+            {
+                throw Refuse("a quote stands within a field that does not begin with one. Quote the whole field and double its quotes."
+                    + (row.Contains("\\\"", StringComparison.Ordinal) ? " A backslash does not escape a quote: in R, write with qmethod = \"double\"." : ""));
+            }
+
+            isOpen = !isOpen;
+        }
+
+        if (isOpen)
+        {
+            throw Refuse("a quote that opens here is never closed.");
+        }
+    }
+}

@@ -1,0 +1,83 @@
+using System.Text.RegularExpressions;
+using ExcelDataReader;
+
+namespace FedActors.Data.Tables.Formats;
+
+/// <summary>The rows of a sheet, up to the given number of columns.</summary>
+internal sealed partial class ExcelRows(IExcelDataReader reader, int width) : CellRows
+{
+    // The library gives a time of day on day 0 of the workbook's date system.
+    private static readonly DateTime DayZero = new(1899, 12, 31), MacDayZero = new(1904, 1, 1);
+
+    // What is merged over several rows stands in the first of them, and belongs to all.
+    private readonly ILookup<long, CellRange> _merged = (reader.MergeCells ?? []).Where(range => range.ToRow > range.FromRow).ToLookup(range => range.FromRow + 1L);
+    private readonly Dictionary<int, (long LastLine, string Text)> _open = [];
+    private string[] _cells = [];
+    private long _line;
+
+    public override long Line => _line;
+
+    public override int Count => _cells.Length;
+
+    public override ReadOnlySpan<char> this[int cell] => _cells[cell];
+
+    public override bool Read()
+    {
+        if (!MoveNext())
+        {
+            return false;
+        }
+
+        _line++;
+        _cells = [.. Enumerable.Range(0, width).Select(TextOf)];
+        foreach ((int column, (long lastLine, string text)) in _open)
+        {
+            _cells[column] = _line <= lastLine ? text : _cells[column];
+        }
+
+        foreach (CellRange range in _merged[_line].Where(range => range.FromColumn < _cells.Length))
+        {
+            _open[range.FromColumn] = (range.ToRow + 1, _cells[range.FromColumn]);
+        }
+
+        return true;
+    }
+
+    public override void Dispose() => reader.Dispose();
+
+    private bool MoveNext()
+    {
+        try
+        {
+            return reader.Read();
+        }
+        catch (Exception error) when (error is InvalidDataException or System.Xml.XmlException or ExcelDataReader.Exceptions.ExcelReaderException)
+        {
+            throw Refuse($"the workbook is damaged from here on: {error.Message}");
+        }
+    }
+
+    private string TextOf(int cell) => reader.GetValue(cell) switch
+    {
+        // What is shown as 1.25 % is 0.0125 in the file; other sites may write 1.25.
+        double and > -1e9 and < 1e9 and var share when reader.GetNumberFormatString(cell)?.Contains('%') == true => $"{TypedText.Of((decimal)share * 100)}%",
+        DateTime { Year: <= 1904 } moment => TextOf(moment, Literals().Replace(reader.GetNumberFormatString(cell) ?? "", "")),
+        var value => TypedText.Of(value),
+    };
+
+    private static string TextOf(DateTime moment, string format)
+    {
+        (bool showsDay, bool showsTime) = (format.AsSpan().ContainsAny("dDyY"), format.AsSpan().ContainsAny("hHsS"));
+        if (moment.Date <= DayZero)
+        {
+            // A formula that refers to an empty cell gives 0, which a date format shows as 1900-01-00.
+            return showsTime || moment.TimeOfDay != default ? TypedText.Of(moment.TimeOfDay) : "";
+        }
+
+        return showsDay || !showsTime ? TypedText.Of(moment) : TypedText.Of(moment - (moment < MacDayZero ? DayZero : MacDayZero));
+    }
+
+    /// <summary>The parts of a number format that are no placeholders: quoted text, colours and locales.</summary>
+    [GeneratedRegex("""("[^"]*"|\[[^\]]*\]|\\.)""")]
+    private static partial Regex Literals();
+}

@@ -1,0 +1,84 @@
+using Apache.Arrow.Ipc;
+using ParquetSharp;
+using DurationType = Apache.Arrow.Types.DurationType;
+
+namespace FedActors.Data.Tables.Formats;
+
+/// <summary>A table column in a Parquet file.</summary>
+/// <param name="Leaf">Its position among the file's leaf columns.</param>
+/// <param name="Open">Opens it in a row group; null for lists, maps and other values that no cell can hold.</param>
+/// <param name="IsIndex">Whether pandas stored it as the index of the rows.</param>
+internal sealed record ParquetField(string Name, int Leaf, Func<ColumnReader, ParquetColumn>? Open, bool IsIndex)
+{
+    /// <summary>A member of a struct has its own name, or its whole path if another column has that name too.</summary>
+    public static IReadOnlyList<ParquetField> AllOf(FileMetaData file)
+    {
+        IReadOnlyDictionary<string, string> notes = file.KeyValueMetadata;
+        HashSet<string> index = IndexOf(notes);
+        Dictionary<string, double> durations = DurationsOf(notes);
+        var fields = new List<(ParquetField Field, string Path)>();
+        for (int leaf = 0; leaf < file.NumColumns; leaf++)
+        {
+            ColumnDescriptor column = file.Schema.Column(leaf);
+            using ParquetSharp.Schema.ColumnPath steps = column.Path;
+            string[] parts = steps.ToDotVector();
+            string path = string.Join('.', parts);
+            if (column.MaxRepetitionLevel == 0)
+            {
+                double? ticks = durations.TryGetValue(path, out double unit) ? unit : null;
+                fields.Add((new ParquetField(parts[^1], leaf, ParquetTypes.Find(column, ticks), index.Contains(path)), path));
+            }
+            else if (!fields.Exists(known => known.Path == parts[0]))
+            {
+                fields.Add((new ParquetField(parts[0], leaf, null, IsIndex: false), parts[0]));
+            }
+        }
+
+        ILookup<string, string> paths = fields.ToLookup(known => known.Field.Name, known => known.Path, StringComparer.Ordinal);
+        return [.. fields.Select(known => paths[known.Field.Name].Count() > 1 ? known.Field with { Name = known.Path } : known.Field)];
+    }
+
+    private static HashSet<string> IndexOf(IReadOnlyDictionary<string, string> notes)
+    {
+        try
+        {
+            // A range index is described there as an object and has no column.
+            using JsonDocument pandas = JsonDocument.Parse(notes.GetValueOrDefault("pandas", "{}"));
+            return !pandas.RootElement.TryGetProperty("index_columns", out JsonElement columns) ? []
+                : [.. columns.EnumerateArray().Where(name => name.ValueKind == JsonValueKind.String).Select(name => name.GetString()!)];
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>Parquet has no duration type. Arrow stores plain integers and keeps their unit in its own schema.</summary>
+    private static Dictionary<string, double> DurationsOf(IReadOnlyDictionary<string, string> notes)
+    {
+        var ticks = new Dictionary<string, double>(StringComparer.Ordinal);
+        if (!notes.TryGetValue("ARROW:schema", out string? encoded))
+        {
+            return ticks;
+        }
+
+        try
+        {
+            using var reader = new ArrowStreamReader(Convert.FromBase64String(encoded));
+            foreach (Apache.Arrow.Field field in reader.Schema?.FieldsList ?? [])
+            {
+                if (field.DataType is DurationType duration)
+                {
+                    // The units are seconds, milliseconds, microseconds and nanoseconds, numbered from 0.
+                    ticks[field.Name] = TimeSpan.TicksPerSecond / Math.Pow(1000, (int)duration.Unit);
+                }
+            }
+        }
+        catch (Exception error) when (error is FormatException or InvalidDataException or ArgumentException or NotSupportedException)
+        {
+            // The columns can be read without Arrow's schema, which may use a type that is newer than the library.
+        }
+
+        return ticks;
+    }
+}

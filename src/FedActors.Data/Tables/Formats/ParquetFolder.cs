@@ -1,0 +1,88 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Data.Tables.Formats;
+
+/// <summary>Finds the parts of a table that Spark, pyarrow, DuckDB or R's arrow wrote into a folder.</summary>
+internal static partial class ParquetFolder
+{
+    private const string NullPartition = "__HIVE_DEFAULT_PARTITION__";
+    private const int DigitsMax = 24;
+
+    /// <summary>Whether a path is a folder with at least one Parquet file.</summary>
+    public static bool Is(string path)
+    {
+        try
+        {
+            return Directory.Exists(path) && FilesOf(path).Any(file => IsPart(Path.Combine(path, file)));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>Lists the parts in natural order, part-2 before part-10, and the other files, which are skipped.</summary>
+    /// <exception cref="MalformedInputException">There is no part, or the files alone do not define the table.</exception>
+    public static (IReadOnlyList<ParquetPart> Parts, IReadOnlyList<string> Others) List(string folder, TableOptions options)
+    {
+        if (ManagedBy(folder) is { } format)
+        {
+            throw new MalformedInputException(folder,
+                $"the folder is a table of {format}, whose files may hold deleted rows. Export the table as plain Parquet.");
+        }
+
+        ILookup<bool, string> files = FilesOf(folder)
+            .OrderBy(file => Digits().Replace(file, number => number.Value.PadLeft(DigitsMax, '0')), StringComparer.Ordinal)
+            .ThenBy(file => file, StringComparer.Ordinal)
+            .ToLookup(file => IsPart(Path.Combine(folder, file)));
+        if (!files[true].Any())
+        {
+            string found = files[false].Any() ? $"; it holds {Cells.List(files[false])}" : "";
+            throw new MalformedInputException(folder, $"this is a folder without Parquet files{found}. Name one table, or a folder of Parquet parts.");
+        }
+
+        ParquetPart PartOf(string file) => new(file, () => TableBytes.OpenFile(Path.Combine(folder, file), options), PartitionOf(file));
+        return ([.. files[true].Select(PartOf)], [.. files[false]]);
+    }
+
+    private static string? ManagedBy(string folder) =>
+        Directory.Exists(Path.Combine(folder, "_delta_log")) ? "Delta Lake"
+        : Directory.Exists(Path.Combine(folder, ".hoodie")) ? "Apache Hudi"
+        : Path.Combine(folder, "metadata") is var metadata && Directory.Exists(metadata) && Directory.EnumerateFiles(metadata, "*.metadata.json").Any()
+            ? "Apache Iceberg" : null;
+
+    /// <summary>Relative paths with forward slashes, without markers such as _SUCCESS, _metadata, _temporary and .crc files.</summary>
+    private static IEnumerable<string> FilesOf(string folder) => Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories)
+        .Select(file => Path.GetRelativePath(folder, file).Replace(Path.DirectorySeparatorChar, '/'))
+        .Where(file => !file.Split('/').Any(name => name[0] == '.' || (name[0] == '_' && !name.Contains('=', StringComparison.Ordinal))));
+
+    /// <summary>Hive gives its parts no extension. A damaged file with the extension is a part, so that it is refused.</summary>
+    private static bool IsPart(string path)
+    {
+        if (path.EndsWith(".parquet", StringComparison.OrdinalIgnoreCase))
+        {
+            return true;
+        }
+
+        using FileStream file = File.OpenRead(path);
+        Span<byte> mark = stackalloc byte[4];
+        return file.ReadAtLeast(mark, mark.Length, throwOnEndOfStream: false) == mark.Length && mark.SequenceEqual("PAR1"u8);
+    }
+
+    private static OrderedDictionary<string, string> PartitionOf(string file)
+    {
+        var values = new OrderedDictionary<string, string>(StringComparer.Ordinal);
+        foreach (string folder in file.Split('/')[..^1])
+        {
+            if (folder.Split('=', 2) is [{ Length: > 0 } key, var value])
+            {
+                values[Uri.UnescapeDataString(key)] = value == NullPartition ? "" : Uri.UnescapeDataString(value).Trim();
+            }
+        }
+
+        return values;
+    }
+
+    [GeneratedRegex("[0-9]+")]
+    private static partial Regex Digits();
+}

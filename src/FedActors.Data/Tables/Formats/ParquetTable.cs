@@ -1,0 +1,53 @@
+using ParquetSharp;
+
+namespace FedActors.Data.Tables.Formats;
+
+/// <summary>The columns of one Parquet file, or of several parts that have the same columns in any order.</summary>
+internal sealed class ParquetTable
+{
+    /// <exception cref="MalformedInputException">A part is damaged, or its columns differ from those of the first.</exception>
+    public ParquetTable(string source, IReadOnlyList<ParquetPart> parts)
+    {
+        Parts = parts;
+        IReadOnlyList<ParquetField> first = FieldsOf(source, parts[0]);
+        Names = NamesOf(parts[0], first);
+        Index = first.Where(field => field.IsIndex).Select(field => field.Name).ToHashSet(StringComparer.Ordinal);
+        Unread = [.. first.Where(field => field.Open is null).Select(field => field.Name)];
+        foreach (ParquetPart part in parts.Skip(1))
+        {
+            // pandas stores an unnamed index only in the parts whose rows are not numbered in order.
+            string[] names = NamesOf(part, FieldsOf(source, part));
+            string[] lacks = [.. Names.Except(names).Where(name => !GeneratedIndex.IsName(name))];
+            string[] adds = [.. names.Except(Names).Where(name => !GeneratedIndex.IsName(name))];
+            if (lacks.Length + adds.Length > 0)
+            {
+                string?[] differences = [lacks.Length > 0 ? $"lacks {Cells.List(lacks)}" : null, adds.Length > 0 ? $"adds {Cells.List(adds)}" : null];
+                throw new MalformedInputException(source, $"the part {part.Name} has other columns than {parts[0].Name}: "
+                    + $"it {string.Join(" and ", differences.OfType<string>())}. Write all parts with the same columns, or move it elsewhere.");
+            }
+        }
+    }
+
+    public IReadOnlyList<ParquetPart> Parts { get; }
+
+    /// <summary>The columns of the first part, followed by its partition keys.</summary>
+    public IReadOnlyList<string> Names { get; }
+
+    /// <summary>The columns that pandas stored as the index of the rows.</summary>
+    public IReadOnlySet<string> Index { get; }
+
+    /// <summary>The columns whose values no cell can hold; they are read as empty.</summary>
+    public IReadOnlyList<string> Unread { get; }
+
+    private static string[] NamesOf(ParquetPart part, IReadOnlyList<ParquetField> fields)
+    {
+        string[] own = [.. fields.Select(field => field.Name)];
+        return [.. own, .. part.Partition.Keys.Except(own)];
+    }
+
+    private static IReadOnlyList<ParquetField> FieldsOf(string source, ParquetPart part) => part.Guard(source, () =>
+    {
+        using ParquetFileReader file = part.Open();
+        return ParquetField.AllOf(file.FileMetaData);
+    });
+}

@@ -1,0 +1,10 @@
+namespace FedActors.Data.Tables.Formats;
+
+internal enum TableFileKind
+{
+    Text,
+
+    Excel,
+
+    Parquet,
+}

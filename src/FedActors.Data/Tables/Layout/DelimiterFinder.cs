@@ -1,0 +1,129 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Data.Tables.Layout;
+
+/// <summary>Finds the character between the fields of a text: the one that splits its first lines into equally many fields that are values.</summary>
+internal static partial class DelimiterFinder
+{
+    private const int LinesMax = 200, CharactersMax = 1 << 20, LinesMin = 3;
+
+    // Of equals, the one that is least often within a field.
+    private static readonly char[] Known = ['\t', ';', '|', ','];
+
+    public static (char Delimiter, IReadOnlyList<SampledRow> Rows) Find(TableFile file, string source, char? stated)
+    {
+        (string text, char? said) = Sample(file);
+        if ((stated ?? said) is { } known)
+        {
+            return (known, Split(text, source, known));
+        }
+
+        if (QuotedNames().IsMatch(text))
+        {
+            return (' ', Split(text, source, ' '));
+        }
+
+        (char Delimiter, IReadOnlyList<SampledRow> Rows, double Fit, int Width) best = (',', [], 0, 0);
+        foreach (char delimiter in Known)
+        {
+            IReadOnlyList<SampledRow> rows = Split(text, source, delimiter);
+            (double fit, int width) = Judge(rows);
+            if (best.Rows.Count == 0 || fit > best.Fit + 1e-9 || (fit > best.Fit - 1e-9 && width > best.Width))
+            {
+                best = (delimiter, rows, fit, width);
+            }
+        }
+
+        // Some tables stand apart by spaces, but for a tab or two.
+        bool isSpaced = best is { Delimiter: '\t', Width: < 4 } && best.Rows.Count(row => row.Cells.Any(cell => cell.Trim().Contains("   ", StringComparison.Ordinal))) * 10L > best.Rows.Count * 9L;
+        if (best.Width > 1 && !isSpaced)
+        {
+            return (best.Delimiter, best.Rows);
+        }
+
+        IReadOnlyList<SampledRow> spaced = Split(text, source, ' ');
+        return Judge(spaced, isSpaced: true) is { Fit: > 0.9, Width: > 1 } ? (' ', spaced) : best.Width > 1 ? (best.Delimiter, best.Rows) : (',', Split(text, source, ','));
+    }
+
+    /// <summary>How many fields most rows have: the width of the table.</summary>
+    public static int WidthOf(IReadOnlyList<SampledRow> rows) =>
+        rows.Count == 0 ? 0 : rows.GroupBy(row => row.Cells.Length).OrderByDescending(same => same.Count()).ThenByDescending(same => same.Key).First().Key;
+
+    /// <summary>The rows that hold anything.</summary>
+    public static IReadOnlyList<SampledRow> Take(CellRows rows)
+    {
+        var taken = new List<SampledRow>();
+        try
+        {
+            for (int cells = 0; taken.Count < LinesMax && (cells < CharactersMax / 8 || taken.Count < LinesMin) && rows.Read(); cells += rows.Count)
+            {
+                if (!rows.IsEmpty())
+                {
+                    taken.Add(new SampledRow(rows.Line, rows.Texts(), rows.BeginsQuoted));
+                }
+            }
+        }
+        catch (MalformedInputException) when (taken.Count > 0)
+        {
+            // The sample may end within a quoted field. Whoever reads all rows meets what is wrong in truth.
+        }
+
+        return taken;
+    }
+
+    private static IReadOnlyList<SampledRow> Split(string text, string source, char delimiter)
+    {
+        var reader = new BoundedText(new StringReader(text), source, delimiter);
+        using CellRows rows = delimiter == ' ' ? new SpacedRows(reader) { Source = source } : new DelimitedRows(reader, delimiter) { Source = source };
+        return [.. Take(rows).Where(row => !IsSepLine(row))];
+    }
+
+    private static bool IsSepLine(SampledRow row) => row.Line == 1 && row.Cells[0].StartsWith("sep=", StringComparison.OrdinalIgnoreCase) && row.Filled == 1;
+
+    private static (double Fit, int Width) Judge(IReadOnlyList<SampledRow> rows, bool isSpaced = false)
+    {
+        int width = WidthOf(rows);
+        if (width < 2)
+        {
+            return (0, width);
+        }
+
+        long cells = 0, values = 0;
+        foreach (SampledRow row in rows.Where(row => row.Cells.Length == width))
+        {
+            cells += width;
+            values += row.Cells.Count(IsValue);
+        }
+
+        // R writes no name above its row names.
+        int fitting = rows.Count(row => row.Cells.Length == width) + (isSpaced && rows.Count > 2 && rows[0].Cells.Length == width - 1 ? 1 : 0);
+        return ((double)values / cells * fitting / rows.Count, width);
+    }
+
+    /// <summary>Whether a field is a number or a text without any delimiter.</summary>
+    private static bool IsValue(string cell)
+    {
+        NumberSigns signs = NumberSigns.None;
+        return cell.AsSpan().IndexOfAny(Known) < 0 || cell.Contains(' ', StringComparison.Ordinal) || NumberText.TryRead(cell, '.', out _, ref signs);
+    }
+
+    /// <summary>The first lines, and the delimiter that a line <c>sep=;</c> names for Excel.</summary>
+    private static (string Text, char? Said) Sample(TableFile file)
+    {
+        using TextReader reader = file.OpenText();
+        var text = new StringBuilder();
+        char? said = null;
+        for (int lines = 0; lines < LinesMax && (text.Length < CharactersMax || lines < LinesMin) && reader.ReadLine() is { } line; lines++)
+        {
+            string plain = line.Trim('"', ' ');
+            said = lines == 0 && plain.Length == 5 && plain.StartsWith("sep=", StringComparison.OrdinalIgnoreCase) ? plain[4] : said;
+            text.Append(line).Append('\n');
+        }
+
+        return (text.ToString(), said);
+    }
+
+    /// <summary>The first line of R's write.table: quoted names with spaces between them. Its rows may have decimal commas.</summary>
+    [GeneratedRegex("""\A"[^"\n]*"( "[^"\n]*")+\n""")]
+    private static partial Regex QuotedNames();
+}

@@ -1,0 +1,44 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Data.Tables.Scanning;
+
+/// <summary>
+/// Recognises the row index of pandas and the row names of R. Tables are often sorted by outcome, so that a model could read the
+/// answer from the index.
+/// </summary>
+internal static partial class RowIndex
+{
+    private const string Reason = "it is the index of the rows";
+    private const int RowsMin = 10;
+
+    /// <summary>Whether the name alone shows that a column is an index.</summary>
+    public static bool IsIndexName(string name) => GeneratedIndex.IsName(name) || Placeholder().IsMatch(name);
+
+    /// <summary>Marks the index columns as passed over, unless a setting asks for them by name.</summary>
+    /// <param name="stored">The columns that the file itself declares as its index.</param>
+    public static IReadOnlyList<ColumnProfile> Mark(IReadOnlyList<ColumnProfile> columns, TableScan scan, IReadOnlySet<string>? stored, TableOptions options)
+    {
+        HashSet<string> wanted = [.. options.Categorical.Concat(options.Numeric).Concat(options.Categories.Keys).Append(options.Label ?? "").Select(Wording.Key)];
+        int leading = 0;
+        while (leading < columns.Count && (scan.Layout.Unnamed.Contains(leading) || LooksLikeIndex(columns[leading], scan.Columns[leading])))
+        {
+            leading++;
+        }
+
+        return [.. columns.Select((column, place) =>
+            (place < leading || stored?.Contains(column.Name) == true || GeneratedIndex.IsName(column.Name)) && column.Present > 0 && !wanted.Contains(Wording.Key(column.Name))
+                ? column with { PassedOver = column.PassedOver ?? Reason, Doubt = null } : column)];
+    }
+
+    /// <summary>A name such as X may also be a measurement, so the values decide: different whole numbers, none of them missing.</summary>
+    private static bool LooksLikeIndex(ColumnProfile column, ColumnScan? scan) => Placeholder().IsMatch(column.Name)
+        || (Possible().IsMatch(column.Name) && column is { Kind: ColumnKind.Number, Missing: 0, Present: >= RowsMin } && scan is not null
+            && scan.Sample.All(value => value >= 0 && float.IsInteger(value)) && scan.Sample.Distinct().Count() * 2 >= scan.Sample.Count);
+
+    // What pandas, readr and R's database drivers call an unnamed column after reading it.
+    [GeneratedRegex(@"^(Unnamed: [0-9]+(\.[0-9]+)?|\.\.\.[0-9]+|[Rr]ow[._]?names?)$")]
+    private static partial Regex Placeholder();
+
+    [GeneratedRegex(@"^(X(\.[0-9]+)?|index|level_0|rn)$")]
+    private static partial Regex Possible();
+}

@@ -1,0 +1,57 @@
+using System.Collections;
+
+namespace FedActors.Data.Tables.Scanning;
+
+/// <summary>Some rows of a table, with what only all of its rows show: how cells are spelled, and which columns are identifiers.</summary>
+internal sealed class RowSelection
+{
+    private const NumberSigns Marks = NumberSigns.PointIsDecimal | NumberSigns.CommaIsDecimal;
+
+    private readonly BitArray _isSelected;
+    private readonly NumberSigns _numbers;
+    private readonly DateSigns _dates;
+
+    /// <param name="lines">One or more lines of rows, ascending.</param>
+    public RowSelection(ScannedTable whole, long[] lines)
+    {
+        (Whole, Lines, _isSelected) = (whole, lines, new BitArray(checked((int)lines[^1] + 1)));
+        (_numbers, _dates) = whole.Signs.Aggregate((all, column) => (all.Numbers | column.Numbers, all.Dates | column.Dates));
+        Array.ForEach(lines, line => _isSelected[(int)line] = true);
+    }
+
+    public ScannedTable Whole { get; }
+
+    public long[] Lines { get; }
+
+    public bool Contains(long line) => line < _isSelected.Length && _isSelected[(int)line];
+
+    /// <summary>Decides what 1,234 and 01/02/2024 mean as it was decided for the whole column.</summary>
+    public ColumnJudge JudgeOf(int place, TableOptions options)
+    {
+        (NumberSigns numbers, DateSigns dates) = Whole.Signs[place];
+        return new(options, Whole.Layout.Delimiter, (numbers & Marks) != 0 ? numbers : _numbers, (dates & ~DateSigns.Open) != 0 ? dates : _dates);
+    }
+
+    /// <summary>Starts the scan of a column with the reading of all rows: the selected ones may have no tick, and no code that begins with 0.</summary>
+    public ColumnScan NewColumn(int place, bool isCategory, Cells cells, TableOptions options)
+    {
+        // Labels are read by rules of their own.
+        string name = Whole.Layout.Names[place];
+        bool changesRole = IsLabel(name, options) != IsLabel(name, Whole.Options) || (IsLabel(name, options) && options.IsRegression != Whole.Options.IsRegression);
+        ColumnReading reading = changesRole ? new() : Whole.Readings[place];
+        var column = new ColumnScan(name, isCategory || reading.AreTicks, cells, options);
+        column.Restart(reading);
+        return column;
+    }
+
+    /// <summary>The profile of the selected rows, in which an identifier stays one although its values no longer count up.</summary>
+    public TableProfile Complete(TableProfile profile, TableOptions options) => profile with
+    {
+        Columns = [.. profile.Columns.Select(column => (Own: column, All: Whole.Profile.Find(column.Name))).Where(pair => pair.All is not null)
+            .Select(pair => IsLabel(pair.Own.Name, options) ? pair.Own : pair.Own with { PassedOver = pair.Own.PassedOver ?? pair.All!.PassedOver })],
+        Notes = Whole.Profile.Notes,
+        Surprises = Whole.Profile.Surprises,
+    };
+
+    private static bool IsLabel(string name, TableOptions options) => options.Label is { } label && Wording.Key(label) == Wording.Key(name);
+}

@@ -1,0 +1,170 @@
+namespace FedActors.Data.Tables;
+
+/// <summary>Makes a schema from what one file, or all files of a run together, hold.</summary>
+internal static class SchemaFit
+{
+    // Fewer are stars, grades or years.
+    private const int MeasurementsMin = 30;
+
+    /// <summary>The schema that the profile suggests, with numbers scaled to mean 0 and deviation 1.</summary>
+    /// <param name="profile">What the rows hold.</param>
+    /// <param name="options">What a person has said: the label, columns to ignore, values.</param>
+    /// <exception cref="MalformedInputException">The label is not there, or no column is left to learn from.</exception>
+    public static Schema Of(TableProfile profile, TableOptions options)
+    {
+        if (options.Label is not { } wanted)
+        {
+            throw new MalformedInputException(profile.Source, $"nobody has said what to predict. Set data.csv.label to one of {Cells.List(profile.Columns.Select(column => column.Name))}.");
+        }
+
+        RequireNamed(profile, options);
+        ColumnProfile label = Require(profile, wanted);
+        SchemaLabel answer = LabelOf(label, profile, options);
+        HashSet<string> ignored = [.. options.Ignored.Concat(options.Owners()).Select(Wording.Key)], categories = [.. options.Categorical.Concat(options.Categories.Keys).Select(Wording.Key)];
+        var columns = new List<SchemaColumn>();
+        var passedOver = new List<(string Name, string Reason)>();
+        foreach (ColumnProfile column in profile.Columns.Where(column => column != label))
+        {
+            string name = Wording.Key(column.Name);
+            bool isWanted = categories.Contains(name);
+            string? reason = ignored.Contains(name) ? "it is ignored"
+                : column.Present == 0 ? "it is empty"
+                : isWanted ? null
+                : column.PassedOver ?? (column.IsConstant ? "every value is the same" : null);
+            if (reason is not null)
+            {
+                passedOver.Add((column.Name, reason));
+                continue;
+            }
+
+            columns.Add(ColumnOf(column, profile.Source, ValuesOf(options, column.Name)));
+        }
+
+        // Numbers that count up are the rows' own, beside others; alone they are what there is to learn from.
+        if (columns.Count == 0 && profile.Columns.FirstOrDefault(column => column != label && column.Kind == ColumnKind.Number && column.PassedOver is not null) is { } only)
+        {
+            passedOver.RemoveAll(column => column.Name == only.Name);
+            columns.Add(ColumnOf(only, profile.Source, null));
+        }
+
+        if (columns.Count == 0)
+        {
+            throw new MalformedInputException(profile.Source, passedOver.Count == 0 ? $"the file has no column beside \"{label.Name}\", so that there is nothing to learn from." : $"no column is left to learn from: {string.Join(", ", passedOver.Take(20).Select(column => $"\"{column.Name}\" ({column.Reason})"))}. "
+                + "Name the ones that you want in data.csv.categorical.");
+        }
+
+        return new Schema { Columns = columns, Label = answer, Ignored = [.. passedOver.Select(column => column.Name)], MissingWords = options.MissingWords ?? [] }.Validated(profile.Source);
+    }
+
+    /// <summary>
+    /// The label with the scale that its numbers need: none where they are neither large nor small, because steps of the usual length then reach them. Prices of 200,000 are
+    /// brought to mean 0 and deviation 1.
+    /// </summary>
+    /// <param name="deviation">Their deviation; 0 where all are the same.</param>
+    public static SchemaLabel Scaled(SchemaLabel label, double mean, double deviation) =>
+        deviation is 0 or (>= 0.1 and <= 10) && Math.Abs(mean) <= 10 ? label with { Mean = 0, Deviation = 1 } : label with { Mean = mean, Deviation = deviation > 0 ? deviation : 1 };
+
+    /// <summary>Looks for all columns that somebody has named.</summary>
+    /// <exception cref="MalformedInputException">One is not there.</exception>
+    public static void RequireNamed(TableProfile profile, TableOptions options)
+    {
+        foreach (string name in options.Categorical.Concat(options.Numeric).Concat(options.Ignored).Concat(options.Categories.Keys).Concat(new[] { options.Label, options.Key, options.Group }.OfType<string>()))
+        {
+            Require(profile, name);
+        }
+    }
+
+    /// <summary>A column that a setting names, in whichever spelling.</summary>
+    /// <exception cref="MalformedInputException">There is none; the message has the names that there are.</exception>
+    public static ColumnProfile Require(TableProfile profile, string name)
+    {
+        if (profile.Find(name) is { } column)
+        {
+            return column;
+        }
+
+        bool isUnnamed = profile.Columns.Index().All(known => known.Item.Name == $"c{known.Index + 1}");
+        string near = Wording.Nearest(name, profile.Columns.Select(known => known.Name)) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        throw new MalformedInputException(profile.Source, isUnnamed
+            ? $"there is no column \"{name}\": the file seems to have no line with names, and its columns are called c1 to c{profile.Columns.Count}. "
+                + "Use these names, or set data.csv.header = true if its first line holds names."
+            : $"there is no column \"{name}\"; the file has {Cells.List(profile.Columns.Select(known => known.Name))}.{near}");
+    }
+
+    /// <summary>The values that the settings declare for a column; null if they declare none.</summary>
+    public static IReadOnlyList<string>? ValuesOf(TableOptions options, string name) =>
+        options.Categories.FirstOrDefault(declared => Wording.Key(declared.Key) == Wording.Key(name)).Value;
+
+    private static SchemaColumn ColumnOf(ColumnProfile column, string source, IReadOnlyList<string>? declared)
+    {
+        if (column.Doubt is { } doubt)
+        {
+            throw new MalformedInputException(source, $"column \"{column.Name}\": {doubt}");
+        }
+
+        if (column.Kind is ColumnKind.Number or ColumnKind.Date)
+        {
+            double deviation = Math.Sqrt(column.Squares / column.Present);
+            return new SchemaColumn(column.Name, column.Kind) { Mean = column.Mean, Deviation = deviation > 0 ? deviation : 1, FillNumber = column.Mean, Unit = column.Unit };
+        }
+
+        IReadOnlyList<string> values = declared ?? [.. column.Categories.Select(category => category.Value)];
+        if (values.Count == 0)
+        {
+            throw new MalformedInputException(source, $"column \"{column.Name}\": {column.PassedOver}, which is too many for a category. Ignore it, or make it the key column.");
+        }
+
+        string? most = column.UsualCategory;
+        return new SchemaColumn(column.Name, column.Kind == ColumnKind.YesNo && values.Count == 2 ? ColumnKind.YesNo : ColumnKind.Category)
+        {
+            Categories = values,
+            FillCategory = values.FirstOrDefault(value => most is not null && CategoryKey.Of(value) == CategoryKey.Of(most)) ?? values[0],
+        };
+    }
+
+    /// <summary>Refuses a measurement as a class: a price has a class of its own for nearly every row.</summary>
+    /// <param name="options">What a person has said of the file.</param>
+    /// <exception cref="MalformedInputException">It is a number, and nobody has said that these are categories.</exception>
+    public static void RequireClasses(TableProfile profile, ColumnProfile label, TableOptions options)
+    {
+        bool isSaid = options.Categorical.Append("").Concat(options.Categories.Keys).Any(name => Wording.Key(name) == Wording.Key(label.Name));
+        if (!isSaid && label.Present > 0 && label.Categories.Count == 0)
+        {
+            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\": {label.PassedOver}, which is too many for classes. Set data.csv.regression = true if it is a number to predict.");
+        }
+
+        if (!isSaid && label.Categories.Count > MeasurementsMin && label.Categories.Count * 10L > label.Present && label.HasNumbersOnly)
+        {
+            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\" has {label.Categories.Count} different numbers in {label.Present} rows. "
+                + "Set data.csv.regression = true and model.kind = linear to predict a number, or name the column in data.csv.categorical if these are classes.");
+        }
+    }
+
+    private static SchemaLabel LabelOf(ColumnProfile label, TableProfile profile, TableOptions options)
+    {
+        if (label.Doubt is { } doubt)
+        {
+            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\": {doubt}");
+        }
+
+        if (options.IsRegression)
+        {
+            return label.Kind is ColumnKind.Number ? Scaled(new SchemaLabel(label.Name), label.Mean, Math.Sqrt(label.Squares / Math.Max(1, label.Present)))
+                : throw new MalformedInputException(profile.Source, $"column \"{label.Name}\" holds no numbers, and data.csv.regression = true predicts one. Set it to false to predict a class.");
+        }
+
+        RequireClasses(profile, label, options);
+        IReadOnlyList<string> classes = ValuesOf(options, label.Name) ?? [.. label.Categories.Select(category => category.Value)];
+        if (classes.Count == 1)
+        {
+            string empty = label.Missing > 0 && Wording.YesOrNo(classes[0]) == true ? $"If an empty cell means no, set data.csv.spellings = {{ \"{label.Name}\" {{ \"\" = no }} }}. " : "";
+            throw new MalformedInputException(profile.Source, $"column \"{label.Name}\" has 1 class; two or more are needed to tell apart. {empty}"
+                + "Name another column in data.csv.label, or set data.csv.regression = true if it is a number.");
+        }
+
+        return classes.Count > 0 ? new SchemaLabel(label.Name) { Classes = classes, IsYesNo = label.Kind == ColumnKind.YesNo && classes.Count == 2 }
+            : throw new MalformedInputException(profile.Source, label.PassedOver is { } why
+                ? $"column \"{label.Name}\": {why}, which is too many for classes. Set data.csv.regression = true if it is a number to predict."
+                : $"column \"{label.Name}\": it is empty, so that there is nothing to learn. Name the column with the known answers in data.csv.label.");
+    }
+}

@@ -1,0 +1,94 @@
+namespace FedActors.Data.Tables;
+
+/// <summary>Brings numbers to mean 0 and deviation 1 over the rows that are trained on; rows that are kept for testing leave no trace in them.</summary>
+internal static class TableScale
+{
+    /// <summary>The <see cref="SchemaColumn.Limit"/> of columns that are scaled by what rows have.</summary>
+    public const double Limit = 5;
+
+    /// <param name="rows">What <see cref="Table.ReadRaw"/> gave.</param>
+    /// <param name="trained">The examples that count, one or more, in ascending order.</param>
+    /// <param name="isStandardised">Whether features are scaled, or left as written. Missing ones get the mean in either case.</param>
+    /// <returns>The schema with the scales of these rows, and the examples.</returns>
+    public static (Schema Schema, TableRows Rows) Fit(Schema schema, TableRows rows, ReadOnlySpan<int> trained, bool isStandardised)
+    {
+        int width = schema.FeatureCount;
+        var columns = new List<SchemaColumn>(schema.Columns);
+        var places = new List<(int Column, int Feature)>();
+        for (int column = 0, feature = 0; column < columns.Count; feature += columns[column].Width, column++)
+        {
+            if (!columns[column].HasCategories)
+            {
+                places.Add((column, feature));
+            }
+        }
+
+        (double[] means, double[] deviations) = Moments(rows.Features, width, [.. places.Select(place => place.Feature)], trained);
+        for (int i = 0; i < places.Count; i++)
+        {
+            columns[places[i].Column] = columns[places[i].Column] with
+            {
+                Mean = isStandardised ? means[i] : 0, Deviation = isStandardised ? deviations[i] : 1, Limit = isStandardised ? Limit : null, FillNumber = means[i],
+            };
+        }
+
+        for (int start = 0; start < rows.Features.Length; start += width)
+        {
+            for (int i = 0; i < places.Count; i++)
+            {
+                ref float value = ref rows.Features[start + places[i].Feature];
+                value = float.IsNaN(value) ? (float)means[i] : value;
+                value = isStandardised ? (float)Math.Clamp((value - means[i]) / deviations[i], -Limit, Limit) : value;
+            }
+        }
+
+        return schema.Label.IsClass ? (schema with { Columns = columns }, rows) : WithTargets(schema with { Columns = columns }, rows, trained);
+    }
+
+    private static (Schema Schema, TableRows Rows) WithTargets(Schema schema, TableRows rows, ReadOnlySpan<int> trained)
+    {
+        (double[] means, double[] deviations) = Moments(rows.Targets, 1, [0], trained);
+        SchemaLabel label = SchemaFit.Scaled(schema.Label, means[0], deviations[0]);
+        for (int i = 0; i < rows.Targets.Length; i++)
+        {
+            rows.Targets[i] = (float)((rows.Targets[i] - label.Mean) / label.Deviation);
+        }
+
+        return (schema with { Label = label }, rows with { Examples = rows.Examples.WithTargetScale(label.Mean, label.Deviation) });
+    }
+
+    private static (double[] Means, double[] Deviations) Moments(float[] matrix, int width, int[] places, ReadOnlySpan<int> trained)
+    {
+        double[] means = new double[places.Length], squares = new double[places.Length];
+        var counts = new int[places.Length];
+        foreach (int row in trained)
+        {
+            for (int i = 0; i < places.Length; i++)
+            {
+                float value = matrix[(row * width) + places[i]];
+                if (!float.IsNaN(value))
+                {
+                    means[i] += value;
+                    counts[i]++;
+                }
+            }
+        }
+
+        for (int i = 0; i < places.Length; i++)
+        {
+            means[i] /= Math.Max(1, counts[i]);
+        }
+
+        foreach (int row in trained)
+        {
+            for (int i = 0; i < places.Length; i++)
+            {
+                double difference = matrix[(row * width) + places[i]] - means[i];
+                squares[i] += double.IsNaN(difference) ? 0 : difference * difference;
+            }
+        }
+
+        // A column that is the same in every train row says nothing: it becomes 0 there and is not blown up in a test row.
+        return (means, [.. squares.Select((sum, i) => Math.Sqrt(sum / Math.Max(1, counts[i])) is > 0 and var deviation ? deviation : 1)]);
+    }
+}

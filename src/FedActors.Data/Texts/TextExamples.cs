@@ -1,0 +1,164 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Data.Texts;
+
+/// <summary>Texts cut into examples: some characters by their numbers, and the one that comes next.</summary>
+/// <param name="Examples">float32[n x length].</param>
+/// <param name="Notes">What was read, as sentences without their end.</param>
+internal sealed partial record TextExamples(ExampleSet Examples, IReadOnlyList<string> Keys, Alphabet Alphabet, IReadOnlyList<string> Notes)
+{
+    private const int NamesMax = 8;
+
+    /// <exception cref="MalformedInputException">There is no text, or none that is long enough.</exception>
+    public static TextExamples Read(string path, TextOptions options)
+    {
+        var owned = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
+        StringBuilder Of(string owner) => owned.TryGetValue(owner, out StringBuilder? known) ? known : owned[owner] = new StringBuilder();
+        string[] files;
+        try
+        {
+            files = Directory.Exists(path) ? [.. Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories).Where(file => !Path.GetFileName(file).StartsWith('.')).Order(StringComparer.Ordinal)] : [path];
+            foreach (string file in files)
+            {
+                string text = Open(file, options.Encoding).ReplaceLineEndings("\n");
+                if (options.By == TextOwner.Speaker)
+                {
+                    Share(text, Of);
+                }
+                else
+                {
+                    Of(file == path ? Path.GetFileName(file) : Path.GetRelativePath(path, file)).Append(text);
+                }
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new MalformedInputException(path, $"{(File.Exists(path) || Directory.Exists(path) ? error.Message.TrimEnd('.') : "there is no such file or folder")}. Name a text, or a folder with texts, in data.text.file.");
+        }
+
+        var alphabet = new Alphabet(options.Characters);
+        var keys = new List<string>();
+        var labels = new List<int>();
+        var features = new List<float>();
+        long unknown = 0, characters = 0;
+        foreach ((string owner, StringBuilder said) in owned)
+        {
+            int[] numbers = [.. $"{said}".Select(character => alphabet[character])];
+            (unknown, characters) = (unknown + numbers.Count(number => number == 0), characters + numbers.Length);
+            for (int start = 0; start + options.Length < numbers.Length; start += options.Step)
+            {
+                features.AddRange(numbers.AsSpan(start, options.Length).ToArray().Select(number => (float)number));
+                labels.Add(numbers[start + options.Length]);
+                keys.Add(owner);
+            }
+        }
+
+        if (labels.Count == 0)
+        {
+            throw new MalformedInputException(path, $"there are {characters} characters in it, too few for an example of {options.Length} and the next one (data.text.length).");
+        }
+
+        string[] owners = [.. keys.Distinct()];
+        List<string> notes = [$"{path}: {labels.Count} examples of {options.Length} characters by {owners.Length} {(options.By == TextOwner.Speaker ? "speakers" : owners.Length == 1 ? "file" : "files")} ({string.Join(", ", owners.Take(NamesMax))}{(owners.Length > NamesMax ? ", ..." : "")})"];
+        if (unknown > 0)
+        {
+            notes.Add($"{unknown} of {characters} characters have no number of their own; data.text.characters adds some, such as \"äöü\"");
+        }
+
+        return new TextExamples(ExampleSet.Classification([.. features], options.Length, [.. labels], alphabet.Count), keys, alphabet, notes);
+    }
+
+    /// <summary>Gives each speaker what stands behind the name; what stands before the first is nobody's.</summary>
+    private static void Share(string text, Func<string, StringBuilder> of)
+    {
+        StringBuilder? speaking = null;
+        foreach (string line in text.Split('\n'))
+        {
+            Match found = Speaker().Match(line);
+            if (found.Success)
+            {
+                speaking = of(found.Groups["name"].Value);
+            }
+
+            string rest = found.Success ? found.Groups["said"].Value : line;
+            if (rest.Length > 0 || !found.Success)
+            {
+                speaking?.Append(rest).Append('\n');
+            }
+        }
+    }
+
+    private static string Open(string file, string? encoding)
+    {
+        Stream Bytes() => CheckedGzip.Open(File.OpenRead(file), file);
+        string Text(Encoding known)
+        {
+            using var reader = new StreamReader(Bytes(), known, detectEncodingFromByteOrderMarks: true);
+            return reader.ReadToEnd();
+        }
+
+        try
+        {
+            return Text(TextEncoding.Find(Bytes, file, encoding));
+        }
+        catch (DecoderFallbackException)
+        {
+            using Stream again = Bytes();
+            return Text(TextEncoding.Fallback(again, file));
+        }
+    }
+
+    /// <summary>"First Citizen:" or "HAMLET." alone in a line, or "Anna: I am here".</summary>
+    [GeneratedRegex(@"^\s*(?<name>\p{Lu}[\p{L}\p{M}'’-]*( [\p{L}\p{M}'’-]+){0,3})(:(\s+(?<said>.*))?|\.\s*)$", RegexOptions.CultureInvariant)]
+    private static partial Regex Speaker();
+}
+
+/// <summary>Texts from which a model learns which character comes next.</summary>
+internal sealed record TextOptions
+{
+    public string? File { get; init; }
+
+    public int Length { get; init; } = 80;
+
+    public int Step { get; init; } = 10;
+
+    public string Characters { get; init; } = "";
+
+    public TextOwner By { get; init; }
+
+    public string? Encoding { get; init; }
+
+    public double TestShare { get; init; } = 0.1;
+}
+
+internal enum TextOwner
+{
+    File,
+    Speaker,
+}
+
+/// <summary>
+/// The number of each character, which is its class, too. It is the same at all sites without a word about their texts: 0 for whatever has none of its own, then the end of a line, the characters of
+/// ASCII from the space on, and those that the run adds.
+/// </summary>
+internal sealed class Alphabet
+{
+    private const char First = ' ', Last = '~';
+
+    private readonly Dictionary<char, int> _numbers = [];
+
+    /// <param name="more">Characters beside those of ASCII.</param>
+    public Alphabet(string more)
+    {
+        foreach (char character in Enumerable.Range(First, Last - First + 1).Select(code => (char)code).Prepend('\n').Concat(more))
+        {
+            _numbers.TryAdd(character, _numbers.Count + 1);
+        }
+    }
+
+    public int Count => _numbers.Count + 1;
+
+    public int this[char character] => _numbers.GetValueOrDefault(character);
+
+    public IReadOnlyList<string> Names => ["other", .. _numbers.OrderBy(known => known.Value).Select(known => known.Key switch { '\n' => "end of line", ' ' => "space", var character => $"{character}" })];
+}

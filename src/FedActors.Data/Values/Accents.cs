@@ -1,0 +1,109 @@
+namespace FedActors.Data.Values;
+
+/// <summary>
+/// Joins letters with the accents that stand behind them: Macs write ö as o and two dots, other systems as one character (Unicode's forms NFD and NFC). Without the culture data of
+/// the system, which this program does not load, .NET leaves texts as they are.
+/// </summary>
+internal static class Accents
+{
+    // The first and last of Korean's jamo, of which syllables are joined by a rule (Unicode Standard, 3.12).
+    private const char FirstLead = '\u1100', FirstVowel = '\u1161', FirstTail = '\u11A7', FirstSyllable = '\uAC00';
+    private const int Leads = 19, Vowels = 21, Tails = 28;
+
+    /// <summary>Each accent with the letters that it joins, and what they become.</summary>
+    private static readonly (char Accent, string Letters, string Joined)[] Pairs =
+    [
+        ('\u0300', "AEIOUaeiouÜüNnЕИеиĒēŌōWwÂâĂăÊêÔôƠơƯưYyἀἁἈἉἐἑἘἙἠἡἨἩἰἱἸἹὀὁὈὉὐὑὙὠὡὨὩαεηιουωΑΕΗ\u1FBFϊΙ\u1FFEϋΥ\u00A8ΟΩ", "ÀÈÌÒÙàèìòùǛǜǸǹЀЍѐѝḔḕṐṑẀẁẦầẰằỀềỒồỜờỪừỲỳἂἃἊἋἒἓἚἛἢἣἪἫἲἳἺἻὂὃὊὋὒὓὛὢὣὪὫὰὲὴὶὸὺὼᾺῈῊ\u1FCDῒῚ\u1FDDῢῪ\u1FEDῸῺ"),
+        ('\u0301', "AEIOUYaeiouyCcLlNnRrSsZzÜüGgÅåÆæØø\u00A8ΑΕΗΙΟΥΩϊαεηιϋουωϒГКгкÇçĒēÏïKkMmÕõŌōPpŨũWwÂâĂăÊêÔôƠơƯưἀἁἈἉἐἑἘἙἠἡἨἩἰἱἸἹὀὁὈὉὐὑὙὠὡὨὩ\u1FBF\u1FFE", "ÁÉÍÓÚÝáéíóúýĆćĹĺŃńŔŕŚśŹźǗǘǴǵǺǻǼǽǾǿ\u0385ΆΈΉΊΌΎΏΐάέήίΰόύώϓЃЌѓќḈḉḖḗḮḯḰḱḾḿṌṍṒṓṔṕṸṹẂẃẤấẮắẾếỐốỚớỨứἄἅἌἍἔἕἜἝἤἥἬἭἴἵἼἽὄὅὌὍὔὕὝὤὥὬὭ\u1FCE\u1FDE"),
+        ('\u0302', "AEIOUaeiouCcGgHhJjSsWwYyZzẠạẸẹỌọ", "ÂÊÎÔÛâêîôûĈĉĜĝĤĥĴĵŜŝŴŵŶŷẐẑẬậỆệỘộ"),
+        ('\u0303', "ANOanoIiUuVvÂâĂăEeÊêÔôƠơƯưYy", "ÃÑÕãñõĨĩŨũṼṽẪẫẴẵẼẽỄễỖỗỠỡỮữỸỹ"),
+        ('\u0304', "AaEeIiOoUuÜüÄäȦȧÆæǪǫÖöÕõȮȯYyИиУуGgḶḷṚṛαΑιΙυΥ", "ĀāĒēĪīŌōŪūǕǖǞǟǠǡǢǣǬǭȪȫȬȭȰȱȲȳӢӣӮӯḠḡḸḹṜṝᾱᾹῑῙῡῩ"),
+        ('\u0306', "AaEeGgIiOoUuУИиуЖжАаЕеȨȩẠạαΑιΙυΥ", "ĂăĔĕĞğĬĭŎŏŬŭЎЙйўӁӂӐӑӖӗḜḝẶặᾰᾸῐῘῠῨ"),
+        ('\u0307', "CcEeGgIZzAaOoBbDdFfHhMmNnPpRrSsŚśŠšṢṣTtWwXxYyſ", "ĊċĖėĠġİŻżȦȧȮȯḂḃḊḋḞḟḢḣṀṁṄṅṖṗṘṙṠṡṤṥṦṧṨṩṪṫẆẇẊẋẎẏẛ"),
+        ('\u0308', "AEIOUaeiouyYΙΥιυϒЕІеіАаӘәЖжЗзИиОоӨөЭэУуЧчЫыHhÕõŪūWwXxt", "ÄËÏÖÜäëïöüÿŸΪΫϊϋϔЁЇёїӒӓӚӛӜӝӞӟӤӥӦӧӪӫӬӭӰӱӴӵӸӹḦḧṎṏṺṻẄẅẌẍẗ"),
+        ('\u0309', "AaÂâĂăEeÊêIiOoÔôƠơUuƯưYy", "ẢảẨẩẲẳẺẻỂểỈỉỎỏỔổỞởỦủỬửỶỷ"),
+        ('\u030A', "AaUuwy", "ÅåŮůẘẙ"),
+        ('\u030B', "OoUuУу", "ŐőŰűӲӳ"),
+        ('\u030C', "CcDdEeLlNnRrSsTtZzAaIiOoUuÜüGgKkƷʒjHh", "ČčĎďĚěĽľŇňŘřŠšŤťŽžǍǎǏǐǑǒǓǔǙǚǦǧǨǩǮǯǰȞȟ"),
+        ('\u030F', "AaEeIiOoRrUuѴѵ", "ȀȁȄȅȈȉȌȍȐȑȔȕѶѷ"),
+        ('\u0311', "AaEeIiOoRrUu", "ȂȃȆȇȊȋȎȏȒȓȖȗ"),
+        ('\u0313', "αΑεΕηΗιΙοΟυωΩρ", "ἀἈἐἘἠἨἰἸὀὈὐὠὨῤ"),
+        ('\u0314', "αΑεΕηΗιΙοΟυΥωΩρΡ", "ἁἉἑἙἡἩἱἹὁὉὑὙὡὩῥῬ"),
+        ('\u031B', "OoUu", "ƠơƯư"),
+        ('\u0323', "BbDdHhKkLlMmNnRrSsTtVvWwZzAaEeIiOoƠơUuƯưYy", "ḄḅḌḍḤḥḲḳḶḷṂṃṆṇṚṛṢṣṬṭṾṿẈẉẒẓẠạẸẹỊịỌọỢợỤụỰựỴỵ"),
+        ('\u0324', "Uu", "Ṳṳ"),
+        ('\u0325', "Aa", "Ḁḁ"),
+        ('\u0326', "SsTt", "ȘșȚț"),
+        ('\u0327', "CcGgKkLlNnRrSsTtEeDdHh", "ÇçĢģĶķĻļŅņŖŗŞşŢţȨȩḐḑḨḩ"),
+        ('\u0328', "AaEeIiUuOo", "ĄąĘęĮįŲųǪǫ"),
+        ('\u032D', "DdEeLlNnTtUu", "ḒḓḘḙḼḽṊṋṰṱṶṷ"),
+        ('\u032E', "Hh", "Ḫḫ"),
+        ('\u0330', "EeIiUu", "ḚḛḬḭṴṵ"),
+        ('\u0331', "BbDdKkLlNnRrTtZzh", "ḆḇḎḏḴḵḺḻṈṉṞṟṮṯẔẕẖ"),
+        ('\u0342', "ἀἁἈἉἠἡἨἩἰἱἸἹὐὑὙὠὡὨὩα\u00A8η\u1FBFιϊ\u1FFEυϋω", "ἆἇἎἏἦἧἮἯἶἷἾἿὖὗὟὦὧὮὯᾶ\u1FC1ῆ\u1FCFῖῗ\u1FDFῦῧῶ"),
+        ('\u0345', "ἀἁἂἃἄἅἆἇἈἉἊἋἌἍἎἏἠἡἢἣἤἥἦἧἨἩἪἫἬἭἮἯὠὡὢὣὤὥὦὧὨὩὪὫὬὭὮὯὰαάᾶΑὴηήῆΗὼωώῶΩ", "ᾀᾁᾂᾃᾄᾅᾆᾇᾈᾉᾊᾋᾌᾍᾎᾏᾐᾑᾒᾓᾔᾕᾖᾗᾘᾙᾚᾛᾜᾝᾞᾟᾠᾡᾢᾣᾤᾥᾦᾧᾨᾩᾪᾫᾬᾭᾮᾯᾲᾳᾴᾷᾼῂῃῄῇῌῲῳῴῷῼ"),
+        ('\u0653', "ا", "آ"),
+        ('\u0654', "اويەہے", "أؤئۀۂۓ"),
+        ('\u0655', "ا", "إ"),
+        ('\u093C', "नरळ", "ऩऱऴ"),
+        ('\u09BE', "\u09C7", "\u09CB"),
+        ('\u09D7', "\u09C7", "\u09CC"),
+        ('\u0B3E', "\u0B47", "\u0B4B"),
+        ('\u0B56', "\u0B47", "\u0B48"),
+        ('\u0B57', "\u0B47", "\u0B4C"),
+        ('\u0BBE', "\u0BC6\u0BC7", "\u0BCA\u0BCB"),
+        ('\u0BD7', "ஒ\u0BC6", "ஔ\u0BCC"),
+        ('\u0C56', "\u0C46", "\u0C48"),
+        ('\u0CC2', "\u0CC6", "\u0CCA"),
+        ('\u0CD5', "\u0CBF\u0CC6\u0CCA", "\u0CC0\u0CC7\u0CCB"),
+        ('\u0CD6', "\u0CC6", "\u0CC8"),
+        ('\u0D3E', "\u0D46\u0D47", "\u0D4A\u0D4B"),
+        ('\u0D57', "\u0D46", "\u0D4C"),
+        ('\u0DCA', "\u0DD9\u0DDC", "\u0DDA\u0DDD"),
+        ('\u0DCF', "\u0DD9", "\u0DDC"),
+        ('\u0DDF', "\u0DD9", "\u0DDE"),
+        ('\u102E', "ဥ", "ဦ"),
+        ('\u1B35', "ᬅᬇᬉᬋᬍᬑ\u1B3A\u1B3C\u1B3E\u1B3F\u1B42", "ᬆᬈᬊᬌᬎᬒ\u1B3B\u1B3D\u1B40\u1B41\u1B43"),
+        ('\u3099', "かきくけこさしすせそたちつてとはひふへほうゝカキクケコサシスセソタチツテトハヒフヘホウワヰヱヲヽ", "がぎぐげござじずぜぞだぢづでどばびぶべぼゔゞガギグゲゴザジズゼゾダヂヅデドバビブベボヴヷヸヹヺヾ"),
+        ('\u309A', "はひふへほハヒフヘホ", "ぱぴぷぺぽパピプペポ"),
+    ];
+
+    private static readonly Dictionary<(char Letter, char Accent), char> Joined = Pairs
+        .SelectMany(pair => pair.Letters.Zip(pair.Joined, (letter, joined) => KeyValuePair.Create((letter, pair.Accent), joined))).ToDictionary();
+
+    private static readonly SearchValues<char> Joining = SearchValues.Create(
+        [.. Pairs.Select(pair => pair.Accent), .. Enumerable.Range(FirstVowel, Vowels).Concat(Enumerable.Range(FirstTail + 1, Tails - 1)).Select(code => (char)code)]);
+
+    /// <summary>The text with its accents joined and without letters of full width; the same text where there are neither.</summary>
+    public static string Join(string text)
+    {
+        text = FullWidth.IsIn(text) ? FullWidth.Plain(text) : text;
+        if (text.AsSpan().IndexOfAny(Joining) < 0)
+        {
+            return text;
+        }
+
+        var joined = new StringBuilder(text.Length);
+        foreach (char next in text)
+        {
+            if (joined.Length > 0 && Join(joined[^1], next) is { } one)
+            {
+                joined[^1] = one;
+            }
+            else
+            {
+                joined.Append(next);
+            }
+        }
+
+        return joined.ToString();
+    }
+
+    private static char? Join(char letter, char next)
+    {
+        int lead = letter - FirstLead, vowel = next - FirstVowel, syllable = letter - FirstSyllable, tail = next - FirstTail;
+        return lead is >= 0 and < Leads && vowel is >= 0 and < Vowels ? (char)(FirstSyllable + (((lead * Vowels) + vowel) * Tails))
+            : syllable is >= 0 and < Leads * Vowels * Tails && syllable % Tails == 0 && tail is > 0 and < Tails ? (char)(letter + tail)
+            : Joined.TryGetValue((letter, next), out char joined) ? joined : null;
+    }
+}

@@ -1,0 +1,17 @@
+namespace FedActors.Data.Values;
+
+/// <summary>What the spelling of dates has shown.</summary>
+[Flags]
+internal enum DateSigns
+{
+    None = 0,
+
+    /// <summary>A first number above 12, or points between the parts: the day comes first.</summary>
+    DayFirst = 1,
+
+    /// <summary>A second number above 12: the month comes first.</summary>
+    MonthFirst = 2,
+
+    /// <summary>Two different numbers up to 12.</summary>
+    Open = 4,
+}

@@ -1,0 +1,104 @@
+namespace FedActors.Data.Values;
+
+/// <summary>Tells whether two people mean the same by two spellings of a column or a value.</summary>
+internal static class Wording
+{
+    private static readonly HashSet<string> YesWords = 
+    [
+        "yes", "y", "true", "t", "1", "on", "x", "✓", "✔", "☑", "☒", "ja", "j", "wahr", "oui", "o", "vrai", "si", "sí", "s", "verdadero", "vero", "sim", "verdadeiro", "waar", "tak", "ano", "da", "да", "igen", "kyllä", "evet", "是",
+    ];
+
+    private static readonly HashSet<string> NoWords = 
+    [
+        "no", "n", "false", "f", "0", "off", "☐", "nein", "falsch", "non", "faux", "falso", "não", "nee", "onwaar", "nej", "nei", "nie", "ne", "nu", "не", "нет", "nem", "ei", "hayır", "否",
+    ];
+
+
+    /// <summary>
+    /// What all spellings of a name have in common: no capitals, no spaces around it, and one space for each run of spaces, underscores or hyphens between letters
+    /// or digits, or of points between words, as R has them. "Blood.Pressure " and "blood_pressure" are "blood pressure"; "A-" stays apart from "A". Accents count alike whether they are part of their letter or stand behind it.
+    /// </summary>
+    public static string Key(string text)
+    {
+        var key = new StringBuilder(text.Length);
+        ReadOnlySpan<char> rest = Accents.Join(text).AsSpan().Trim();
+        for (int i = 0; i < rest.Length; i++)
+        {
+            int end = i;
+            bool isBehindWord = i > 1 && char.IsLetter(rest[i - 1]) && char.IsLetter(rest[i - 2]), hasPoint = false;
+            while (end < rest.Length && (char.IsWhiteSpace(rest[end]) || rest[end] is '_' or '-' || (rest[end] == '.' && isBehindWord)))
+            {
+                hasPoint |= rest[end] == '.';
+                end++;
+            }
+
+            bool isBetween = end > i && i > 0 && end < rest.Length && char.IsLetterOrDigit(rest[i - 1]) && (hasPoint ? char.IsLetter(rest[end]) : char.IsLetterOrDigit(rest[end]));
+            if (isBetween)
+            {
+                key.Append(' ');
+                i = end - 1;
+            }
+            else
+            {
+                key.Append(char.ToLowerInvariant(rest[i]));
+            }
+        }
+
+        return key.ToString();
+    }
+
+    /// <summary>Whether a value says yes (true), no (false), or neither (null).</summary>
+    public static bool? YesOrNo(string text) => Key(text) is var key && YesWords.Contains(key) ? true : NoWords.Contains(key) ? false : null;
+
+    /// <summary>Whether of two values one says yes and the other no.</summary>
+    public static bool AreYesNo(IReadOnlyList<string> values) => values.Count == 2 && values.Select(YesOrNo).OfType<bool>().Distinct().Count() == 2;
+
+    internal static IEnumerable<string> WordsFor(bool yes) => yes ? YesWords : NoWords;
+
+    /// <summary>The known name that is nearest to a spelling, for messages; null where none is near.</summary>
+    /// <param name="spelling">What somebody wrote.</param>
+    public static string? Nearest(string spelling, IEnumerable<string> known)
+    {
+        string key = Key(spelling);
+        (string Name, int Distance)? best = null;
+        foreach (string name in known)
+        {
+            int distance = Distance(key, Key(name));
+            best = best is { } found && found.Distance <= distance ? best : (name, distance);
+        }
+
+        return best is { } near && near.Distance <= Math.Max(1, key.Length / 3) ? near.Name : null;
+    }
+
+    /// <summary>
+    /// Whether two people may mean the same by two words, such as died and dead, or pos and positive. Numbers, and letters that only count, such as those of type A and type B, are
+    /// never alike.
+    /// </summary>
+    public static bool AreAlike(string one, string other)
+    {
+        string[] words = Key(one).Split(' '), others = Key(other).Split(' ');
+        (string First, string Second)[] differ = words.Length == others.Length ? [.. words.Zip(others).Where(pair => pair.First != pair.Second)] : [];
+        return differ is [var (a, b)] && Math.Min(a.Length, b.Length) is >= 3 and var least && a[0] == b[0] && a.All(char.IsLetter) && b.All(char.IsLetter)
+            && (a.StartsWith(b, StringComparison.Ordinal) || b.StartsWith(a, StringComparison.Ordinal) || (least > 3 && 2 * Distance(a, b) <= least));
+    }
+
+    /// <summary>How many letters have to be changed, added, left out or swapped with their neighbour.</summary>
+    private static int Distance(string a, string b)
+    {
+        var costs = new int[a.Length + 1, b.Length + 1];
+        for (int i = 0; i <= a.Length; i++)
+        {
+            for (int j = 0; j <= b.Length; j++)
+            {
+                costs[i, j] = i == 0 || j == 0 ? i + j
+                    : Math.Min(Math.Min(costs[i - 1, j], costs[i, j - 1]) + 1, costs[i - 1, j - 1] + (a[i - 1] == b[j - 1] ? 0 : 1));
+                if (i > 1 && j > 1 && a[i - 1] == b[j - 2] && a[i - 2] == b[j - 1])
+                {
+                    costs[i, j] = Math.Min(costs[i, j], costs[i - 2, j - 2] + 1);
+                }
+            }
+        }
+
+        return costs[a.Length, b.Length];
+    }
+}

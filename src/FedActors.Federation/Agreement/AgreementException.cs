@@ -1,4 +1,0 @@
-namespace FedActors.Federation.Agreement;
-
-/// <summary>The sites' tables do not go together; the message names the sites, what each has, and the setting that mends it.</summary>
-internal sealed class AgreementException(string message) : Exception(message);

@@ -1,0 +1,191 @@
+namespace FedActors.Federation.InProcess;
+
+/// <summary>Committed rounds in memory, for as many runs as wanted: for tries and tests. Safe for many threads.</summary>
+internal sealed class MemoryJournal : ILocalJournal
+{
+    private readonly MemoryPrivacyLedger _ledger;
+    private readonly MemoryModelStore _serverVectors = new(keptMax: 2);
+    private readonly ConcurrentDictionary<ClientId, VolatileMemory> _memories = new();
+    private readonly Dictionary<string, RecordChain> _runs = new(StringComparer.Ordinal);
+
+    public MemoryJournal() => _ledger = new MemoryPrivacyLedger(EpochOf);
+
+    public IPrivacyLedgerStore Ledger => _ledger;
+
+    public IReceiptStore Receipts { get; } = new MemoryReceipts();
+
+    public IModelStore OpenServerVectors(ModelShape shape) => _serverVectors;
+
+    public ICentreMemory MemoryOf(ClientId client) => _memories.GetOrAdd(client, _ => new VolatileMemory());
+
+    public Epoch TakeLease(string runId)
+    {
+        lock (_runs)
+        {
+            RecordChain chain = ChainOf(runId);
+            chain.SetEpoch(chain.NextEpoch);
+            return chain.Epoch;
+        }
+    }
+
+    public CommitOutcome Append(RoundRecord record)
+    {
+        bool isCovered = _ledger.Covers(record);
+        Sha256Digest hash = record.Hash;
+        lock (_runs)
+        {
+            RecordChain chain = ChainOf(record.RunId);
+            if (chain.Judge(record, hash) is { } answer)
+            {
+                return answer;
+            }
+
+            if (!isCovered)
+            {
+                return CommitOutcome.Fenced;
+            }
+
+            chain.Add(record, hash);
+            return CommitOutcome.Committed;
+        }
+    }
+
+    public bool IsLedIn(string runId, Epoch epoch) => EpochOf(runId) == epoch;
+
+    public RoundRecord? Last(string runId)
+    {
+        lock (_runs)
+        {
+            return ChainOf(runId).Records is [.., var last] ? last : null;
+        }
+    }
+
+    public IReadOnlyList<RoundRecord> Read(string runId, int from = 1, int countMax = int.MaxValue)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(from, 1);
+        lock (_runs)
+        {
+            return [.. ChainOf(runId).Records.Skip(from - 1).Take(countMax)];
+        }
+    }
+
+    private Epoch EpochOf(string runId)
+    {
+        lock (_runs)
+        {
+            return ChainOf(runId).Epoch;
+        }
+    }
+
+    private RecordChain ChainOf(string runId)
+    {
+        if (!_runs.TryGetValue(runId, out RecordChain? chain))
+        {
+            _runs.Add(runId, chain = new RecordChain());
+        }
+
+        return chain;
+    }
+}
+
+/// <summary>The committed records of one run and the lease over them: the rules that every journal of this process keeps.</summary>
+internal sealed class RecordChain
+{
+    private readonly List<RoundRecord> _records = [];
+    private Sha256Digest _lastHash;
+
+    public IReadOnlyList<RoundRecord> Records => _records;
+
+    public Epoch Epoch { get; private set; }
+
+    public Epoch NextEpoch => new(Epoch.Value + 1);
+
+    public void SetEpoch(Epoch epoch) => Epoch = epoch;
+
+    /// <summary>What an append would be answered; null where the record must first be made durable and then <see cref="Add"/>ed.</summary>
+    public CommitOutcome? Judge(RoundRecord record, Sha256Digest hash)
+    {
+        int index = record.Round.Value - 1;
+        if ((uint)index < (uint)_records.Count)
+        {
+            // The same record again comes from someone who did not hear the first answer.
+            return hash == HashOf(index) ? CommitOutcome.Committed : CommitOutcome.Fenced;
+        }
+
+        bool continues = index == _records.Count && record.Previous == _lastHash;
+        return record.Epoch == Epoch && continues ? null : CommitOutcome.Fenced;
+    }
+
+    public void Add(RoundRecord record, Sha256Digest hash)
+    {
+        _records.Add(record);
+        _lastHash = hash;
+        Epoch = record.Epoch.Value > Epoch.Value ? record.Epoch : Epoch;
+    }
+
+    private Sha256Digest HashOf(int index) => index + 1 < _records.Count ? _records[index + 1].Previous : _lastHash;
+}
+
+/// <summary>A privacy ledger in memory: for tries and tests. Safe for many threads.</summary>
+internal sealed class MemoryPrivacyLedger(Func<string, Epoch> epochOf) : IPrivacyLedgerStore
+{
+    private readonly DrawChain _chain = new();
+
+    public CommitOutcome Append(PrivacyDraw draw)
+    {
+        lock (_chain)
+        {
+            if (_chain.Judge(draw, epochOf(draw.RunId) == draw.Epoch) is { } answer)
+            {
+                return answer;
+            }
+
+            _chain.Add(draw);
+            return CommitOutcome.Committed;
+        }
+    }
+
+    public IReadOnlyList<PrivacyDraw> Read(string population)
+    {
+        lock (_chain)
+        {
+            return _chain.Of(population);
+        }
+    }
+
+    public bool Covers(RoundRecord record)
+    {
+        lock (_chain)
+        {
+            return _chain.Covers(record);
+        }
+    }
+}
+
+/// <summary>Receipts in memory: for tries and tests. Safe for many threads.</summary>
+internal sealed class MemoryReceipts : IReceiptStore
+{
+    private readonly ConcurrentDictionary<(string RunId, RoundNumber Round, Sha256Digest Root), IReadOnlyList<SignedReceipt>> _kept = new();
+
+    public void Keep(string runId, RoundNumber round, Sha256Digest root, IReadOnlyList<SignedReceipt> receipts) => _kept[(runId, round, root)] = receipts;
+
+    public IReadOnlyList<SignedReceipt>? Find(string runId, RoundNumber round, Sha256Digest root) => _kept.GetValueOrDefault((runId, round, root));
+}
+
+/// <summary>A journal that one process has for itself: whoever opens it leads, and nobody has to be waited for.</summary>
+internal interface ILocalJournal : IRoundJournal
+{
+    /// <summary>What the releases of its runs have cost, fenced by the same lease.</summary>
+    IPrivacyLedgerStore Ledger { get; }
+
+    IReceiptStore Receipts { get; }
+
+    /// <summary>Where a strategy's server keeps what it needs from round to round.</summary>
+    IModelStore OpenServerVectors(ModelShape shape);
+
+    /// <summary>What a centre of these runs keeps for itself.</summary>
+    ICentreMemory MemoryOf(ClientId client);
+
+    /// <summary>Leads: returns an epoch greater than any before, which fences every earlier leader.</summary>
+    Epoch TakeLease(string runId);
+}

@@ -1,7 +1,0 @@
-namespace FedActors.Learning.Tables;
-
-/// <summary>A cell that a message names.</summary>
-internal readonly record struct FoundCell(long Line, string Text)
-{
-    public override string ToString() => $"line {Line}: \"{Cells.Shorten(Text)}\"";
-}

@@ -1,0 +1,160 @@
+namespace FedActors.Learning.Trainers;
+
+/// <summary>
+/// Trains dense models with SGD or Adam on the calling thread, in float32. The same task, model and examples give the same bits;
+/// several threads may train on one instance at the same time.
+/// </summary>
+/// <remarks>
+/// The client half of B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017,
+/// algorithm 1 (ClientUpdate) and, where only a gradient is asked for, its FedSGD. The examples are shuffled anew before every epoch
+/// and the last, smaller batch of an epoch is used; its gradient is the mean over the examples it has. With
+/// <see cref="LocalTraining.ExamplePrivacy"/> it is DP-SGD instead: see there, and <see cref="TrainingSecrets"/>.
+/// </remarks>
+internal sealed class ManagedTrainer : ITrainer
+{
+    private readonly NetworkPlan _plan;
+    private readonly ExampleSet _examples;
+    private readonly TrainingSecrets? _secrets;
+    private readonly bool _isLinearInNumbers;
+    private StepOfBatch? _step;
+
+    /// <param name="secrets">What tasks with example privacy draw from; where it is null they are refused.</param>
+    /// <exception cref="ArgumentException">Examples and model do not fit together.</exception>
+    public ManagedTrainer(ModelSpec spec, ExampleSet examples, TrainingSecrets? secrets = null)
+        : this(spec, examples, secrets, null)
+    {
+    }
+
+    internal ManagedTrainer(ModelSpec spec, ExampleSet examples, TrainingSecrets? secrets, ModelPart? part)
+    {
+        _secrets = secrets;
+        spec.ThrowIfDoesNotFit(examples);
+        _plan = new NetworkPlan(spec, part);
+        _isLinearInNumbers = spec is { Loss: Loss.MeanSquaredError, Sizes.Count: 2 };
+        _examples = examples;
+    }
+
+    /// <summary>Why tasks like that cannot be done on these examples, as a sentence without its end; null where they can.</summary>
+    public static string? FlawOf(LocalTraining local, ExampleSet examples) => local.ClassWeights is { } weights ? ClassWeighting.FlawOf(weights, examples, local) : null;
+
+    public long Examples => _examples.Count;
+
+    public double LearningRateMax(LocalTraining local) =>
+        _isLinearInNumbers && _examples.Count > 0 && local is { Optimizer: LocalOptimizer.Sgd, GradientOnly: false, ExamplePrivacy: null }
+            ? StepFor(local.BatchSize == 0 ? _examples.Count : Math.Min(local.BatchSize, _examples.Count)) : double.PositiveInfinity;
+
+    /// <exception cref="ArgumentException">The vectors are not as long as the model, or a hyper-parameter is out of its range.</exception>
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        ThrowIfLengthDiffers(model.Length, nameof(model));
+        ThrowIfLengthDiffers(update.Length, nameof(update));
+        ThrowIfOutOfRange(task.Local);
+        if (_examples.Count == 0)
+        {
+            return new TrainingOutcome.Failed(
+                $"Training of {task.Client} in round {task.Round} cannot start: it has no examples. Give it data or leave it out of the cohort.");
+        }
+
+        if (FlawOf(task.Local, _examples) is { } flaw)
+        {
+            return new TrainingOutcome.Failed($"Training of {task.Client} in round {task.Round} cannot start: {flaw}.");
+        }
+
+        if (task.Objective is { } objective)
+        {
+            ThrowIfOutOfRange(objective, task.Local);
+        }
+
+        if (task.Local.ExamplePrivacy is not null)
+        {
+            return TrainPrivately(task, model, update, cancellation);
+        }
+
+        using var run = new LocalRun(_plan, _examples, task);
+        return Evaluations.InUnitsOf(_examples, run.Run(model, update, cancellation));
+    }
+
+    /// <summary>A run asks for one size of batches all the time; threads that find it out twice find the same.</summary>
+    private double StepFor(int batch)
+    {
+        StepOfBatch? known = _step;
+        if (known?.Batch != batch)
+        {
+            _step = known = new StepOfBatch(batch, StableStep.Of(_examples, batch));
+        }
+
+        return known.LearningRate;
+    }
+
+    private TrainingOutcome TrainPrivately(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        if (_secrets is not { } secrets)
+        {
+            return new TrainingOutcome.Failed(
+                $"Training of {task.Client} in round {task.Round} cannot start: it asks for example privacy, and this trainer was given no secret randomness.");
+        }
+
+        if (task.Objective is not null)
+        {
+            return new TrainingOutcome.Failed(
+                $"Training of {task.Client} in round {task.Round} cannot start: its strategy adds a term to the loss, which training with example privacy does not know.");
+        }
+
+        using var run = new PrivateRun(_plan, _examples, task, secrets.Of(task), secrets.ReleasesMetrics);
+        return Evaluations.InUnitsOf(_examples, run.Run(model, update, cancellation));
+    }
+
+    private static void ThrowIfOutOfRange(LocalTraining local)
+    {
+        if (local.ExamplePrivacy is { } privacy)
+        {
+            ThrowUnless(privacy.ClipNorm is >= 1e-20 and <= 1e20, "ClipNorm", privacy.ClipNorm, "from 1e-20 to 1e20");
+            ThrowUnless(privacy.NoiseMultiplier is >= 0 and <= 1e6, "NoiseMultiplier", privacy.NoiseMultiplier, "from 0 to 1e6");
+            ThrowUnless(privacy.RestartEpochs >= 0, "RestartEpochs", privacy.RestartEpochs, "0 or more");
+        }
+
+        ArgumentOutOfRangeException.ThrowIfLessThan(local.Epochs, 1);
+        ArgumentOutOfRangeException.ThrowIfNegative(local.BatchSize);
+        ArgumentOutOfRangeException.ThrowIfNegative(local.StepsMax);
+        ThrowUnless(local.LearningRate > 0 && double.IsFinite(local.LearningRate), "LearningRate", local.LearningRate, "positive and finite");
+        ThrowUnless(local.Momentum is >= 0 and < 1, "Momentum", local.Momentum, "in [0, 1)");
+        ThrowUnless(local.WeightDecay >= 0 && double.IsFinite(local.WeightDecay), "WeightDecay", local.WeightDecay, "zero or more and finite");
+        if (local.Optimizer == LocalOptimizer.Adam)
+        {
+            ThrowUnless(local.Momentum == 0, "Momentum", local.Momentum, "0 with Adam, which has its own moments");
+            ThrowUnless(local.AdamBeta1 is >= 0 and < 1, "AdamBeta1", local.AdamBeta1, "in [0, 1)");
+            ThrowUnless(local.AdamBeta2 is >= 0 and < 1, "AdamBeta2", local.AdamBeta2, "in [0, 1)");
+            ThrowUnless(local.AdamEpsilon >= float.Epsilon, "AdamEpsilon", local.AdamEpsilon, "positive as a float32");
+        }
+    }
+
+    private void ThrowIfOutOfRange(LocalObjective objective, LocalTraining local)
+    {
+        ThrowUnless(objective.Proximal >= 0 && double.IsFinite(objective.Proximal), "Proximal", objective.Proximal, "zero or more and finite");
+        ThrowIfLengthDiffers(objective.Anchor?.Length ?? _plan.Spec.Shape.Dimension, nameof(objective.Anchor));
+        ThrowIfLengthDiffers(objective.Correction?.Length ?? _plan.Spec.Shape.Dimension, nameof(objective.Correction));
+        if (local.GradientOnly)
+        {
+            throw new ArgumentException("A gradient was asked for, and a term beside the loss; only training has one.", nameof(objective));
+        }
+    }
+
+    private static void ThrowUnless(bool holds, string name, double found, string allowed)
+    {
+        if (!holds)
+        {
+            throw new ArgumentException($"{name} is {found}; it must be {allowed}.", name);
+        }
+    }
+
+    private void ThrowIfLengthDiffers(int length, string name)
+    {
+        int dimension = _plan.Spec.Shape.Dimension;
+        if (length != dimension)
+        {
+            throw new ArgumentException($"The model has {dimension} parameters; the vector has {length}.", name);
+        }
+    }
+
+    private sealed record StepOfBatch(int Batch, double LearningRate);
+}

@@ -1,0 +1,50 @@
+namespace FedActors.Reports.Pages;
+
+/// <summary>One page about attacks, with pictures as SVG in it; needs no other file.</summary>
+/// <param name="source">Where the pictures come from.</param>
+internal sealed class AttackPage(string attack, string source)
+{
+    private readonly StringBuilder _body = new();
+
+    public void AddTable(IEnumerable<string> head, IEnumerable<string[]> rows, string note) =>
+        Section("Figures", $"{ReportPage.Table(head.Select(Text), rows.Select(row => row.Select(Text)))}<p class=\"soft\">{Text(note)}</p>\n");
+
+    /// <summary>Adds the ROC curves of models that were attacked alike, by likelihood ratio: the loss threshold finds nobody without many wrong guesses.</summary>
+    public void AddCurves(string title, IReadOnlyList<MembershipRow> rows) =>
+        Section(title, RocChart.Draw(title, [.. rows.Select(row => (row.Setting, row.ByLikelihoodRatio.Found))]));
+
+    /// <summary>Adds square grey pictures, and under each what was computed.</summary>
+    public void AddPictures(string title, IReadOnlyList<float[]> truth, IReadOnlyList<float[]> found) => Section(
+        title, $"<p class=\"soft\">The truth, and below it what was computed.</p>\n{Row(truth)}{Row(found)}");
+
+    /// <summary>Writes <c>attack.html</c>, whole or not at all.</summary>
+    public string Write(string directory)
+    {
+        Directory.CreateDirectory(directory);
+        string file = Path.Combine(directory, "attack.html");
+        DurableFile.Write(file, $"{ReportPage.Begin($"Attack: {attack}")}<h1>Attack: {attack}</h1>\n<p>On {Text(source)}.</p>\n{_body}</main>\n</body>\n</html>\n");
+        return file;
+    }
+
+    private void Section(string title, string body) => _body.Append($"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
+
+    private static string Row(IReadOnlyList<float[]> pictures) => $"<div class=\"pictures\">{string.Concat(pictures.Select(Picture))}</div>\n";
+
+    private static string Picture(float[] pixels)
+    {
+        int edge = (int)Math.Sqrt(pixels.Length);
+        var svg = new StringBuilder($"<svg viewBox=\"0 0 {edge} {edge}\" shape-rendering=\"crispEdges\"><rect width=\"{edge}\" height=\"{edge}\"/>");
+        for (int i = 0; i < edge * edge; i++)
+        {
+            int grey = float.IsNaN(pixels[i]) ? 0 : (int)(255 * Math.Clamp(pixels[i], 0, 1));
+            if (grey > 0)
+            {
+                svg.Append($"<rect x=\"{i % edge}\" y=\"{i / edge}\" width=\"1\" height=\"1\" fill=\"#{grey:x2}{grey:x2}{grey:x2}\"/>");
+            }
+        }
+
+        return svg.Append("</svg>").ToString();
+    }
+
+    private static string Text(string text) => SvgCanvas.Escape(text);
+}

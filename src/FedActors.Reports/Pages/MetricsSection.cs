@@ -1,0 +1,42 @@
+namespace FedActors.Reports.Pages;
+
+/// <summary>The part of a report's page that says how good the model is: one line for the whole, then class by class, and what it takes for what.</summary>
+internal static class MetricsSection
+{
+    private const int ClassesMax = 40, ConfusionMax = 20;
+
+    public static string Draw(ModelMetrics metrics)
+    {
+        string line = $"<p>{SvgCanvas.Escape(MetricWords.Line(metrics))}</p>\n";
+        return metrics is not { Classes: { } classes, Confusion: { } confusion } ? line
+            : line + ByClass(classes) + (classes.Count <= ConfusionMax ? Confused(classes, confusion) : "");
+    }
+
+    private static string ByClass(IReadOnlyList<ClassMetrics> classes)
+    {
+        string note = classes.Count > ClassesMax ? $"<p class=\"soft\">The {ClassesMax} of {classes.Count} classes that are found least; all are in summary.json.</p>\n" : "";
+        return note + ReportPage.Table(
+            ["class", "rows", "found", "recall", "precision", "F1", "AUC"],
+            classes.OrderBy(one => one.Recall ?? 2).Take(ClassesMax).Select(one => (string[])
+            [
+                Name(one), Figures.Count(one.Examples), Figures.Count(one.Found), Figures.Percent(one.Recall), Figures.Percent(one.Precision),
+                MetricWords.Score(one.F1), MetricWords.Score(one.Auc),
+            ]));
+    }
+
+    /// <summary>Each row is a true class, the deeper a cell's colour the more of its examples.</summary>
+    private static string Confused(IReadOnlyList<ClassMetrics> classes, IReadOnlyList<IReadOnlyList<long>> confusion)
+    {
+        var table = new StringBuilder("<h3>What the model takes for what</h3>\n<div class=\"scroll\"><table class=\"confusion\">\n<tr><th>is \\ taken for</th>");
+        table.AppendJoin("", classes.Select(one => $"<th>{Name(one)}</th>")).Append("</tr>\n");
+        foreach (ClassMetrics one in classes)
+        {
+            table.Append($"<tr><th>{Name(one)}</th>")
+                .AppendJoin("", confusion[one.Class].Select(count => $"<td style=\"--share:{50.0 * count / Math.Max(1, one.Examples):0}%\">{Figures.Count(count)}</td>")).Append("</tr>\n");
+        }
+
+        return table.Append("</table></div>\n").ToString();
+    }
+
+    private static string Name(ClassMetrics one) => SvgCanvas.Escape(one.Name ?? $"{one.Class}");
+}

@@ -1,0 +1,251 @@
+namespace FedActors.Reports.Pages;
+
+/// <summary>The page of a report: no script, nothing loaded from elsewhere, readable by screen readers.</summary>
+internal sealed class ReportPage(ReportContents contents)
+{
+    private const int TableRowsMax = 40, FailuresMax = 20, MinutesFrom = 600, HoursFrom = 4 * 3600;
+
+    private readonly StringBuilder _html = new();
+
+    private RunSummary Summary => contents.Summary;
+
+    /// <summary>In which unit the run's time can be read along an axis.</summary>
+    private (double Seconds, string Name) TimeUnit => contents.Rows is [.., { ClosedSeconds: var last }] && last > MinutesFrom ? last > HoursFrom ? (3600, "hours") : (60, "minutes") : (1, "seconds");
+
+    private string TimeName => contents.IsVirtualTime ? $"virtual {TimeUnit.Name}" : TimeUnit.Name;
+
+    public string Draw()
+    {
+        _html.Append(Begin(Text(Summary.Scenario)));
+        DrawHead();
+        IReadOnlyList<string> labels = MetricWords.Labels(contents.Rows);
+        foreach (string label in labels)
+        {
+            DrawCurves(label, row => row.Named?.FirstOrDefault(metric => metric.Label == label)?.Value, value => Figures.Metric(value), isShare: false, "");
+        }
+
+        if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
+        {
+            DrawCurves(MetricWords.Title(by), row => row.Measure, value => MetricWords.Score(value), isShare: false, "Nobody measured it by round.");
+        }
+
+        DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true, "Nobody measured accuracy in this run.");
+        DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false, "Nobody measured a loss in this run.");
+        DrawMetrics();
+        DrawOutcomes();
+        DrawTimeline();
+        DrawMembers();
+        DrawCentres();
+        DrawPartition();
+        DrawFailures();
+        DrawTable();
+        DrawFoot();
+        return _html.Append("</main>\n</body>\n</html>\n").ToString();
+    }
+
+    /// <summary>Everything before the first heading of a page.</summary>
+    /// <param name="title">Escaped.</param>
+    internal static string Begin(string title) => $"""
+        <!doctype html>
+        <html lang="en">
+        <head>
+        <meta charset="utf-8">
+        <meta name="viewport" content="width=device-width, initial-scale=1">
+        <link rel="icon" href="data:,">
+        <title>{title} - FedActors</title>
+        <style>
+        {ReportStyle.Css}
+        </style>
+        </head>
+        <body>
+        <main>
+
+        """;
+
+    /// <summary>A table that scrolls where it is wider than the page.</summary>
+    /// <param name="heads">One for each column, escaped.</param>
+    /// <param name="rows">As many cells each, escaped.</param>
+    internal static string Table(IEnumerable<string> heads, IEnumerable<IEnumerable<string>> rows)
+    {
+        var table = new StringBuilder($"<div class=\"scroll\"><table>\n<tr>{string.Concat(heads.Select(head => $"<th>{head}</th>"))}</tr>\n");
+        foreach (IEnumerable<string> cells in rows)
+        {
+            table.Append($"<tr>{string.Concat(cells.Select(cell => $"<td>{cell}</td>"))}</tr>\n");
+        }
+
+        return table.Append("</table></div>\n").ToString();
+    }
+
+    private void DrawHead()
+    {
+        _html.Append($"<header>\n<h1>{Text(Summary.Scenario)}</h1>\n<p>{Text(contents.Description)}</p>\n");
+        _html.Append($"<p class=\"soft\">{Text(Ended())}</p>\n");
+        _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
+        Fact("rounds committed", $"{Summary.CommittedRounds}", $"of {Summary.Rounds}");
+        Fact("accuracy", Figures.Percent(Summary.Accuracy), Summary.IsOfCentres ? "of the centres' own models, on average" : On());
+        Fact("loss", Figures.Loss(Summary.Loss), Summary.IsOfCentres ? "of the last model" : On());
+        if (Summary.Best is { } best)
+        {
+            Fact("best model", $"round {best.Round}", $"{MetricWords.Title(best.By)} {best.Value:0.####}; it is what the run leaves");
+        }
+
+        Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds), $"{Figures.Seconds(Summary.WallSeconds)} real");
+        Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} came late");
+        Happened("stragglers", Summary.Stragglers, "late at the close");
+        Happened("dropouts", Summary.Dropouts, "vanished or declined");
+        Happened("joins", Summary.Joins, "while training");
+        Happened("updates refused", Summary.Refused, "at admission");
+        Happened("failed attempts", Summary.FailedAttempts, "at rounds, tried again");
+        _html.Append("</dl>\n</header>\n");
+    }
+
+    private string Ended()
+    {
+        string reason = Summary.EndDetail.Length == 0 ? Summary.EndReason : Summary.EndDetail;
+        return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. Seed {Summary.Seed}.";
+    }
+
+    private string On() => MetricWords.Basis(Summary) is { } rows ? $"on {rows}" : "of the last model";
+
+    private void DrawMetrics()
+    {
+        if (Summary.Metrics is { } metrics)
+        {
+            Section($"How good the model is {On()}", MetricsSection.Draw(metrics));
+        }
+    }
+
+    private void Fact(string name, string value, string detail) =>
+        _html.Append($"<div><dt>{Text(name)}</dt><dd>{Text(value)}<small>{Text(detail)}</small></dd></div>\n");
+
+    /// <summary>What has not happened needs no place.</summary>
+    private void Happened(string name, long count, string detail)
+    {
+        if (count > 0)
+        {
+            Fact(name, Figures.Count(count), detail);
+        }
+    }
+
+    private void DrawCurves(string name, Func<ReportedRound, double?> value, Func<double, string> format, bool isShare, string absent)
+    {
+        ReportedRound[] rows = [.. contents.Rows.Where(row => value(row) is not null)];
+        var byRound = new LineChart { Title = $"{name} by round", AlongLabel = "round", IsAlongWhole = true, Format = format, IsShare = isShare };
+        var byTime = new LineChart { Title = $"{name} by time", AlongLabel = TimeName, IsAlongWhole = false, Format = format, IsShare = isShare };
+        string? left = byRound.Draw([.. rows.Select(row => ((double)row.Round, value(row)!.Value))]);
+        string? right = byTime.Draw([.. rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, value(row)!.Value))]);
+        if (left is null || right is null)
+        {
+            Section(name, $"<p class=\"soft\">{Text(absent)}</p>\n");
+            return;
+        }
+
+        _html.Append("<div class=\"pair\">\n");
+        Section(byRound.Title, left);
+        Section(byTime.Title, right);
+        _html.Append("</div>\n");
+    }
+
+    private void DrawOutcomes()
+    {
+        string? chart = OutcomeChart.Draw(contents.Rows, contents.Failures);
+        Section("How the asked clients ended", chart is null
+            ? "<p class=\"soft\">No round was committed.</p>\n"
+            : SvgCanvas.Legend([("counted", "counted"), ("carried", "late from an earlier round, counted here"), ("straggler", "late"),
+                ("dropped-out", "vanished or declined"), ("refused", "refused"), ("failed", "an attempt at the round failed")]) + chart);
+    }
+
+    private void DrawTimeline()
+    {
+        if (TimelineChart.Draw(contents.Bars, contents.Failures) is not { } chart)
+        {
+            return;
+        }
+
+        string shown = chart.Shown < chart.Attempts ? $"{chart.Shown} of {chart.Attempts} attempts, evenly spread; " : "";
+        string left = contents.BarsLeftOut > 0 ? $" {Figures.Count(contents.BarsLeftOut)} later bars were not recorded." : "";
+        string note = $"<p class=\"soft\">{shown}seconds since the round began{(chart.HasOneScale ? "" : ", each round on a scale of its own")}; the number is the centre's." +
+            $" At most {TimelineChart.BarsMax} centres of a round are drawn.{left}</p>\n";
+        Section("Who trained, who was late, who vanished",
+            note + SvgCanvas.Legend([.. OutcomeWords.Ended.Select(outcome => (OutcomeWords.Key(outcome), OutcomeWords.Name(outcome)))]) + chart.Svg);
+    }
+
+    private void DrawMembers()
+    {
+        if (contents.Rows.Select(row => row.Members).Distinct().Count() < 2)
+        {
+            return;
+        }
+
+        var chart = new LineChart { Title = "Members by time", AlongLabel = TimeName, IsAlongWhole = false, Format = value => $"{value:0}" };
+        Section(chart.Title, chart.Draw([.. contents.Rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, (double)row.Members))]) ?? "");
+    }
+
+    private void DrawCentres()
+    {
+        if (Summary.Centres is not { Rows.Count: > 0 } centres)
+        {
+            return;
+        }
+
+        _html.Append("<div class=\"pair\">\n");
+        foreach ((string title, string body) in CentresSection.Draw(centres))
+        {
+            Section(title, body);
+        }
+
+        _html.Append("</div>\n");
+        Section("Centre by centre", CentresSection.Table(centres));
+    }
+
+    private void DrawPartition()
+    {
+        if (contents.PartitionSvg is { } svg)
+        {
+            Section("Who holds what", $"<div class=\"partition\">\n{svg}</div>\n");
+        }
+    }
+
+    private void DrawFailures()
+    {
+        if (contents.Failures.Count == 0)
+        {
+            return;
+        }
+
+        var table = new StringBuilder("<div class=\"scroll\"><table>\n<tr><th>round</th><th>attempt</th><th class=\"text\">why</th></tr>\n");
+        foreach ((int round, int attempt, string reason) in contents.Failures.Take(FailuresMax))
+        {
+            table.Append($"<tr><td>{round}</td><td>{attempt}</td><td class=\"text\">{Text(reason)}</td></tr>\n");
+        }
+
+        int more = contents.Failures.Count - FailuresMax;
+        Section("Failed attempts", table.Append($"</table></div>\n{(more > 0 ? $"<p class=\"soft\">and {more} more</p>\n" : "")}").ToString());
+    }
+
+    private void DrawTable()
+    {
+        IReadOnlyList<int> shown = Figures.Spread(contents.Rows.Count, TableRowsMax);
+        string table = Table(
+            ["round", "closed at", "members", "asked", "counted", "carried", "late", "vanished", "refused", "accuracy", "loss", "real time"],
+            shown.Select(i => contents.Rows[i]).Select(row => (string[])
+            [
+                $"{row.Round}", Figures.Seconds(row.ClosedSeconds), $"{row.Members}", $"{row.Asked}", $"{row.Counted}", $"{row.Carried}",
+                $"{row.Stragglers}", $"{row.Dropouts}", $"{row.Refused}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), Figures.Seconds(row.WallSeconds),
+            ]));
+        string note = shown.Count < contents.Rows.Count
+            ? $"<p class=\"soft\">{shown.Count} of {contents.Rows.Count} rounds, evenly spread; all are in rounds.csv.</p>\n" : "";
+        Section("Rounds", $"{note}{table}");
+    }
+
+    private void DrawFoot()
+    {
+        _html.Append($"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
+        _html.Append($"<p class=\"soft\">Model <code>{Text(Summary.ModelDigest)}</code> (SHA-256 of its safetensors file). ");
+        _html.Append("Beside this page: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, summary.json.</p></section>\n");
+    }
+
+    private void Section(string title, string body) => _html.Append($"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");
+
+    private static string Text(string text) => SvgCanvas.Escape(text);
+}

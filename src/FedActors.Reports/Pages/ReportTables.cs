@@ -1,0 +1,59 @@
+namespace FedActors.Reports.Pages;
+
+/// <summary>The tables beside a report's page: CSV after RFC 4180 with a header, numbers with a point and all their digits.</summary>
+internal static class ReportTables
+{
+    public static string RoundsCsv(IReadOnlyList<ReportedRound> rows)
+    {
+        const string Head = "round,attempt,started_seconds,closed_seconds,members,asked,counted,carried,stragglers,dropouts,refused," +
+            "train_loss,local_loss,local_accuracy,evaluated_loss,evaluated_accuracy,update_norm,wall_seconds,next_model";
+        IReadOnlyList<string> labels = MetricWords.Labels(rows);
+        var text = new StringBuilder(Head).AppendJoin("", labels.Select(label => $",{ColumnOf(label, Head.Split(','))}")).Append('\n');
+        foreach (ReportedRound r in rows)
+        {
+            text.Append($"{r.Round},{r.Attempt},{r.StartedSeconds},{r.ClosedSeconds},{r.Members},{r.Asked},{r.Counted},{r.Carried},");
+            text.Append($"{r.Stragglers},{r.Dropouts},{r.Refused},{r.TrainLoss},{r.LocalLoss},{r.LocalAccuracy},");
+            text.Append($"{r.EvaluatedLoss},{r.EvaluatedAccuracy},{r.UpdateNorm},{r.WallSeconds},{r.NextModel}");
+            IReadOnlyDictionary<string, double>? named = r.NamedMetrics;
+            text.AppendJoin("", labels.Select(label => named?.TryGetValue(label, out double value) == true ? $",{value}" : ",")).Append('\n');
+        }
+
+        return text.ToString();
+    }
+
+    public static string RoundsJsonLines(IReadOnlyList<ReportedRound> rows) => string.Concat(rows.Select(row => RunSummaryJson.Write(row) + "\n"));
+
+    public static string TimelineCsv(IReadOnlyList<TimelineBar> bars)
+    {
+        var text = new StringBuilder("round,attempt,slot,client,started_seconds,ended_seconds,outcome,detail\n");
+        foreach (TimelineBar bar in bars)
+        {
+            text.Append($"{bar.Round},{bar.Attempt},{bar.Slot},{bar.Client},{bar.StartedSeconds},{bar.EndedSeconds},");
+            text.Append($"{OutcomeWords.Key(bar.Outcome)},{Quote(bar.Detail)}\n");
+        }
+
+        return text.ToString();
+    }
+
+    public static string CentresCsv(IReadOnlyList<CentreRow> rows)
+    {
+        var text = new StringBuilder("centre,examples,asked,counted,late,vanished,refused,accuracy,loss,loss_gain,accuracy_gain,personal_accuracy,measured_rows,rarest_class_rows,auc,precision,recall,f1,calibration_error,mean_absolute_error,mean_squared_error,r2\n");
+        foreach (CentreRow r in rows)
+        {
+            text.Append($"{r.Centre},{r.Examples},{r.Asked},{r.Counted},{r.Late},{r.Vanished},{r.Refused},{r.Accuracy},{r.Loss},{r.LossGain},{r.AccuracyGain},{r.PersonalAccuracy},");
+            ModelMetrics? m = r.Metrics;
+            text.Append($"{m?.Examples},{m?.RarestClassExamples},{m?.Auc},{m?.Precision},{m?.Recall},{m?.F1},{m?.CalibrationError},{m?.MeanAbsoluteError},{m?.MeanSquaredError},{m?.R2}\n");
+        }
+
+        return text.ToString();
+    }
+
+    /// <summary>A name that another column has, or that a spreadsheet would take for a formula, gets a prefix.</summary>
+    private static string ColumnOf(string label, string[] taken)
+    {
+        string name = taken.Contains(label) || label.TrimStart()[0] is '=' or '+' or '-' or '@' ? $"metric_{label}" : label;
+        return name.AsSpan().ContainsAny(',', '"') ? Quote(name) : name;
+    }
+
+    internal static string Quote(string? field) => field is null ? "" : $"\"{field.Replace("\"", "\"\"")}\"";
+}

@@ -1,0 +1,128 @@
+namespace FedActors.Reports.Pages;
+
+/// <summary>
+/// Writes a report's directory: one self-contained page and the tables behind it. Everything is drawn and written under other names first and
+/// then takes the place of an earlier report's files, so that a report that fails leaves the earlier one; no other file is ever touched.
+/// </summary>
+internal static class ReportWriter
+{
+    /// <summary>The page, relative to the report's directory.</summary>
+    public const string PageName = "index.html";
+
+    private const string SummaryName = "summary.json", PartialEnding = ".partial";
+
+    // The page is last: where it is, the rest is there too.
+    private static readonly string[] RunNames = ["rounds.csv", "rounds.jsonl", "timeline.csv", "centres.csv", SummaryName, PageName];
+    private static readonly string[] ComparisonNames = ["table.csv", SummaryName, PageName];
+    private static readonly string[] Names = [.. RunNames.Union(ComparisonNames)];
+
+    /// <summary>Says why a report cannot go to a directory; null where it can, because the directory is new, empty or holds a report and nothing else.</summary>
+    public static string? ObstacleAt(string directory)
+    {
+        if (File.Exists(directory))
+        {
+            return "it is a file";
+        }
+
+        if (!Directory.Exists(directory))
+        {
+            return null;
+        }
+
+        string? foreign = Directory.EnumerateFileSystemEntries(directory).Where(path => !IsOurs(path))
+            .Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).FirstOrDefault();
+        if (foreign is not null)
+        {
+            return $"the directory holds {foreign}, which is not a report's";
+        }
+
+        bool isOthersPage = File.Exists(Path.Combine(directory, PageName)) && !File.Exists(Path.Combine(directory, SummaryName));
+        return isOthersPage ? $"the directory holds {PageName} without a report's {SummaryName}, so that it is not known to be a report's" : null;
+    }
+
+    /// <summary>Writes the report, replacing the files of one that is there.</summary>
+    /// <returns>The full path of the page.</returns>
+    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    public static string Write(string directory, ReportContents contents) => Write(directory, RunNames, () => Draw(contents));
+
+    /// <summary>Writes the report of a comparison, replacing the files of a report that is there.</summary>
+    /// <returns>The full path of the page.</returns>
+    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    public static string Write(string directory, Comparison comparison, string command) => Write(
+        directory, ComparisonNames,
+        () => [ComparisonTables.Csv(comparison), ComparisonTables.Json(comparison) + "\n", ComparisonTables.Page(comparison, command)]);
+
+    /// <summary>Writes a table, its JSON and its page under the file names of a comparison.</summary>
+    /// <returns>The full path of the page.</returns>
+    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    public static string Write(string directory, string csv, string json, string page) =>
+        Write(directory, ComparisonNames, () => [csv, json + "\n", page]);
+
+    private static string Write(string directory, string[] names, Func<string[]> draw)
+    {
+        if (ObstacleAt(directory) is { } obstacle)
+        {
+            throw new IOException(obstacle);
+        }
+
+        string target = Path.GetFullPath(directory);
+        string[] texts = draw();
+        bool isNew = !Directory.Exists(target);
+        Directory.CreateDirectory(target);
+        try
+        {
+            foreach ((string name, string text) in names.Zip(texts))
+            {
+                File.WriteAllText(Path.Combine(target, name + PartialEnding), text);
+            }
+
+            foreach (string name in names)
+            {
+                File.Move(Path.Combine(target, name + PartialEnding), Path.Combine(target, name), overwrite: true);
+            }
+
+            foreach (string other in Names.Except(names))
+            {
+                // Of an earlier report of the other kind.
+                File.Delete(Path.Combine(target, other));
+            }
+        }
+        catch
+        {
+            TakeBack(target, isNew);
+            throw;
+        }
+
+        return Path.Combine(target, PageName);
+    }
+
+    private static bool IsOurs(string path)
+    {
+        string name = Path.GetFileName(path);
+        name = name.EndsWith(PartialEnding, StringComparison.Ordinal) ? name[..^PartialEnding.Length] : name;
+        return Names.Contains(name) && !Directory.Exists(path);
+    }
+
+    private static string[] Draw(ReportContents contents) =>
+    [
+        ReportTables.RoundsCsv(contents.Rows),
+        ReportTables.RoundsJsonLines(contents.Rows),
+        ReportTables.TimelineCsv(contents.Bars),
+        ReportTables.CentresCsv(contents.Summary.Centres?.Rows ?? []),
+        RunSummaryJson.Write(contents.Summary) + "\n",
+        new ReportPage(contents).Draw(),
+    ];
+
+    private static void TakeBack(string directory, bool isNew)
+    {
+        foreach (string name in Names)
+        {
+            File.Delete(Path.Combine(directory, name + PartialEnding));
+        }
+
+        if (isNew && !Directory.EnumerateFileSystemEntries(directory).Any())
+        {
+            Directory.Delete(directory);
+        }
+    }
+}

@@ -1,0 +1,110 @@
+using FedActors.Learning.Predictions;
+
+namespace FedActors.Reports.Summaries;
+
+/// <summary>Decides whether a score is nearly perfect, and finds the column that probably leaks the label.</summary>
+internal static class LeakCheck
+{
+    // From High on, a score is suspect if one or two columns make it. From Perfect on, it is suspect in any case.
+    private const double High = 0.98, Perfect = 0.999, OneColumn = 0.6, TwoColumns = 0.85;
+
+    // The cross-entropy of a calibrated model with an AUC of 0.98, as a share of the entropy of the classes.
+    private const double LossShareMax = 0.3;
+
+    /// <summary>Fewer rows are too often all right by chance.</summary>
+    public const int RowsMin = 10;
+
+    private const int PerfectRowsMin = 50;
+
+    /// <summary>Null for an ordinary score, and for a model that is not of a table.</summary>
+    /// <param name="metrics">Its <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is not known.</param>
+    /// <param name="measuredOn">test or train.</param>
+    /// <param name="round">The round that made the measured model.</param>
+    /// <param name="model">Loads the model; called only for a nearly perfect score.</param>
+    public static LeakWarning? Of(ModelMetrics metrics, string? measuredOn, int round, ModelCard card, Func<ModelVector?> model)
+    {
+        // An accuracy or a loss can be good because one class is rare, and any score on training rows because they are memorised.
+        double? score = metrics.Auc ?? metrics.R2;
+        bool mayBeHigh = score is null ? metrics.Accuracy >= High || metrics.Loss <= LossShareMax * Math.Log(2) : score >= High;
+        if (card.Schema is not { Columns.Count: > 0 } schema || metrics.Examples is > 0 and < RowsMin || !mayBeHigh)
+        {
+            return null;
+        }
+
+        bool isPerfect = score >= Perfect && measuredOn == "test" && metrics.Examples >= PerfectRowsMin;
+        ColumnReliance? reliance = RelianceOf(card, model);
+        int count = reliance is not null && (score is not null || BeatsOneAnswer(metrics, reliance.OtherAnswers)) ? Dominant(reliance) : 0;
+        if (count == 0 && !isPerfect)
+        {
+            return null;
+        }
+
+        string about = metrics.IsApproximate ? "about " : "";
+        string figure = metrics.Auc is not null ? $"AUC {about}{MetricWords.Score(score)}"
+            : score is not null ? $"R2 {about}{MetricWords.Score(score)}"
+            : metrics.Accuracy >= High ? $"accuracy {Figures.Percent(metrics.Accuracy)}" : $"loss {Figures.Loss(metrics.Loss)}";
+        string rows = MetricWords.Rows(measuredOn ?? "train", metrics.Examples > 0 ? metrics.Examples : null)!;
+        string finding = $"the model of round {round} is nearly perfect, with {figure} on {rows}";
+        string check = $"is known only after \"{schema.Label.Name}\" or is derived from it, exclude it with";
+        if (reliance is null)
+        {
+            return new LeakWarning(finding, "A column may leak the label", $"if a column {check} `data.ignored = [NAME]` in the run's file");
+        }
+
+        (string Name, double Share)[] named = [.. reliance.Columns.Take(Math.Max(1, count))];
+        string names = string.Join(" and ", named.Select(column => $"\"{column.Name}\""));
+        return new LeakWarning(
+            finding,
+            $"It relies most on {names} ({100 * named.Sum(column => column.Share):0} % of the effect of all columns), which may leak the label",
+            $"if {(count > 1 ? "such a" : "that")} column {check} `data.ignored = [{string.Join(", ", named.Select(column => Written(column.Name)))}]` "
+                + "in the run's file");
+    }
+
+    /// <summary>The same from a round's accuracy or loss, for a run whose sites report no test figures.</summary>
+    public static LeakWarning? Of(RoundRecord record, ModelCard card, Func<ModelVector?> model)
+    {
+        RoundMetrics measured = record.Metrics;
+        ModelMetrics? metrics = card.Schema?.Label is not { } label ? null
+            : label.IsClass ? new ModelMetrics { Examples = 0, Accuracy = measured.Accuracy, Loss = measured.Loss }
+            : new ModelMetrics { Examples = 0, R2 = 1 - (measured.Loss / VarianceOf(label)), IsApproximate = true };
+
+        // A label of ordinary size is not scaled, so the schema lacks its deviation. A nearly perfect model's answers vary as it does.
+        double? VarianceOf(SchemaLabel label) => label.Deviation != 1 ? label.Deviation * label.Deviation : RelianceOf(card, model)?.Variance;
+
+        return metrics is null ? null : Of(metrics, measured.MeasuredOn, record.Round.Value - (measured.MeasuredOn == "train" ? 1 : 0), card, model);
+    }
+
+    /// <summary>Whether the errors or the loss are far below those of a model that knows only how frequent the classes are.</summary>
+    /// <param name="others">The share of answers that are not the most frequent class.</param>
+    private static bool BeatsOneAnswer(ModelMetrics metrics, double others)
+    {
+        double rare = Math.Min(others, 0.5), entropy = -(rare * Math.Log(rare)) - ((1 - rare) * Math.Log(1 - rare));
+        return rare >= 0.05 && ((metrics.Accuracy >= High && 5 * (1 - metrics.Accuracy) < rare) || metrics.Loss <= LossShareMax * entropy);
+    }
+
+    /// <summary>How many columns make the model's answers nearly alone: 1, 2, or 0 if the effect is spread.</summary>
+    private static int Dominant(ColumnReliance reliance) => reliance.Columns switch
+    {
+        [var first, var second, _, _, _, ..] when first.Share + second.Share >= TwoColumns && second.Share >= first.Share / 2 => 2,
+        [{ Share: >= OneColumn }, _, ..] => 1,
+        _ => 0,
+    };
+
+    private static ColumnReliance? RelianceOf(ModelCard card, Func<ModelVector?> model)
+    {
+        try
+        {
+            return card.Architecture is not null && model() is { } tensors ? ColumnReliance.Of(TrainedModel.Of(tensors, card, "the model")) : null;
+        }
+        catch (MalformedInputException)
+        {
+            // Only the script that trains this model can compute with it.
+            return null;
+        }
+    }
+
+    /// <summary>A column's name as a settings file takes it.</summary>
+    private static string Written(string name) =>
+        char.IsAsciiLetter(name.FirstOrDefault()) && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') ? name
+            : $"\"{JsonEncodedText.Encode(name, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";
+}

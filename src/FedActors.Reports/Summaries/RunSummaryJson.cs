@@ -1,0 +1,38 @@
+namespace FedActors.Reports.Summaries;
+
+/// <summary>A run's summary and rounds as JSON: camelCase names, one line, and null for numbers that are none.</summary>
+internal static class RunSummaryJson
+{
+    /// <summary>The summary as one JSON object on one line.</summary>
+    public static string Write(RunSummary summary) => JsonSerializer.Serialize(summary, ReportJson.Default.RunSummary);
+
+    internal static string Write(ReportedRound row) => JsonSerializer.Serialize(row, ReportJson.Default.ReportedRound);
+}
+
+/// <summary>JSON has no NaN and no infinity: both become null.</summary>
+internal sealed class FiniteNumberConverter : JsonConverter<double>
+{
+    public override double Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
+        reader.TokenType == JsonTokenType.Null ? double.NaN : reader.GetDouble();
+
+    public override bool HandleNull => true;
+
+    public override void Write(Utf8JsonWriter writer, double value, JsonSerializerOptions options)
+    {
+        if (double.IsFinite(value))
+        {
+            writer.WriteNumberValue(value);
+        }
+        else
+        {
+            writer.WriteNullValue();
+        }
+    }
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(FiniteNumberConverter)])]
+[JsonSerializable(typeof(RunSummary))]
+[JsonSerializable(typeof(ReportedRound))]
+[JsonSerializable(typeof(PrivacyPlan))]
+[JsonSerializable(typeof(ExamplePlan))]
+internal sealed partial class ReportJson : JsonSerializerContext;

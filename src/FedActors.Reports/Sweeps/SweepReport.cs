@@ -1,0 +1,148 @@
+namespace FedActors.Reports.Sweeps;
+
+/// <summary>A sweep as a page for people, a table for spreadsheets and an object for programs.</summary>
+internal sealed record SweepReport(string Name, string Description, ulong Seed, IReadOnlyList<SweptSetting> Settings, IReadOnlyList<TrialResult> Results, string Command)
+{
+    private const double Width = 420, Height = 220, Left = 58, Right = 16, Top = 12, Bottom = 40, DotMin = 3;
+
+    public IReadOnlyList<TrialResult> Ranked { get; } = Sweep.Ranked(Results);
+
+    /// <summary>The best trial's last run; null where none could be measured.</summary>
+    public TrialResult? Best => Ranked[0].Value is null ? null : Ranked[0];
+
+    public ModelMeasure By => Ranked[0].By;
+
+    public MetricGoal Goal => Ranked[0].Goal;
+
+    public static string Show(ModelMeasure by, double? value) =>
+        value is null ? "-" : by is ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 or ModelMeasure.Named ? Figures.Loss(value) : Figures.Percent(value);
+
+    public string Show(double? value) => Show(By, value);
+
+    /// <summary>Why the order of the trials may say less than it seems to, a sentence each.</summary>
+    public IEnumerable<string> Doubts()
+    {
+        foreach (int setting in Enumerable.Range(0, Settings.Count).Where(ChangesNothing))
+        {
+            yield return $"{Settings[setting].Path} made no difference to the model: trials that differ only in it have exactly the same loss. Other settings may leave it unused.";
+        }
+
+        if (Results.Select(result => result.Examples).OfType<long>().Distinct().Order().ToArray() is [var least, .., var most])
+        {
+            yield return $"The trials were not judged on the same examples, but on {least} to {most} of them.";
+        }
+    }
+
+    public static string ValueOf(Trial trial, int setting) => trial.Settings[setting][(trial.Settings[setting].IndexOf('=', StringComparison.Ordinal) + 1)..].Trim('"');
+
+    public string Csv()
+    {
+        var text = new StringBuilder($"trial,rounds,{string.Join(',', Settings.Select(setting => ReportTables.Quote(setting.Path)))},value,accuracy,loss,seconds,end\n");
+        foreach (TrialResult result in Results)
+        {
+            IEnumerable<string> values = Settings.Select((_, i) => ReportTables.Quote(ValueOf(result.Trial, i)));
+            text.Append($"{result.Trial.Number},{result.Rounds},{string.Join(',', values)},{result.Value},{result.Accuracy},{result.Loss},{result.Seconds:0.###},{ReportTables.Quote(result.EndReason)}\n");
+        }
+
+        return text.ToString();
+    }
+
+    public string Json() => JsonSerializer.Serialize(new
+    {
+        scenario = Name,
+        seed = Seed,
+        by = Goal.Name,
+        best = Best?.Trial.Number,
+        doubts = Doubts(),
+        runs = Results.Select(result => new
+        {
+            trial = result.Trial.Number,
+            rounds = result.Rounds,
+            settings = Settings.Select((setting, i) => (setting.Path, Value: ValueOf(result.Trial, i))).ToDictionary(set => set.Path, set => set.Value),
+            value = result.Value,
+            accuracy = Finite(result.Accuracy),
+            loss = Finite(result.Loss),
+            seconds = result.Seconds,
+            endReason = result.EndReason,
+            endDetail = result.EndDetail,
+        }),
+    });
+
+    public string Page()
+    {
+        var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append($"""
+            <header><h1>{Text(Name)}</h1><p>{Text(Description)}</p></header>
+            <section><h2>Trials, the best first</h2>
+            <p class="soft">Judged by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", less is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" Seed {Seed}, the same for all.")} {Text(string.Join(' ', Doubts()))}</p>
+
+            """);
+        bool allDone = Results.All(result => result.EndReason == "rounds-done");
+        page.Append(ReportPage.Table(
+            [Text(Goal.Name), .. Settings.Select(setting => Text(setting.Path)), .. By == ModelMeasure.Loss ? Array.Empty<string>() : ["loss"], "rounds", "trial", .. allDone ? Array.Empty<string>() : ["ended"]],
+            Ranked.Select(result => (IEnumerable<string>)
+            [
+                Show(result.Value), .. Enumerable.Range(0, Settings.Count).Select(i => Text(ValueOf(result.Trial, i))), .. By == ModelMeasure.Loss ? Array.Empty<string>() : [Figures.Loss(result.Loss)],
+                $"{result.Rounds}", $"{result.Trial.Number}", .. allDone ? Array.Empty<string>() : [Text(result.EndReason)],
+            ])));
+        TrialResult[] shown = [.. Results.Where(result => result.Value is not null)];
+        page.Append("</section>\n<div class=\"pair\">\n");
+        for (int i = 0; i < Settings.Count; i++)
+        {
+            page.Append($"<section><h2>{Text(Settings[i].Path)}</h2>\n{Draw(i, shown)}</section>\n");
+        }
+
+        return page.Append($"</div>\n<section><h2>Run it again</h2><p><code>{Text(Command)}</code></p><p class=\"soft\">Beside this page: table.csv, summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
+    }
+
+    /// <summary>All runs as dots, larger where they trained longer: the setting's value along, how good it was up.</summary>
+    private string Draw(int setting, TrialResult[] shown)
+    {
+        if (Best is not { } best)
+        {
+            return "<p class=\"soft\">No trial left a model that could be measured.</p>\n";
+        }
+
+        int[] turns = [.. shown.Select(result => result.Rounds).Distinct().Order()];
+        SweptRange? range = Settings[setting].Range;
+        string[] names = [.. Settings[setting].Values.Select(value => value.Trim('"'))];
+        Axis along = range is null ? new Axis(Left, Width - Right, -0.5, names.Length - 0.5, names.Length) : new Axis(Left, Width - Right, Place(range.Low), Place(range.High), 5, range.IsWhole && !range.IsLogarithmic);
+        var up = new Axis(Height - Bottom, Top, shown.Min(result => result.Value!.Value), shown.Max(result => result.Value!.Value), 4);
+        var svg = new SvgCanvas(Width, Height, Settings[setting].Path, $"{Goal.Name} of {shown.Length} runs, best {Show(best.Value)} at {ValueOf(best.Trial, setting)}");
+        foreach (double tick in up.Ticks)
+        {
+            svg.Line(Left, up[tick], Width - Right, up[tick], "grid");
+            svg.Text(Left - 6, up[tick] + 4, "tick end", Show(tick));
+        }
+
+        foreach ((double at, string name) in range is null
+            ? names.Select((name, i) => ((double)i, ShownText.Shorten(name, 14)))
+            : along.Ticks.Where(tick => !range.IsLogarithmic || Math.Abs(tick - Math.Round(tick)) < 1e-9).Select(tick => (tick, $"{(range.IsLogarithmic ? Math.Pow(10, tick) : tick):0.######}{range.Unit}")))
+        {
+            svg.Text(along[at], Height - Bottom + 18, "tick middle", name);
+        }
+
+        foreach (TrialResult result in shown)
+        {
+            string value = ValueOf(result.Trial, setting);
+            double at = range is null ? Array.IndexOf(names, value) : Place(double.Parse(value[..^range.Unit.Length], CultureInfo.InvariantCulture));
+            svg.Dot(along[at], up[result.Value!.Value], DotMin + (result.Trial.Rounds is null ? Array.IndexOf(turns, result.Rounds) : 0) + (result == best ? 1 : 0), result == best ? "dropped-out" : "point",
+                $"{value}: {Show(result.Value)} after {result.Rounds} rounds, trial {result.Trial.Number}");
+        }
+
+        svg.Text(Width - Right, Height - 4, "tick end", $"after {(best.Trial.Rounds is null ? string.Join(", ", turns) : $"{turns[0]} to {turns[^1]}")} rounds");
+        return svg.Finish();
+
+        double Place(double value) => range is { IsLogarithmic: true } ? Math.Log10(value) : value;
+    }
+
+    private bool ChangesNothing(int setting)
+    {
+        var rivals = Results.GroupBy(result => (result.Rounds, Others: string.Join('\n', result.Trial.Settings.Where((_, i) => i != setting))))
+            .Where(same => same.Count() > 1 && same.Any(result => Finite(result.Loss) is not null)).ToList();
+        return rivals.Count > 0 && rivals.All(same => same.DistinctBy(result => result.Loss).Count() == 1);
+    }
+
+    private static double? Finite(double? value) => value is { } number && double.IsFinite(number) ? number : null;
+
+    private static string Text(string text) => ShownText.Escape(text);
+}

@@ -1,0 +1,6 @@
+// These need no using here and in projects that refer to this one.
+global using FedActors.Reports.Charts;
+global using FedActors.Reports.Pages;
+global using FedActors.Reports.PrivacyPlans;
+global using FedActors.Reports.Summaries;
+global using FedActors.Reports.Sweeps;

@@ -1,0 +1,199 @@
+namespace FedActors.Sites.Ledgers;
+
+/// <summary>
+/// Remembers which rows of a data set each run has used, as files of fingerprints. Two answers over nearly the same rows would reveal the few rows
+/// in which they differ. All runs on the data set share one instance, which is safe for many threads.
+/// </summary>
+internal sealed class RowHistory(string directory, int cellMin)
+{
+    private const string Extension = ".rows";
+
+    private readonly Lock _gate = new();
+    private readonly List<RowClaim> _claims = [];
+
+    /// <summary>The history in the state directory of a data set.</summary>
+    public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, "answered-rows"), cellMin);
+
+    /// <summary>
+    /// Reserves the <see cref="Usable"/> rows for a run; null if there are none. They count as answered until the claim is disposed, so that
+    /// two runs which are admitted before either has answered cannot differ by a few rows.
+    /// </summary>
+    public RowClaim? Claim(ulong[] fingerprints, string? filter)
+    {
+        lock (_gate)
+        {
+            if (Usable(fingerprints, filter) is not { } rows)
+            {
+                return null;
+            }
+
+            _claims.Add(new RowClaim(this, rows, filter));
+            return _claims[^1];
+        }
+    }
+
+    /// <summary>
+    /// The rows that a run may use; null if its filter must be refused. If only the data have changed since an earlier run with the same filter, a
+    /// few rows are left out instead: new ones until there are enough, or further ones beside those that were removed or edited.
+    /// </summary>
+    /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
+    public ulong[]? Usable(ulong[] fingerprints, string? filter)
+    {
+        ulong[] rows = [.. fingerprints.Order()];
+        if (rows.Length < cellMin)
+        {
+            // Without a filter this is a small site, which trains and reports nothing.
+            return filter is null ? rows : null;
+        }
+
+        Answer[] earlier = Answers();
+        Answer[] sameFilter = [.. earlier.Where(answer => answer.Filter == DigestOf(filter))];
+        while (!IsAmong(rows, earlier) && Near(rows, sameFilter).Select(answer => answer.Read()).FirstOrDefault(other => HasDrifted(rows, other)) is { } before)
+        {
+            int removed = CountMissing(before, rows);
+            rows = removed == 0 ? before : [.. rows.Except(rows.Intersect(before).Take(cellMin - removed))];
+        }
+
+        return IsAmong(rows, earlier) || (rows.Length < cellMin ? filter is null : !IsolatesFew(rows, earlier)) ? rows : null;
+    }
+
+    /// <summary>Notes durably that a run uses these rows.</summary>
+    public void Add(ulong[] fingerprints, string? filter)
+    {
+        ulong[] rows = [.. fingerprints.Order()];
+        string path = Path.Combine(directory, $"{rows.Length}-{DigestOf(rows)}-{DigestOf(filter)}{Extension}");
+        using Lock.Scope turn = _gate.EnterScope();
+        if (rows.Length >= cellMin && !File.Exists(path))
+        {
+            Directory.CreateDirectory(directory);
+            DurableFile.Replace(path, file => file.Write(MemoryMarshal.AsBytes(rows.AsSpan())));
+        }
+    }
+
+    /// <summary>
+    /// The profile whose figures may leave for these rows; it is noted durably. Rows that differ a lot can still differ in only a few values of a
+    /// sparse column, and so can the same rows if a run calls some values missing. Such a column gets the figures that left before,
+    /// so that the difference is zero.
+    /// </summary>
+    public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
+    {
+        ulong[] rows = [.. fingerprints.Order()];
+        string digest = DigestOf(rows);
+        using Lock.Scope turn = _gate.EnterScope();
+        ColumnProfile[] columns = [.. profile.Columns.Select(column => Dominance.Remove(column, cellMin))];
+        foreach (Answer answer in Answers().DistinctBy(answer => answer.Rows).Where(answer => File.Exists(FiguresPath(answer.Rows))))
+        {
+            ILookup<string, ColumnFigures> before = ReadFigures(answer.Rows)
+                .ToLookup(each => each.Key.LastIndexOf('\n') is >= 0 and var end ? each.Key[..end] : each.Key, each => each.Value);
+            var isNested = new Lazy<bool>(() => answer.Count > rows.Length ? CountMissing(rows, answer.Read()) == 0 : CountMissing(answer.Read(), rows) == 0);
+            for (int i = 0; i < columns.Length; i++)
+            {
+                long present = columns[i].Present;
+                bool IsNear(ColumnFigures left) => left.Present >= cellMin && SmallCells.IsSmall(Math.Abs(left.Present - present), cellMin);
+                if (columns[i].Quantiles.Count > 0 && before[columns[i].Name].FirstOrDefault(IsNear) is { } left && isNested.Value)
+                {
+                    columns[i] = columns[i] with { Present = left.Present, Mean = left.Mean, Squares = left.Squares, Quantiles = left.Quantiles };
+                }
+            }
+        }
+
+        Dictionary<string, ColumnFigures> figures = ReadFigures(digest);
+        foreach (ColumnProfile column in columns.Where(column => column.Quantiles.Count > 0))
+        {
+            // Runs may find different numbers of values in the same rows.
+            figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
+        }
+
+        Directory.CreateDirectory(directory);
+        DurableFile.Replace(FiguresPath(digest), file => JsonSerializer.Serialize(file, figures, RowHistoryJson.Default.DictionaryStringColumnFigures));
+        return profile with { Columns = columns };
+    }
+
+    private string FiguresPath(string rows) => Path.Combine(directory, $"{rows}.figures.json");
+
+    private Dictionary<string, ColumnFigures> ReadFigures(string rows)
+    {
+        string path = FiguresPath(rows);
+        try
+        {
+            return File.Exists(path) ? JsonSerializer.Deserialize(File.ReadAllBytes(path), RowHistoryJson.Default.DictionaryStringColumnFigures) ?? [] : [];
+        }
+        catch (JsonException)
+        {
+            throw new MalformedInputException(path, "this record of a run's column statistics is damaged. Restore it, or delete it to forget them.");
+        }
+    }
+
+    private bool HasDrifted(ulong[] rows, ulong[] before) => SmallCells.IsSmall(Math.Max(CountMissing(before, rows), CountMissing(rows, before)), cellMin);
+
+    private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
+
+    /// <summary>Whether the rows differ in a few from an earlier answer, or from the sum or difference of two.</summary>
+    private bool IsolatesFew(ulong[] rows, Answer[] earlier)
+    {
+        // A row counts twice at most in what is left, so that the sizes rule out nearly all pairs without reading them.
+        bool IsClose(long size) => Math.Abs(size) < 2L * cellMin;
+        bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => SmallCells.IsSmall(CountLeft(whole, part, otherPart), cellMin);
+        Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows)];
+        return Near(rows, distinct).Any(answer => LeavesFew(rows, answer.Read(), []))
+            || distinct.Any(one => distinct.Where(other => other != one).Any(other =>
+                (IsClose((long)rows.Length - one.Count - other.Count) && LeavesFew(rows, one.Read(), other.Read()))
+                || (IsClose((long)one.Count - rows.Length - other.Count) && LeavesFew(one.Read(), rows, other.Read()))));
+    }
+
+    /// <summary>How many rows do not cancel when two parts are subtracted from a whole. All are sorted.</summary>
+    private static int CountLeft(ulong[] whole, ulong[] part, ulong[] otherPart)
+    {
+        static int Has(ulong[] rows, ulong row) => Array.BinarySearch(rows, row) >= 0 ? 1 : 0;
+        return whole.Count(row => Has(part, row) + Has(otherPart, row) != 1) + CountMissing(part, whole)
+            + otherPart.Count(row => Has(whole, row) + Has(part, row) == 0);
+    }
+
+    private static int CountMissing(ulong[] rows, ulong[] sorted) => rows.Count(row => Array.BinarySearch(sorted, row) < 0);
+
+    private static bool IsAmong(ulong[] rows, Answer[] answers) => DigestOf(rows) is var digest && answers.Any(answer => answer.Rows == digest);
+
+    private static string DigestOf(ulong[] rows) => Convert.ToHexStringLower(SHA256.HashData(MemoryMarshal.AsBytes(rows.AsSpan())), 0, 16);
+
+    private static string DigestOf(string? filter) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(filter ?? "")), 0, 8);
+
+    private Answer[] Answers()
+    {
+        lock (_gate)
+        {
+            IEnumerable<Answer> claimed = _claims.Where(claim => claim.Rows.Length >= cellMin)
+                .Select(claim => new Answer(() => claim.Rows, claim.Rows.Length, DigestOf(claim.Rows), DigestOf(claim.Filter)));
+            return [.. Recorded(), .. claimed];
+        }
+    }
+
+    private Answer[] Recorded() => !Directory.Exists(directory) ? [] : [.. Directory.GetFiles(directory, $"*{Extension}").Order(StringComparer.Ordinal).Select(path =>
+        Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
+        && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
+            ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
+            : throw new MalformedInputException(path, "this record of the rows that a run has used is damaged. Restore it, or delete it to forget that run."))];
+
+    private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter);
+
+    /// <summary>The rows, in order, that a run under way may use.</summary>
+    internal sealed class RowClaim(RowHistory history, ulong[] rows, string? filter) : IDisposable
+    {
+        public ulong[] Rows => rows;
+
+        public string? Filter => filter;
+
+        /// <summary>Notes durably that the run uses them.</summary>
+        public void Record() => history.Add(rows, filter);
+
+        public void Dispose() => history._gate.Read(() => history._claims.Remove(this));
+    }
+}
+
+/// <summary>The figures of a numeric column that have left the site; see <see cref="ColumnProfile"/>.</summary>
+internal sealed record ColumnFigures(long Present, double Mean, double Squares, IReadOnlyList<double> Quantiles);
+
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(Dictionary<string, ColumnFigures>))]
+internal sealed partial class RowHistoryJson : JsonSerializerContext;

@@ -1,0 +1,130 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>
+/// The requests that a node has put before a person, and the person's decisions, as files in the node's state directory. The node writes
+/// requests and commands append decisions, so the two need no connection and either works while the other is stopped. Safe for many threads.
+/// </summary>
+internal sealed class Approvals(string state)
+{
+    private const int LockTriesMax = 100, LockRetryMilliseconds = 20;
+
+    private readonly Lock _gate = new();
+    private readonly string _directory = Path.Combine(state, "approvals");
+    private readonly FileInfo _decisions = new(Path.Combine(state, "approvals", "decisions.jsonl"));
+    private (long Length, IReadOnlyList<Approval> All) _read = (0, []);
+
+    private string ConcurrentPath => Path.Combine(_directory, "concurrent");
+
+    private string RequestsPath => Path.Combine(_directory, "requests");
+
+    /// <summary>The requests of the runs that the seeds lead at present, decided or not; the queue's first.</summary>
+    public IReadOnlyList<SiteRequest> Current() =>
+        [.. FilesIn(ConcurrentPath).Prepend(CurrentPath("")).Select(Read).OfType<SiteRequest>()];
+
+    /// <summary>Every request that was ever submitted, oldest first.</summary>
+    public IReadOnlyList<SiteRequest> Requests() => [.. FilesIn(RequestsPath).Select(Read).OfType<SiteRequest>()];
+
+    /// <summary>Makes a request the current one of its lane.</summary>
+    /// <param name="lane">The concurrent run; empty for the queue.</param>
+    public void Submit(SiteRequest request, string lane = "")
+    {
+        byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, AgreementJson.Default.SiteRequest);
+        Directory.CreateDirectory(RequestsPath);
+        DurableFile.Replace(Path.Combine(RequestsPath, $"{request.Digest()}.json"), file => file.Write(json));
+        Directory.CreateDirectory(Path.GetDirectoryName(CurrentPath(lane))!);
+        DurableFile.Replace(CurrentPath(lane), file => file.Write(json));
+    }
+
+    /// <summary>The run of a lane's current request has ended, or another one has taken its place.</summary>
+    public void ClearCurrent(string lane = "") => DurableFile.Discard(CurrentPath(lane));
+
+    /// <summary>The latest decision on a request; null if nobody has decided.</summary>
+    public Approval? DecisionOn(Sha256Digest request)
+    {
+        string digest = request.ToString();
+        return Decisions().LastOrDefault(decision => decision.Request == digest);
+    }
+
+    /// <summary>All decisions, oldest first. The file is read again only if it has grown.</summary>
+    public IReadOnlyList<Approval> Decisions()
+    {
+        lock (_gate)
+        {
+            _decisions.Refresh();
+            long length = _decisions.Exists ? _decisions.Length : 0;
+            if (length != _read.Length)
+            {
+                _read = (length, [.. JsonLines.Read(_decisions.FullName, SiteJson.Default.Approval).OfType<Approval>()]);
+            }
+
+            return _read.All;
+        }
+    }
+
+    /// <summary>Records a decision durably. It replaces earlier decisions on the same request, which stay in the file.</summary>
+    /// <param name="by">Who decides.</param>
+    /// <param name="reason">Why; it stays at the site.</param>
+    /// <param name="at">Null for the moment at which it is written, from which on the node obeys it.</param>
+    public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
+    {
+        static byte[] LineOf(Approval decision) => [.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n'];
+        var decision = new Approval(default, request.Digest().ToString(), request.Description.Run, verdict, by) { Reason = reason };
+        Directory.CreateDirectory(_directory);
+        using FileStream turn = TakeLock();
+        using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
+
+        // The first serialisation takes long enough for a node to answer several rounds, so it comes before the time is read.
+        LineOf(decision);
+        decision = decision with { Time = at ?? DateTimeOffset.UtcNow };
+        file.Write(LineOf(decision));
+        file.Flush(flushToDisk: true);
+        return decision;
+    }
+
+    private string CurrentPath(string lane) => lane.Length == 0 ? Path.Combine(_directory, "current.json")
+        : Path.Combine(ConcurrentPath, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(lane))}.json");
+
+    private static string[] FilesIn(string directory) =>
+        Directory.Exists(directory) ? [.. Directory.GetFiles(directory, "*.json").OrderBy(File.GetLastWriteTimeUtc)] : [];
+
+    private FileStream TakeLock()
+    {
+        for (int tries = 1; ; tries++)
+        {
+            try
+            {
+                return new FileStream(Path.Combine(_directory, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            }
+            catch (IOException) when (tries < LockTriesMax)
+            {
+                Thread.Sleep(LockRetryMilliseconds);
+            }
+        }
+    }
+
+    /// <summary>A request's digest is computed from its content, so an edited file matches no approval.</summary>
+    private static SiteRequest? Read(string path)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(File.ReadAllBytes(path), AgreementJson.Default.SiteRequest);
+        }
+        catch (IOException error) when (error is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        catch (JsonException error)
+        {
+            throw new MalformedInputException(path, $"the request cannot be read: {error.Message.TrimEnd('.')}. Delete the file and restart the node.");
+        }
+    }
+}
+
+/// <summary>A person's decision on a request.</summary>
+/// <param name="Request">The digest of the <see cref="SiteRequest"/>.</param>
+internal sealed record Approval(DateTimeOffset Time, string Request, string Run, Verdict Verdict, string By)
+{
+    public string? Reason { get; init; }
+}
+
+internal enum Verdict { Approved, Rejected, Withdrawn }

@@ -1,0 +1,129 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>A request in plain words, for the person who decides on it and for the site's log.</summary>
+internal static class RequestSummary
+{
+    private const string ProtectionHeading = "Protection", LeavingHeading = "What leaves", Separator = "; ";
+
+    /// <summary>Headings with their sentences. The text includes what operators wrote, so callers must escape it.</summary>
+    public static IReadOnlyList<(string Heading, string Text)> Of(SiteRequest request)
+    {
+        RunDescription run = request.Description;
+        string asker = run.RequestedBy is { } name ? $"the operator {name}" : "the administrators of the seed nodes";
+        return
+        [
+            ("Run", run.Purpose is { } purpose ? $"{run.Run}: {purpose}" : run.Run),
+            ("Asked by", $"{asker} of the federation {request.Federation}"),
+            ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set"
+                : $"the data set {request.DataSet}"),
+            ("Rows", Rows(request)),
+            ("Columns", Columns(request)),
+            ("Method", Method(run.Method)),
+            .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")] : Array.Empty<(string, string)>(),
+            (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
+            (LeavingHeading, string.Join(Separator, Leaving(request))),
+        ];
+    }
+
+    /// <summary>
+    /// A heading's text as lines that are safe to show. Only the two lists are split, since no operator's text is in them.
+    /// </summary>
+    public static IEnumerable<string> Lines(string heading, string text) =>
+        (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SafeText.Line);
+
+    private static string Rows(SiteRequest request)
+    {
+        DataRequest data = request.Description.Data;
+        return (data.Where is { } filter ? $"rows where {filter}" : "all rows")
+            + (request.Rows is { } count ? $" ({count} at present)" : "")
+            + (data.TestShare is { } share ? $"; {100 * share:0.#} % are kept for testing" : "");
+    }
+
+    private static string Columns(SiteRequest request) => request.Columns is not { } columns ? "the data are not a table"
+        : $"predicts {request.Label}{(request.Description.Data.Regression == true ? ", as a number," : "")} "
+            + $"from {string.Join(", ", columns)}"
+            + (request.Description.Schema?.MissingWords is [_, ..] words ? $"; treats as missing: {string.Join(", ", words)}" : "");
+
+    private static string Method(RunMethod method)
+    {
+        bool hasOwnLoop = method.Model.Kind is ModelKind.Flower or ModelKind.Nvflare;
+        string work = hasOwnLoop ? "the site's own client"
+            : method.SendsGradients ? "one gradient" : $"{Figures.Count(method.Epochs, "epoch")} of local training";
+        string layers = method.Model is { Kind: ModelKind.Mlp, Hidden: [_, ..] hidden }
+            ? $" (hidden layers: {string.Join(", ", hidden)})" : "";
+        if (method.IsEvaluation)
+        {
+            return $"evaluates an existing model of kind {SettingType.Kebab(method.Model.Kind)}{layers} on the test rows; "
+                + "nothing is trained";
+        }
+
+        return $"trains a model of kind {SettingType.Kebab(method.Model.Kind)}{layers} with the strategy {method.Strategy}, "
+            + $"for up to {Figures.Count(method.Rounds, "round")} of {work}"
+            + (method.BatchSize > 0 && !hasOwnLoop ? $" in batches of {method.BatchSize} rows" : "")
+            + (method.BestBy is { } measure ? $"; keeps the model with the best {measure}" : "");
+    }
+
+    private static IEnumerable<string> Protection(RunProtection protection)
+    {
+        int sitesMin = Math.Max(protection.UploadsMin, protection.Masks?.SurvivorsMin ?? 0);
+        yield return protection.IsMasked
+            ? $"updates are masked, so the seed sees only sums over {sitesMin} or more sites"
+            : "updates are not masked, so the seed sees this site's own update";
+        yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {sitesMin}";
+        if (protection.ClipNorm is { } bound)
+        {
+            yield return $"updates are clipped to a norm of {bound}";
+        }
+
+        yield return protection switch
+        {
+            { Privacy: { NoiseMultiplier: > 0 } site } =>
+                $"differential privacy for the whole site, epsilon at most {site.EpsilonMax} at delta {site.Delta}",
+            { ExamplePrivacy: { } row } =>
+                $"differential privacy for each row, noise multiplier {row.NoiseMultiplier} at clip norm {row.ClipNorm}",
+            _ => "no differential privacy, so updates and the model can reveal something about single rows",
+        };
+    }
+
+    private static IEnumerable<string> Leaving(SiteRequest request)
+    {
+        RunDescription run = request.Description;
+        bool Allows(SiteMetrics any) => (request.Allowed & any) != 0;
+        string masked = run.Protection.IsMasked ? ", masked" : "";
+        bool isPrivate = run.Protection is { Privacy: not null } or { ExamplePrivacy: not null };
+        if (run.AgreesOnColumns && Allows(SiteMetrics.Columns))
+        {
+            yield return "column names and types, and the names of categories and classes";
+            if (request.Columns is not null && Allows(SiteMetrics.ColumnSums))
+            {
+                yield return $"counts, means, deviations and a coarse histogram of each column{masked}";
+            }
+        }
+
+        yield return run.Method.IsEvaluation ? "one update of zeros, which confirms that the site takes part"
+            : $"one model update per round{masked}";
+        if (Allows(SiteMetrics.Examples | SiteMetrics.Steps))
+        {
+            yield return "the number of training rows and steps";
+        }
+
+        if (!run.Protection.IsMasked && run.Protection.Privacy is null && !run.Method.IsEvaluation
+            && Allows(SiteMetrics.TrainLoss | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy))
+        {
+            yield return "loss and accuracy on the training rows";
+        }
+
+        if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
+        {
+            yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}";
+        }
+
+        if (run.Method.WantsMetrics && Allows(SiteMetrics.NamedMetrics))
+        {
+            yield return $"the metrics that the script names, of its training and of each round's model on the test data{masked}";
+        }
+
+        yield return request.CellMin > 1 ? $"no name or figure that rests on fewer than {request.CellMin} rows leaves unmasked"
+            : "names and figures may rest on a single row (node.policy.cell-min = 1)";
+    }
+}

@@ -1,0 +1,172 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>
+/// A site's append-only record of requests, decisions and everything that left. The node writes an entry before it sends what the entry
+/// describes. Safe for many threads.
+/// </summary>
+internal sealed class SiteLog : IDisposable
+{
+    private const string FileName = "site-log.jsonl";
+
+    // Entries of rounds that follow each other faster than this wait in the buffer.
+    private const int BurstMilliseconds = 100;
+
+    private readonly Lock _gate = new();
+    private readonly Stream _file;
+    private readonly LogBuffer? _buffer;
+    private readonly List<SiteLogEntry> _pending = [];
+    private readonly ArrayBufferWriter<byte> _lines = new();
+    private readonly Utf8JsonWriter _json;
+    private long _burstEnd;
+    private bool _isCutOff, _isDisposed;
+
+    public SiteLog(Stream file, LogBuffer? buffer = null) =>
+        (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_lines, new JsonWriterOptions { SkipValidation = true }));
+
+    /// <summary>Opens the log in a node's state directory; only the process that holds that directory may.</summary>
+    public static SiteLog Open(string state)
+    {
+        string path = PathIn(state);
+        FileStream file = JsonLines.OpenForAppend(path, LogBuffer.Read(path));
+        try
+        {
+            return new(file, new LogBuffer(path));
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // Some file systems map no files. Each entry then goes straight to the log.
+            return new(file);
+        }
+    }
+
+    public static string PathIn(string state) => Path.Combine(state, FileName);
+
+    /// <summary>The node's entries and the decisions of people, in order of time.</summary>
+    /// <param name="lastBytes">Only the end of the log, for a quick look.</param>
+    public static IEnumerable<SiteLogEntry> Read(string state, long lastBytes = long.MaxValue)
+    {
+        var decisions = new Queue<Approval>(new Approvals(state).Decisions());
+        DateTimeOffset time = default;
+        foreach (SiteLogEntry? entry in JsonLines.Read(PathIn(state), SiteJson.Default.SiteLogEntry, lastBytes, LogBuffer.Read(PathIn(state))))
+        {
+            time = entry?.Time ?? time;
+            while (decisions.TryPeek(out Approval? next) && next.Time <= time)
+            {
+                yield return EntryOf(decisions.Dequeue());
+            }
+
+            yield return entry ?? new SiteLogEntry(time, SiteLogEvent.Damaged, "damaged", "this line of the log cannot be read");
+        }
+
+        foreach (Approval decision in decisions)
+        {
+            yield return EntryOf(decision);
+        }
+    }
+
+    /// <summary>Adds an entry that releases nothing. It reaches the file with the next <see cref="Write"/> or <see cref="Flush"/>.</summary>
+    public void Add(SiteLogEntry entry)
+    {
+        lock (_gate)
+        {
+            _pending.Add(entry);
+        }
+    }
+
+    /// <summary>Writes an entry now.</summary>
+    /// <param name="isDurable">Whether it must also survive a power failure; any entry survives the death of the process.</param>
+    /// <exception cref="IOException">It is not in the file, so what it describes must not leave.</exception>
+    public void Write(SiteLogEntry entry, bool isDurable = false)
+    {
+        lock (_gate)
+        {
+            _pending.Add(entry);
+            WritePending(mayBuffer: !isDurable && entry.Round is not null && Environment.TickCount64 < _burstEnd);
+            if (isDurable)
+            {
+                (_file as FileStream)?.Flush(flushToDisk: true);
+            }
+        }
+    }
+
+    /// <exception cref="IOException">The entries are not in the file.</exception>
+    public void Flush()
+    {
+        lock (_gate)
+        {
+            if (_pending.Count > 0 || (_buffer is { IsEmpty: false } && !_isDisposed))
+            {
+                WritePending(mayBuffer: false);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            try
+            {
+                if (!_isDisposed && _buffer is { IsEmpty: false })
+                {
+                    _buffer.MoveTo(_file);
+                }
+            }
+            catch (IOException)
+            {
+                // The buffer keeps the entries for readers, and for the next start.
+            }
+
+            _isDisposed = true;
+            _buffer?.Dispose();
+            _file.Dispose();
+        }
+    }
+
+    private void WritePending(bool mayBuffer)
+    {
+        _lines.ResetWrittenCount();
+        foreach (SiteLogEntry entry in _pending)
+        {
+            _json.Reset();
+            JsonSerializer.Serialize(_json, entry, SiteJson.Default.SiteLogEntry);
+            _lines.Write("\n"u8);
+        }
+
+        _pending.Clear();
+        if (_isDisposed)
+        {
+            throw new IOException("the node has closed its site log");
+        }
+
+        if (mayBuffer && _buffer?.TryAdd(_lines.WrittenSpan, _file.Position) == true)
+        {
+            return;
+        }
+
+        // Nothing more is buffered until the log has taken a write.
+        _burstEnd = 0;
+        if (_buffer is { IsEmpty: false })
+        {
+            _buffer.MoveTo(_file);
+        }
+
+        if (_isCutOff)
+        {
+            _file.WriteByte((byte)'\n');
+        }
+
+        _isCutOff = true;
+        _file.Write(_lines.WrittenSpan);
+        (_isCutOff, _burstEnd) = (false, Environment.TickCount64 + BurstMilliseconds);
+    }
+
+    private static SiteLogEntry EntryOf(Approval decision)
+    {
+        string verdict = SettingType.Kebab(decision.Verdict);
+        return new(decision.Time, SiteLogEvent.Decision, "approval", $"{verdict} by {decision.By}{(decision.Reason is { } why ? $": {why}" : "")}")
+        {
+            Run = decision.Run, Decision = verdict, Digest = decision.Request,
+        };
+    }
+}

@@ -1,0 +1,39 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>
+/// A site's log as CSV with every field, one line for each entry. What a spreadsheet would take for a formula stays text.
+/// </summary>
+internal static class SiteLogCsv
+{
+    private static readonly (string Name, Func<SiteLogEntry, string?> Cell)[] Columns =
+    [
+        ("time", entry => entry.Time == default ? null : entry.Time.UtcDateTime.ToString("O", CultureInfo.InvariantCulture)),
+        ("event", entry => SettingType.Kebab(entry.Event)),
+        ("kind", entry => entry.Kind),
+        ("run", entry => entry.Run),
+        ("data_set", entry => entry.DataSet),
+        ("round", entry => entry.Round?.ToString(CultureInfo.InvariantCulture)),
+        ("decision", entry => entry.Decision),
+        ("summary", entry => entry.Summary),
+        ("bytes", entry => entry.Bytes?.ToString(CultureInfo.InvariantCulture)),
+        ("digest", entry => entry.Digest),
+        ("masked", entry => entry.Masked is { } masked ? masked ? "true" : "false" : null),
+        ("values", entry => entry.Values is { } values ? SiteText.Json(values) : null),
+    ];
+
+    /// <summary>The header and the entries, each with its line end.</summary>
+    public static IEnumerable<string> Lines(IEnumerable<SiteLogEntry> entries) => entries
+        .Select(entry => Line(Columns.Select(column => column.Cell(entry))))
+        .Prepend(Line(Columns.Select(column => column.Name)));
+
+    private static string Line(IEnumerable<string?> cells) =>
+        $"{string.Join(',', cells.Select(cell => Cell(SafeText.Visible(cell ?? ""))))}\n";
+
+    private static string Cell(string text)
+    {
+        bool isFormula = text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..]
+            && !double.TryParse(text, CultureInfo.InvariantCulture, out _);
+        string cell = isFormula ? $"'{text}" : text;
+        return cell.AsSpan().ContainsAny("\",;") ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : cell;
+    }
+}

@@ -1,0 +1,107 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>
+/// A site's requests, decisions and log as its people read them. It needs no running node, no seed and none of the data.
+/// </summary>
+/// <param name="state">The node's state directory.</param>
+/// <param name="modes">The approval mode of each data set that the node offers.</param>
+internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, ApprovalMode Mode)> modes)
+{
+    private readonly HashSet<string> _manual = new(
+        modes.Where(set => set.Mode == ApprovalMode.Manual).Select(set => set.DataSet), StringComparer.OrdinalIgnoreCase);
+
+    private readonly Approvals _approvals = new(state);
+
+    public string State => state;
+
+    public static SiteRecords Of(NodeOptions node) => new(
+        node.State,
+        [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);
+
+    /// <summary>
+    /// Reads only <c>node.state</c> and the approval modes of a node's configuration; the rest is the node's to check.
+    /// </summary>
+    public static SiteRecords Read(string file, IReadOnlyList<string> settings)
+    {
+        ConfigSection root = ConfigurationLoader.LoadPart(file, settings), node = root.Section("node");
+        if (!root.HasValue("node"))
+        {
+            throw root.Error("node", "found nothing; wanted is the configuration of a node, such as the node.conf in its kit.");
+        }
+
+        ApprovalMode usual = node.Choice("policy.approval", ApprovalMode.Automatic);
+        IEnumerable<(string, ApprovalMode)> named = DataSetSettings.NamesIn(node)
+            .Select(name => (name, node.Section("data-sets").Section(name).Choice("policy.approval", usual)));
+        string directory =
+            ConfigurationLoader.Resolved(node, "state", HostSettings.Place.Read(node, "state", NodeSettings.Defaults.State));
+        return new SiteRecords(directory, [(SiteRequest.DefaultDataSet, usual), .. named]);
+    }
+
+    /// <summary>Whether the node has ever run with this state directory.</summary>
+    /// <exception cref="MalformedInputException">This user may not read it; its records would otherwise look empty.</exception>
+    public bool Exists()
+    {
+        try
+        {
+            _ = Directory.EnumerateFileSystemEntries(state).Any();
+            return true;
+        }
+        catch (DirectoryNotFoundException)
+        {
+            return false;
+        }
+        catch (UnauthorizedAccessException)
+        {
+            throw new MalformedInputException(
+                state, "this user may not read the node's state directory. Run the command as the node's user.");
+        }
+    }
+
+    /// <summary>Why decisions on a data set have no effect, as a sentence; null if they have.</summary>
+    /// <param name="dataSet">Null for any of the node's data sets.</param>
+    public string? NoEffect(string? dataSet = null)
+    {
+        if (dataSet is null ? _manual.Count > 0 : _manual.Contains(dataSet))
+        {
+            return null;
+        }
+
+        string section = dataSet is null or SiteRequest.DefaultDataSet ? "node" : $"node.data-sets.{dataSet}";
+        return $"This node does not have {section}.policy.approval = manual, so runs do not wait for a person "
+            + "and decisions have no effect. Set it and restart the node.";
+    }
+
+    /// <summary>The same for the data sets that these requests ask for, if they are current.</summary>
+    public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent)
+        .Select(request => (string?)request.Request.DataSet).DefaultIfEmpty().Select(NoEffect).FirstOrDefault(why => why is not null);
+
+    /// <summary>Every request with the latest decision on it, oldest first.</summary>
+    public IReadOnlyList<RequestStatus> Requests()
+    {
+        (SiteRequest Request, string Digest)[] current = [.. _approvals.Current().Select(WithDigest)];
+        IReadOnlyList<Approval> decisions = _approvals.Decisions();
+        RequestStatus[] all =
+        [
+            .. _approvals.Requests().Select(WithDigest).ExceptBy(current.Select(each => each.Digest), each => each.Digest)
+                .Select(each => Status(each.Request, each.Digest, isCurrent: false)),
+            .. current.Select(each => Status(each.Request, each.Digest, isCurrent: true)),
+        ];
+        return [.. all.Select(status => status.Decision is not null ? status : status with { Earlier = LastDecided(status) })];
+
+        static (SiteRequest Request, string Digest) WithDigest(SiteRequest request) => (request, request.Digest().ToString());
+
+        RequestStatus Status(SiteRequest request, string digest, bool isCurrent) =>
+            new(request, digest, isCurrent, decisions.LastOrDefault(decision => decision.Request == digest));
+
+        RequestStatus? LastDecided(RequestStatus status) =>
+            all.Where(other => other.Decision is not null && other.Run == status.Run).MaxBy(other => other.Decision!.Time);
+    }
+
+    /// <summary>Records a person's decision, unless <see cref="RequestStatus.Allows"/> forbids it.</summary>
+    public RequestStatus Decide(RequestStatus status, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
+    {
+        Invariant.Require(status.Allows(verdict), "only an approval can be withdrawn");
+        reason = string.IsNullOrWhiteSpace(reason) ? null : reason.Trim();
+        return status with { Decision = _approvals.Decide(status.Request, verdict, by.Trim(), reason, at) };
+    }
+}

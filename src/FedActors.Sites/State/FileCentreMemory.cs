@@ -1,0 +1,91 @@
+namespace FedActors.Sites.State;
+
+/// <summary>
+/// A centre's memory in a directory: <c>NAME.ROUND.safetensors</c>, or <c>.provisional</c> until the round's update has been counted. What is damaged
+/// is reported and as good as not there: the centre begins anew with it. Safe for many threads.
+/// </summary>
+internal sealed class FileCentreMemory : ICentreMemory
+{
+    private const string Holds = ".safetensors", Provisional = ".provisional";
+
+    private readonly string _directory;
+    private readonly Action<string> _report;
+    private readonly Lock _lock = new();
+    private string _place;
+
+    /// <param name="directory">Used by nothing else; made when something is kept.</param>
+    public FileCentreMemory(string directory, Action<string> report) => (_directory, _place, _report) = (directory, directory, report);
+
+    /// <summary>From now on what is kept and found is that run's: the rounds of another have the same numbers.</summary>
+    public void Enter(string run)
+    {
+        lock (_lock)
+        {
+            _place = Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(run))}");
+        }
+    }
+
+    public float[]? Find(string name, RoundNumber before)
+    {
+        lock (_lock)
+        {
+            foreach ((int round, string path) in Kept(name).Where(kept => kept.Round < before.Value && kept.Path.EndsWith(Holds, StringComparison.Ordinal)).OrderByDescending(kept => kept.Round))
+            {
+                try
+                {
+                    using FileStream file = File.OpenRead(path);
+                    return SafetensorsReader.ReadModel(file, path).TakeValues();
+                }
+                catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
+                {
+                    _report($"what this centre kept of round {round} is not used: {error.Message}");
+                }
+            }
+
+            return null;
+        }
+    }
+
+    public void Save(string name, RoundNumber round, float[] values, bool isProvisional)
+    {
+        lock (_lock)
+        {
+            Directory.CreateDirectory(_place);
+            (int Round, string Path)[] there = [.. Kept(name)];
+            int last = there.Where(kept => kept.Round < round.Value && kept.Path.EndsWith(Holds, StringComparison.Ordinal)).Select(kept => kept.Round).DefaultIfEmpty(-1).Max();
+            string path = Path.Combine(_place, string.Create(CultureInfo.InvariantCulture, $"{name}.{round.Value}{(isProvisional ? Provisional : Holds)}"));
+            DurableFile.Replace(path, file => SafetensorsWriter.Write(file, new ModelVector(ModelShape.Flat(values.Length), values)));
+
+            // What is older than the last that holds will not be asked for again, nor what later rounds of an earlier try left.
+            foreach ((int _, string old) in there.Where(kept => kept.Path != path && kept.Round != last))
+            {
+                DurableFile.Discard(old);
+            }
+        }
+    }
+
+    public void Settle(RoundNumber round)
+    {
+        lock (_lock)
+        {
+            string ending = string.Create(CultureInfo.InvariantCulture, $".{round.Value}{Provisional}");
+            foreach (string path in Directory.Exists(_place) ? Directory.GetFiles(_place, $"*{ending}") : [])
+            {
+                // Not waited for: if the machine fails before this is on the disk, the centre goes on with what it had before.
+                File.Move(path, path[..^Provisional.Length] + Holds, overwrite: true);
+            }
+        }
+    }
+
+    private IEnumerable<(int Round, string Path)> Kept(string name)
+    {
+        foreach (string path in Directory.Exists(_place) ? Directory.GetFiles(_place, $"{name}.*") : [])
+        {
+            string[] parts = Path.GetFileName(path).Split('.');
+            if (parts is [_, var number, "safetensors" or "provisional"] && int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out int round))
+            {
+                yield return (round, path);
+            }
+        }
+    }
+}

@@ -1,0 +1,111 @@
+namespace FedActors.Sites.State;
+
+/// <summary>
+/// The finished update of one centre in a directory: its values as the safetensors file in which they travel, the question it answers as JSON beside it. What is
+/// damaged, or was trained on other data or by another trainer, is thrown away with a report, never used.
+/// </summary>
+internal sealed class FileFinishedUpdates : IFinishedUpdates
+{
+    private readonly string _values;
+    private readonly string _question;
+    private readonly string _setting;
+    private readonly Action<string> _report;
+    private readonly Lock _lock = new();
+
+    /// <param name="directory">Used by nothing else.</param>
+    /// <param name="setting">Names data and trainer, for example by a digest: an update trained under another name is not used.</param>
+    public FileFinishedUpdates(string directory, string setting, Action<string> report)
+    {
+        Directory.CreateDirectory(directory);
+        _values = Path.Combine(directory, "finished.safetensors");
+        _question = Path.Combine(directory, "finished.json");
+        (_setting, _report) = (setting, report);
+    }
+
+    public void Save(FinishedUpdate update)
+    {
+        lock (_lock)
+        {
+            // The question last: without it, or with that of another update, the values are nothing.
+            DurableFile.Replace(_values, file => Write(file, update.Update));
+            DurableFile.Replace(_question, file => JsonSerializer.Serialize(file, Kept.Of(update, _setting), KeptJson.Default.Kept));
+        }
+    }
+
+    public FinishedUpdate? Load()
+    {
+        lock (_lock)
+        {
+            try
+            {
+                return File.Exists(_question) ? Read() : null;
+            }
+            catch (Exception error) when (error is MalformedInputException or JsonException or FormatException or ArgumentException or OverflowException or IOException or UnauthorizedAccessException)
+            {
+                _report($"The finished update in {_values} is thrown away and will be trained again: {error.Message}");
+                Drop();
+                return null;
+            }
+        }
+    }
+
+    public void Drop()
+    {
+        lock (_lock)
+        {
+            File.Delete(_question);
+            File.Delete(_values);
+        }
+    }
+
+    private static void Write(Stream file, LocalUpdate.Ready update)
+    {
+        if (update.Coded is { } coded)
+        {
+            coded.WriteTo(file);
+        }
+        else
+        {
+            SafetensorsWriter.Write(file, new ModelVector(ModelShape.Flat(update.Values.Length), update.Values));
+        }
+    }
+
+    private LocalUpdate.Ready ReadValues(Kept kept, UpdateNote note)
+    {
+        using FileStream file = File.OpenRead(_values);
+        if (kept.Compressed is not { } parts)
+        {
+            return new LocalUpdate.Ready(SafetensorsReader.ReadModel(file, _values).TakeValues(), note) { Travels = kept.Local.Compression.PlainValues };
+        }
+
+        CodedUpdate coded = CodedUpdate.Read(file, new CodePlan(kept.Local.Compression, parts), _values);
+        try
+        {
+            IUpdateSource source = coded.Open();
+            var values = new float[source.Length];
+            source.Read(0, values);
+            return new LocalUpdate.Ready(values, note) { Coded = coded };
+        }
+        catch (SafetensorsException flaw)
+        {
+            throw new MalformedInputException(_values, flaw.ShortMessage);
+        }
+    }
+
+    private FinishedUpdate Read()
+    {
+        byte[] text = File.ReadAllBytes(_question);
+        Kept kept = JsonSerializer.Deserialize(text, KeptJson.Default.Kept)
+            ?? throw new MalformedInputException(_question, "it is empty.");
+        if (kept.Setting != _setting)
+        {
+            throw new MalformedInputException(_question, "it was trained on other data or by another trainer.");
+        }
+
+        UpdateNote note = kept.Note ?? JsonSerializer.Deserialize(text, KeptJson.Default.UpdateNote)!;
+        LocalUpdate.Ready update = ReadValues(kept, note);
+        return Sha256Digest.Of(update.Values) == note.Body
+            ? new FinishedUpdate(new RoundNumber(kept.Round), Sha256Digest.Parse(kept.Model), kept.RunSeed, kept.Local, update) { Run = kept.Run }
+            : throw new MalformedInputException(_values, $"its values do not have the digest {note.Body.Short} that was noted for them.");
+    }
+}

@@ -1,0 +1,71 @@
+namespace FedActors.Sites.State;
+
+/// <summary>What is written down beside the values of a finished update.</summary>
+internal sealed record Kept
+{
+    public required string Setting { get; init; }
+
+    public string? Run { get; init; }
+
+    public required int Round { get; init; }
+
+    public required string Model { get; init; }
+
+    public required ulong RunSeed { get; init; }
+
+    public required LocalTraining Local { get; init; }
+
+    /// <summary>Null in files of earlier releases, which have its fields among the others.</summary>
+    public UpdateNote? Note { get; init; }
+
+    /// <summary>What the vector of a compressed update consists of; null where its values are kept as they are.</summary>
+    public UpdateParts? Compressed { get; init; }
+
+    public static Kept Of(FinishedUpdate update, string setting) => new()
+    {
+        Setting = setting,
+        Run = update.Run,
+        Round = update.Round.Value,
+        Model = update.Model.ToString(),
+        RunSeed = update.RunSeed,
+        Local = update.Local,
+        Note = update.Update.Note,
+        Compressed = update.Update.Coded?.Plan.Parts,
+    };
+}
+
+internal sealed record KeptMemory(DateOnly Day, int BegunToday, string LastRun, int LastRound, IReadOnlyList<KeptMemory.Run> Runs, double Spent = 0, IReadOnlyList<string>? Opened = null)
+{
+    public static KeptMemory Of(SiteState state) => new(
+        state.Day, state.BegunToday, state.LastBegun.RunId ?? "", state.LastBegun.Round.Value,
+        [.. state.Runs.Select(run => Run.Of(run.RunId, run.Seen))], state.Spent.InverseSquares, [.. state.Opened.Select(model => model.ToString())]);
+
+    public SiteState State() => new(
+        Day, BegunToday, (LastRun, new RoundNumber(LastRound)),
+        [.. (Runs ?? throw new FormatException("\"runs\" is missing")).Select(run => (run.Name, run.Seen()))],
+        Spent >= 0 && double.IsFinite(Spent) ? new SpentPrivacy(Spent) : throw new FormatException($"\"spent\" is {Spent}; it must be 0 or more"))
+    {
+        Opened = [.. (Opened ?? []).Select(Sha256Digest.Parse)],
+    };
+
+    internal sealed record Run(
+        string Name, int Committed, string? NextModel, int Revealed = 0, int Reveals = 0, string? Record = null, int Begun = 0, string? BegunModel = null, string? Flaw = null,
+        bool Linked = false)
+    {
+        public static Run Of(string name, SeenRun seen) => new(
+            name, seen.Committed.Value, seen.NextModel?.ToString(), seen.Revealed.Value, seen.Reveals, seen.Record?.ToString(), seen.Begun.Value, seen.BegunModel?.ToString(), seen.Flaw, seen.IsLinked);
+
+        public SeenRun Seen() => new(new RoundNumber(Committed), Digest(NextModel), new RoundNumber(Revealed), Reveals)
+        {
+            Record = Digest(Record), Begun = new RoundNumber(Begun), BegunModel = Digest(BegunModel), Flaw = Flaw, IsLinked = Linked,
+        };
+
+        private static Sha256Digest? Digest(string? text) => text is null ? null : Sha256Digest.Parse(text);
+    }
+}
+
+[JsonSourceGenerationOptions(WriteIndented = true, PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, IgnoreReadOnlyProperties = true, Converters = [typeof(RecordConverters.OfDigest)])]
+[JsonSerializable(typeof(Kept))]
+[JsonSerializable(typeof(UpdateNote))]
+[JsonSerializable(typeof(KeptMemory))]
+internal sealed partial class KeptJson : JsonSerializerContext;

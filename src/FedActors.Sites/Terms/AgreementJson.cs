@@ -1,0 +1,16 @@
+namespace FedActors.Sites.Terms;
+
+/// <summary>What seeds and nodes say to each other about tables, as JSON.</summary>
+[JsonSourceGenerationOptions(
+    JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
+    Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),
+        typeof(Kebab<ReceiptDemand>), typeof(Kebab<PrivacyUnit>), typeof(Kebab<PrivacyMechanism>), typeof(Kebab<ExampleMechanism>), typeof(Kebab<SiteMetrics>),
+        typeof(Kebab<Acceptance>)])]
+[JsonSerializable(typeof(SiteTable))]
+[JsonSerializable(typeof(SiteDecision))]
+[JsonSerializable(typeof(JudgedModel))]
+[JsonSerializable(typeof(RunBrief))]
+[JsonSerializable(typeof(FederationStatistics))]
+[JsonSerializable(typeof(RunColumns))]
+[JsonSerializable(typeof(SiteRequest))]
+internal sealed partial class AgreementJson : JsonSerializerContext;

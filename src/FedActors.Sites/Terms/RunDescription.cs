@@ -1,0 +1,91 @@
+namespace FedActors.Sites.Terms;
+
+/// <summary>What a run asks of its sites and what it promises them. A site decides on it before anything about its data leaves.</summary>
+internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Method, RunProtection Protection)
+{
+    /// <summary>The operator who started the run; null for the run in the seeds' own configuration.</summary>
+    public string? RequestedBy { get; init; }
+
+    /// <summary>The run's <c>description</c> setting.</summary>
+    public string? Purpose { get; init; }
+
+    /// <summary>The schema that the run's file states, whole or in part; null if it states none.</summary>
+    [JsonConverter(typeof(PartialSchemaConverter))]
+    public Schema? Schema { get; init; }
+
+    /// <summary>Whether sites describe their columns and add up column statistics before the first round.</summary>
+    public bool AgreesOnColumns { get; init; }
+
+    public static RunDescription Of(FederationOptions options)
+    {
+        RunOptions run = options.Run;
+        var method = new RunMethod(
+            ModelTerms.Of(options.Model), run.IsEvaluation ? EvaluationOnly.Terms.Name : options.Strategy.Name, run.RoundsMax,
+            run.Local.Epochs, run.Local.BatchSize, run.Local.GradientOnly)
+        {
+            Script = ScriptInputs.Of(options.Model),
+            BestBy = run.Local.Measure?.Name(),
+            WantsMetrics = run.Local.WantsMetrics,
+        };
+        return new RunDescription(options.Name, options.Data.RequestForSites, method, RunProtection.Of(run))
+        {
+            RequestedBy = run.StartedBy,
+            Purpose = options.Description.Length > 0 ? options.Description : null,
+            Schema = options.Data.Schema,
+            AgreesOnColumns = options.SitesAgreeOnColumns,
+        };
+    }
+
+    public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.RunDescription));
+
+    /// <summary>Whether that is this run, or one of the short runs that add up its column statistics and test scores.</summary>
+    public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run;
+
+    /// <summary>How a task goes beyond this description, as a clause; null if it does not.</summary>
+    public string? Violation(ClientMessage.TrainTask task)
+    {
+        if (task.Terms is not { } terms || !Covers(terms.RunId))
+        {
+            return $"it belongs to {(task.Terms is null ? "no named run" : $"run {task.Terms.RunId}")}";
+        }
+
+        if (Protection.IsMasked && task is { Masked: null, IsKept: false })
+        {
+            return "it asks for an unmasked answer";
+        }
+
+        return terms.RunId == Run ? Method.Violation(task) ?? Protection.Violation(task, terms) : null;
+    }
+}
+
+/// <summary>What a run trains, and how much of it a site does.</summary>
+/// <param name="SendsGradients">Whether sites send one gradient instead of training.</param>
+internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, int Epochs, int BatchSize, bool SendsGradients)
+{
+    /// <summary>The measure that sites report in each round for <c>run.best-by</c>; null for none.</summary>
+    public string? BestBy { get; init; }
+
+    [JsonIgnore]
+    public bool IsEvaluation => Strategy == EvaluationOnly.Terms.Name;
+
+    /// <summary>Whether a site's script evaluates each round's model on its test data, and reports named metrics.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WantsMetrics { get; init; }
+
+    /// <summary>What the run passes to the site's script; null for nothing.</summary>
+    public ScriptInputs? Script { get; init; }
+
+    /// <inheritdoc cref="RunDescription.Violation"/>
+    public string? Violation(ClientMessage.TrainTask task)
+    {
+        LocalTraining local = task.Local;
+        return task.Key.Round.Value > Rounds ? $"it is round {task.Key.Round} of a run of {Rounds}"
+            : IsEvaluation && !EvaluationOnly.IsAskedBy(local) ? "it asks for training in a run that only evaluates"
+            : local.Strategy is { } strategy && strategy.Name != Strategy ? $"it uses the strategy {strategy.Name}"
+            : local.GradientOnly != SendsGradients ? $"it asks for {(local.GradientOnly ? "a gradient" : "local training")}"
+            : local.Epochs > Epochs || local.BatchSize != BatchSize ? $"it asks for {local.Epochs} epochs in batches of {local.BatchSize}"
+            : local.Measure is { } measure && measure.Name() != BestBy ? $"it asks for the {measure.Name()} on the test rows"
+            : local.WantsMetrics && !WantsMetrics ? "it asks the script to evaluate each round's model"
+            : null;
+    }
+}
