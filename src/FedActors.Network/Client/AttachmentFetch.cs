@@ -89,7 +89,8 @@ internal sealed class AttachmentFetch(PeerTransport transport, TransferOptions o
         try
         {
             using var clock = new TransferClock(options.IdleTimeout, cancellation);
-            using HttpResponseMessage response = await BlobTransfer.AskAsync(transport, seed, note.Digest, begun, clock.Token);
+            using HttpResponseMessage response =
+                await BlobTransfer.AskAsync(transport, seed, note.Digest, begun, clock.Token, lane: options.Lane);
             await BlobTransfer.TakeAsync(response, begun, clock);
         }
         catch (Exception error) when (error is not (WireException or ProblemException) && !cancellation.IsCancellationRequested)

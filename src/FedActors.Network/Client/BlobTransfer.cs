@@ -23,9 +23,12 @@ internal static class BlobTransfer
     /// <summary>Asks for it.</summary>
     /// <param name="before">A model that is here whose step to this one would do too.</param>
     /// <exception cref="ProblemException">The seed refused in words.</exception>
-    public static async Task<HttpResponseMessage> AskAsync(PeerTransport transport, Uri seed, Sha256Digest digest, IBlobSink sink, CancellationToken cancellation, Sha256Digest? before = null)
+    public static async Task<HttpResponseMessage> AskAsync(
+        PeerTransport transport, Uri seed, Sha256Digest digest, IBlobSink sink, CancellationToken cancellation,
+        Sha256Digest? before = null, string? lane = null)
     {
-        using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(seed, WirePaths.Blob(digest))) { Version = HttpVersion.Version11 };
+        var address = new Uri(seed, LaneQuery.Add(WirePaths.Blob(digest), lane));
+        using var request = new HttpRequestMessage(HttpMethod.Get, address) { Version = HttpVersion.Version11 };
         request.Headers.Range = sink.Position > 0 ? new RangeHeaderValue(sink.Position, null) : null;
         if (before is not null)
         {

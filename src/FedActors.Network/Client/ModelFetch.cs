@@ -78,7 +78,8 @@ internal sealed class ModelFetch(PeerTransport transport, ModelDownload download
         }
 
         using var clock = new TransferClock(options.IdleTimeout, cancellation);
-        using HttpResponseMessage response = await BlobTransfer.AskAsync(transport, seed, download.Digest, download, clock.Token, download.Before?.Digest);
+        using HttpResponseMessage response = await BlobTransfer.AskAsync(
+            transport, seed, download.Digest, download, clock.Token, download.Before?.Digest, options.Lane);
         // Once only: where the step does not lead to the model, the next try takes it whole. That needs its room.
         (ModelVector? before, download.Before) = (download.Before?.Model, null);
         if (response.StatusCode == HttpStatusCode.IMUsed && before is not null)

@@ -35,6 +35,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     /// <param name="observe">Told what happens, in order, from one thread at a time; it must return soon.</param>
     public NodeLink(NodeLinkOptions options, PeerTransport transport, Action<LinkEvent> observe)
     {
+        options = options with { Transfers = options.Transfers with { Lane = options.Lane } };
         (_options, _transport, _shape, _hasServed) = (options, transport, options.Shape, options.HasServed);
         _observe = happened =>
         {
@@ -381,7 +382,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         string body = update.Note.Body.ToString();
         var send = new UpdateSend(
             _transport, _options.Transfers, key, update.Note.Body, file, session.Terms,
-            isBegun: Interlocked.Exchange(ref _lastUpload, body) == body, _options.Lane);
+            isBegun: Interlocked.Exchange(ref _lastUpload, body) == body);
         await send.RunAsync(() => (_session ?? session).Seed, cancellation);
         return new ClientInput.Uploaded(key, send.BytesPerSecond);
     }

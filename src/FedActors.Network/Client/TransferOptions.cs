@@ -3,6 +3,9 @@ namespace FedActors.Network.Client;
 /// <summary>How often and how patiently a model or an update is tried again before its machine is told that it failed.</summary>
 internal sealed record TransferOptions
 {
+    /// <summary>The lane that the requests name; <see cref="NodeLink"/> sets it from <see cref="NodeLinkOptions.Lane"/>.</summary>
+    public string? Lane { get; init; }
+
     /// <summary>Tries in a row that move the transfer less than <see cref="ProgressBytesMin"/> before it fails.</summary>
     public int TriesMax { get; init; } = 5;
 

@@ -22,11 +22,11 @@ internal sealed class UpdateSend
 
     public UpdateSend(
         PeerTransport transport, TransferOptions options, TaskKey key, Sha256Digest body, IUpdateFile file, WelcomeTerms terms,
-        bool isBegun, string? lane = null)
+        bool isBegun)
     {
         _isOffsetKnown = !isBegun || file.Length < AskFirstBytes;
         (_transport, _options, _file, _terms) = (transport, options, file, terms);
-        _path = LaneQuery.Add(WirePaths.Update(key, body), lane);
+        _path = LaneQuery.Add(WirePaths.Update(key, body), options.Lane);
     }
 
     /// <summary>How fast the pieces went that arrived; null where they were too short to tell.</summary>

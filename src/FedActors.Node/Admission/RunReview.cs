@@ -18,7 +18,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             return new(run, description, site.Options) { Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets") };
         }
 
-        if (JudgePolicy(options, run, description) is { } broken)
+        if (ValidatePolicy(options, run, description) is { } broken)
         {
             return new(run, description, options) { Refusal = new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}") };
         }
@@ -43,7 +43,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         }
     }
 
-    private PolicyRefusal? JudgePolicy(NodeOptions options, string run, RunDescription? description)
+    private PolicyRefusal? ValidatePolicy(NodeOptions options, string run, RunDescription? description)
     {
         DataSetRules rules = options.Rules;
         if (description is null)

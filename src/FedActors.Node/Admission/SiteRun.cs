@@ -56,7 +56,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>It can change at any time, because a person can withdraw an approval.</summary>
     public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved);
 
-    /// <summary>Where the site stands, in the words for the seed.</summary>
+    /// <summary>The site's decision, as the seed gets it.</summary>
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {
         ({ } refusal, _) => new() { Decision = Acceptance.Declined, Flaw = refusal.ForOperator },

@@ -112,7 +112,7 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
         return null;
     }
 
-    /// <summary>The policy judges each task in any case; a description is binding where a person has approved it.</summary>
+    /// <summary>The policy checks each task in any case; a description is binding where a person has approved it.</summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
             ? $"it belongs to run {terms.RunId}"

@@ -12,16 +12,18 @@ namespace FedActors.Node.Exit;
 internal sealed class SiteExit(
     PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, ILogger log, TimeProvider time, string lane = "")
 {
-    private static readonly TimeSpan SayAgain = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LogAgain = TimeSpan.FromSeconds(30);
 
     private readonly SeedClient _seeds = new(transport, seeds) { Lane = lane };
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
 
     /// <summary>The exit of a concurrent run. It begins with the seed that leads.</summary>
-    public SiteExit ForLane(string run, ILogger runLog) => new(
-        transport, _seeds.Leader is { } leader ? [leader.GetLeftPart(UriPartial.Authority), .. seeds.Where(seed => SeedRoute.Parse(seed) != leader)] : seeds,
-        record, runLog, time, run);
+    public SiteExit ForLane(string run, ILogger runLog)
+    {
+        Uri[] known = _seeds.Leader is { } leader ? [.. _seeds.Seeds.Prepend(leader).Distinct()] : [.. _seeds.Seeds];
+        return new(transport, [.. known.Select(seed => seed.GetLeftPart(UriPartial.Authority))], record, runLog, time, run);
+    }
 
     /// <param name="sum">What the session's updates are if they are sums; null if it trains.</param>
     /// <param name="examples">How many rows the site trains on.</param>
@@ -43,7 +45,7 @@ internal sealed class SiteExit(
     /// <exception cref="ProblemException">The seeds refuse this node, or are of a release that has no such question.</exception>
     public Task<RunBrief?> AskAsync(int known, CancellationToken cancellation) => BriefAsync(null, known, cancellation);
 
-    /// <summary>Says where the site stands on a run that it does not take part in yet, and asks again.</summary>
+    /// <summary>Sends the site's decision on a run that it does not take part in yet, and asks again.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
         var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
@@ -124,15 +126,15 @@ internal sealed class SiteExit(
     }
 
     /// <summary>Says that the run's model is evaluated here, and whether the site has scores to add up; nothing of how good they are.</summary>
-    public Task<RunBrief?> TellJudgedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
+    public Task<RunBrief?> ReportEvaluatedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
     {
         bool hasScores = scores is not null && part is { IsAccepted: true }
             && Record(Release(part, "message", "told the seed that the site has test scores for the masked sum"));
-        JudgedModel judged = !hasScores ? new JudgedModel(0, 0) : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
+        JudgedModel report = !hasScores ? new JudgedModel(0, 0) : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
         {
             CellMin = part!.Rules.CellMin, HasMetrics = scores.Metrics is not null,
         };
-        return SendAsync(judged, AgreementJson.Default.JudgedModel, cancellation);
+        return SendAsync(report, AgreementJson.Default.JudgedModel, cancellation);
     }
 
     /// <summary>Reports how good a model is on the site's test rows, as far as that may leave.</summary>
@@ -200,7 +202,7 @@ internal sealed class SiteExit(
     {
         lock (_seeds)
         {
-            if (text != _trouble.Text || time.GetElapsedTime(_trouble.At) >= SayAgain)
+            if (text != _trouble.Text || time.GetElapsedTime(_trouble.At) >= LogAgain)
             {
                 _trouble = (text, time.GetTimestamp());
                 log.Event(LogLevel.Warning, happened, text, ("reason", text));

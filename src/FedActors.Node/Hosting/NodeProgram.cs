@@ -84,9 +84,10 @@ internal static class NodeProgram
         using var state = StateDirectory.Take(options.State, "node.state");
         contact ??= new SeedContact();
         using NodeProbes? probes = options.Probes is { } address ? NodeProbes.Start(address, contact, log) : null;
+        SeedProxy? proxy = SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable);
         if (FirstModelFetch.IsNeeded(options))
         {
-            using var early = new PeerTransport(new SiteCredentials(kit), proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable));
+            using var early = new PeerTransport(new SiteCredentials(kit), proxy: proxy);
             FirstModelFetch.Run(options, early, log, stop);
             if (stop.IsRequested)
             {
@@ -95,21 +96,9 @@ internal static class NodeProgram
         }
 
         ProgramTrainer? own = trainer is null ? null : new ProgramTrainer(trainer);
-        if (own is not null && options is { TrainingSlots: > 1, DataSets.Count: 0 })
-        {
-            log.Event(LogLevel.Warning, "trainer", "node.training-slots has no effect: this program's one trainer trains one task at a time");
-        }
-
-        bool followsSchema = RunData.DependsOnRun(options, hasTrainer: own is not null);
-        NodeTask? task = followsSchema ? null : own?.TaskFor(options) ?? TryStart(options, number, log);
-        if (followsSchema)
-        {
-            CheckData(options, log, hasTrainer: trainer is not null);
-        }
-
+        NodeTask? prepared = Prepare(options, number, own, log);
         using SiteLog record = OpenSiteLog(options.State);
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
-
         if (kit.Anchors.Forgetfulness is { } forgetfulness)
         {
             log.Event(LogLevel.Warning, "kit", forgetfulness);
@@ -117,8 +106,7 @@ internal static class NodeProgram
 
         CentreMembership? cluster = NodeCluster.Of(options, kit, log, actors);
         MemberLink? link = cluster is null ? null : NodeCluster.Link(cluster, options, log, stop);
-        using var transport = new PeerTransport(
-            new SiteCredentials(kit), bulkConnectionsMax: ConnectionsMax, proxy: SeedProxy.Of(options.Proxy, Environment.GetEnvironmentVariable))
+        using var transport = new PeerTransport(new SiteCredentials(kit), bulkConnectionsMax: ConnectionsMax, proxy: proxy)
         {
             Cluster = link, Contact = contact,
         };
@@ -129,15 +117,32 @@ internal static class NodeProgram
             return new NodeLanes(new NodeContext(options, new NodeLane("", options.State), log, stop, exit)
             {
                 Kit = kit, Process = stop, Boot = Guid.NewGuid(), Trainer = own, Tree = cluster?.Member.Tree ?? ActorTree.Local,
-                Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), HasTrainer: own is not null),
+                Site = new SiteContext(options, kit.Identity.Federation, record, new SiteLedgers(log), own is not null),
                 Training = new TrainingQueue(options.TrainingSlots, TimeProvider.System),
-            }).Run(task);
+            }).Run(prepared);
         }
         finally
         {
             link?.DisposeAsync().AsTask().GetAwaiter().GetResult();
             cluster?.DisposeAsync().AsTask().GetAwaiter().GetResult();
         }
+    }
+
+    /// <summary>Checks the node's data, and prepares its work unless that depends on the run.</summary>
+    private static NodeTask? Prepare(NodeOptions options, ClientId number, ProgramTrainer? trainer, ILogger log)
+    {
+        if (RunData.DependsOnRun(options, hasTrainer: trainer is not null))
+        {
+            CheckData(options, log, hasTrainer: trainer is not null);
+            return null;
+        }
+
+        if (trainer is not null && options.TrainingSlots > 1)
+        {
+            log.Event(LogLevel.Warning, "trainer", "node.training-slots has no effect: this program's trainer does one task at a time");
+        }
+
+        return trainer?.TaskFor(options) ?? TryStart(options, number, log);
     }
 
     /// <summary>Prepares the node's own work before any run is known; null if its script lacks a run's settings or a module.</summary>
@@ -190,61 +195,4 @@ internal static class NodeProgram
             throw new MalformedInputException(SiteLog.PathIn(state), $"{error.Message.TrimEnd('.')}. A node records there what leaves its site, and does not start without it.");
         }
     }
-}
-
-/// <summary>This node's part in the cluster, with its log.</summary>
-internal static class NodeCluster
-{
-    /// <summary>A membership that begins with the first connection; null for a guest.</summary>
-    public static CentreMembership? Of(NodeOptions options, SiteKit kit, ILogger log, IOwnActors? actors) => options.Membership == NodeMembership.Member
-        ? new CentreMembership(kit.Identity, said => log.Event(LogLevel.Information, "cluster", said), new MemberOptions { Akka = options.Akka, Actors = actors })
-        : actors is null ? null : throw new ArgumentException("node.membership is guest, and this program has actors of its own, which only members can have. Set node.membership = member.");
-
-    /// <summary>Its way into the cluster, which has not begun. A newer process of the site ends this one, as it does in a run.</summary>
-    public static MemberLink Link(IClusterMembership membership, NodeOptions options, ILogger log, StopRequest stop)
-    {
-        string? said = null;
-        return new MemberLink(membership, options.Seeds, refusal =>
-        {
-            if (refusal.Reason == Reasons.Superseded)
-            {
-                stop.Ask(refusal.Detail, HostExit.Refused);
-            }
-            else if (refusal.Detail != Interlocked.Exchange(ref said, refusal.Detail))
-            {
-                log.Event(LogLevel.Warning, "cluster", $"not in the cluster ({refusal.Reason}): {refusal.Detail}", ("reason", refusal.Reason));
-            }
-        });
-    }
-}
-
-/// <summary>Memory that a process needs to start and no longer: settings are read and code is compiled once.</summary>
-internal static partial class StartMemory
-{
-    // Of a larger heap most is the centre's data, and looking through it costs more than it gives back.
-    private const int HeapBytesMax = 1 << 26;
-
-    private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(15);
-
-    public static async Task GiveBackAsync()
-    {
-        await Task.Delay(StartMax);
-        if (GC.GetTotalMemory(forceFullCollection: false) > HeapBytesMax)
-        {
-            return;
-        }
-
-        GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
-        try
-        {
-            _ = Trim(0);
-        }
-        catch (Exception error) when (error is EntryPointNotFoundException or DllNotFoundException)
-        {
-            // Only the GNU library keeps what was freed.
-        }
-    }
-
-    [LibraryImport("libc", EntryPoint = "malloc_trim")]
-    private static partial int Trim(nuint kept);
 }

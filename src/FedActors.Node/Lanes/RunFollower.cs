@@ -7,7 +7,7 @@ namespace FedActors.Node.Lanes;
 /// are read as the run's schema says, and adds up scores. Seeds of the first release give no briefs: there columns are taken by position.
 /// </summary>
 internal sealed class RunFollower(
-    NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) judged = default)
+    NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10), MisfitPatience = TimeSpan.FromSeconds(3);
 
@@ -20,9 +20,9 @@ internal sealed class RunFollower(
     private SiteRun? _described, _withoutSums;
     private Rehearsal? _rehearsal;
     private bool _hasSummed, _hasServed = hasServed, _hasDeclined;
-    private (SiteRun Part, string Flaw, long At)? _misfit;
-    private (SiteRun? Part, SiteScores? Scores) _judged = judged;
-    private int _judgedIn;
+    private (SiteRun Part, string Reason, long At)? _misfit;
+    private (SiteRun? Part, SiteScores? Scores) _evaluated = evaluated;
+    private int _evaluationReportedIn;
     private HostExit? _end;
 
     public HostExit Run()
@@ -55,7 +55,7 @@ internal sealed class RunFollower(
     /// <summary>Does what a brief asks, and gives the next one; null if no seed answers.</summary>
     private RunBrief? Follow(RunBrief brief)
     {
-        // That the run has ended, the session has said.
+        // The session has logged the end of the run.
         if (brief is { Detail: { } detail, Stage: not RunStage.Ended })
         {
             _exit.Warn("columns", brief.IsRefused ? $"nothing is trained yet: {detail}" : detail);
@@ -114,7 +114,7 @@ internal sealed class RunFollower(
     /// <summary>Why the site does not take part at present; null if it does.</summary>
     private SiteDecision? Objection(SiteRun part)
     {
-        if (_misfit is var (failed, flaw, at) && failed == part)
+        if (_misfit is var (failed, reason, at) && failed == part)
         {
             if (TimeProvider.System.GetElapsedTime(at) >= TryAgain)
             {
@@ -123,7 +123,7 @@ internal sealed class RunFollower(
             }
 
             node.Site.Limit.Leave(node.Lane.Name);
-            return new SiteDecision { Decision = Acceptance.Declined, Flaw = flaw };
+            return new SiteDecision { Decision = Acceptance.Declined, Flaw = reason };
         }
 
         return part.Decision() is { Decision: not Acceptance.Accepted } decision ? decision : null;
@@ -175,12 +175,12 @@ internal sealed class RunFollower(
 
     private RunBrief? Finish(RunBrief brief)
     {
-        (SiteRun? part, SiteScores? scores) = _judged.Part?.Run == BriefedRun.NameOf(brief) ? _judged : default;
+        (SiteRun? part, SiteScores? scores) = _evaluated.Part?.Run == BriefedRun.NameOf(brief) ? _evaluated : default;
         switch (brief.Stage)
         {
-            case RunStage.Judge when _judgedIn != brief.Version:
-                _judgedIn = brief.Version;
-                return Await(token => _exit.TellJudgedAsync(part, scores, token));
+            case RunStage.Judge when _evaluationReportedIn != brief.Version:
+                _evaluationReportedIn = brief.Version;
+                return Await(token => _exit.ReportEvaluatedAsync(part, scores, token));
             case RunStage.AddScores when (brief.IsOfMetricsOnly ? scores?.Metrics is not null : scores?.Counts is not null) && part!.IsAccepted:
                 (NodeTask task, SumRelease release) = SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
                 NodeOptions own = ForSums(part, ScoresTrainer.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
@@ -195,7 +195,7 @@ internal sealed class RunFollower(
         return Next(brief);
     }
 
-    /// <summary>This node where it adds up and does not train. Its policy speaks of runs that train; what stands beside them is added up under the same rules.</summary>
+    /// <summary>The node's options for a step that adds up statistics. The policy's rules on models and rounds apply to training only.</summary>
     private static NodeOptions ForSums(SiteRun part, string trainerKind, RunBrief step)
     {
         NodeOptions options = part.Options;
@@ -241,9 +241,12 @@ internal sealed class RunFollower(
         // Generated and divided data, and those of a program's own trainer, are the same in every run.
         bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer) || node.Options.Federation.Model.IsOfScript;
         NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
-        var run = new HostedRun(brief.Run) { HasServed = _hasServed, Judged = () => _exit.TellJudgedAsync(null, null, CancellationToken.None) };
+        var run = new HostedRun(brief.Run)
+        {
+            HasServed = _hasServed, ReportEvaluated = () => _exit.ReportEvaluatedAsync(null, null, CancellationToken.None),
+        };
         (_end, SiteScores? scores) = NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
-        (_judged, _hasServed) = ((part, scores), true);
+        (_evaluated, _hasServed) = ((part, scores), true);
     }
 
     /// <summary>A node whose own file fits no run ends. One that has served, or whose data the run has chosen, stays for the next run.</summary>
@@ -252,20 +255,22 @@ internal sealed class RunFollower(
         FederationOptions own = node.Options.Federation;
         bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
         bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
-        string flaw = isOfScript ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
+        string reason = isOfScript ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
             : LocalSchema.WhyMisfit(brief.Schema, part, error);
-        if (!_hasServed && !hasInputs && !(isOfScript && own.Data.Source == DataSource.None) && node.Options.DataSets.Count == 0 && part.Description?.Data.IsEmpty != false && part.Approval is null)
+        bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
+            || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;
+        if (!nextRunMayFit)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);
             string fix = part.Data?.Pictures is null ? "the file or data.csv" : "them or data.pictures";
-            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{flaw}. Correct {fix} there, and start the node again" }, part, patience.Token);
+            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason}. Correct {fix} there, and start the node again" }, part, patience.Token);
 
             // The node's own log has the error in any case.
             told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
             throw error;
         }
 
-        _misfit = (part, flaw, TimeProvider.System.GetTimestamp());
+        _misfit = (part, reason, TimeProvider.System.GetTimestamp());
         _exit.Warn("passed-over", $"run {part.Run} is passed over: {error.Message}");
     }
 

@@ -8,11 +8,12 @@ internal static class SessionFollower
     {
         // Generated data do not change, and a program's own trainer reads when it likes.
         FederationOptions own = node.Options.Federation;
+        bool hasScript = node.Trainer is null && own.Model.IsOfScript;
         bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
         for (NodeTask task = first; ; task = node.TaskFor(node.Options))
         {
-            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = node.Trainer is null && own.Model.IsOfScript };
-            var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, node.Trainer is null && own.Model.IsOfScript ? own.Model : null);
+            var run = new HostedRun(null) { HasServed = !ReferenceEquals(task, first), EndsForScores = hasScript };
+            var gate = new EveryRunGate(admission, node.Exit, rereads, node.StopIfWanted, hasScript ? own.Model : null);
             (HostExit? end, SiteScores? scores) = NodeHost.RunOnce(node, task, gate, run);
             if (end is { } exit)
             {
@@ -20,7 +21,7 @@ internal static class SessionFollower
             }
 
             // An open gate means that the seeds want the masked sum of test scores.
-            if (gate.NeedsOtherScript || (run.EndsForScores && !gate.Closed.IsCompleted))
+            if (gate.NeedsOtherScript || (hasScript && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.
                 return new RunFollower(node, admission, hasServed: run.HasServed || gate.Part is not null, (gate.Part, scores)).Run();

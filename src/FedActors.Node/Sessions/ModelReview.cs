@@ -1,12 +1,12 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// Has a run's models judged at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.
-/// No round waits for it. What is found is told to the seeds as far as the site's policy allows.
+/// Evaluates a run's models at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.
+/// No round waits for it. The results are reported to the seeds as far as the site's policy allows.
 /// </summary>
 internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
-    // While the run goes on, rounds have this machine for nine tenths of the time at least.
+    // While the run lasts, rounds have this machine for nine tenths of the time at least.
     private const int PauseOverWork = 9;
 
     // Each pause is twice as long as the one before: a run's first models are much better from one to the next, and somebody is looking.
@@ -22,8 +22,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     /// <summary>What the run's exported model answers to this site's test rows; null until it is evaluated. No other model's scores may enter a masked sum.</summary>
     public SiteScores? Scores { get; private set; }
 
-    /// <summary>Hears what the client does; quick.</summary>
-    public void Hear(ClientEffect effect)
+    /// <summary>Follows what the client does; returns at once.</summary>
+    public void Observe(ClientEffect effect)
     {
         lock (_gate)
         {
@@ -35,12 +35,12 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             else if (effect is ClientEffect.TaskEnded { Answer: UpdateAnswer.Counted or UpdateAnswer.CountedLate } && _last is { MadeBy.Value: > 0 } last
                 && _work.IsCompleted && time.GetUtcNow() >= _due && link.Held(last.Asked.TrainedFrom) is { } model)
             {
-                _work = Task.Run(() => JudgeAsync(last, last.MadeBy, last.Asked.TrainedFrom, model));
+                _work = Task.Run(() => EvaluateAsync(last, last.MadeBy, last.Asked.TrainedFrom, model));
             }
         }
     }
 
-    /// <summary>The run has ended: its exported model, the best or the last, is judged, once.</summary>
+    /// <summary>The run has ended: its exported model, the best or the last, is evaluated, once.</summary>
     /// <returns>Completes when that is done, or cannot be; never fails.</returns>
     public Task EndAsync()
     {
@@ -68,21 +68,21 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             if (place.Round > 0)
             {
                 var digest = Sha256Digest.Parse(place.Digest);
-                await JudgeAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token), isExported: true);
+                await EvaluateAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token), isExported: true);
             }
         }
         catch (Exception error)
         {
             // Seeds may end with the run. The model before the last is mostly here.
-            Complain(run, $"its last model could not be had: {error.Message.TrimEnd('.')}. An earlier one stands in for it", error);
+            LogFailure(run, $"its last model could not be had: {error.Message.TrimEnd('.')}. An earlier one stands in for it", error);
             if (last.MadeBy.Value > 0 && link.Held(last.Asked.TrainedFrom) is { } model)
             {
-                await JudgeAsync(last, last.MadeBy, last.Asked.TrainedFrom, model);
+                await EvaluateAsync(last, last.MadeBy, last.Asked.TrainedFrom, model);
             }
         }
     }
 
-    private async Task JudgeAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model, bool isExported = false)
+    private async Task EvaluateAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model, bool isExported = false)
     {
         long began = time.GetTimestamp();
         ClientMessage.TrainTask asked = last.Asked;
@@ -93,13 +93,13 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             Scores = !isExported ? null : SiteScores.Of(
                 link.Metrics.Allows(SiteMetrics.TestScores) ? found.Scores?.Open() : null,
                 ScoreDisclosure.Limit(found, link.Metrics.CellMin).Metrics?.Where(link.Metrics.Allows).OrNull());
-            Say(run, found);
+            LogResult(run, found);
             await link.ReportAsync(asked, found, _stopping.Token);
         }
         catch (Exception error)
         {
-            // Whatever it is, rounds go on.
-            Complain(run, $"the model of round {round}: {error.Message}", error);
+            // No failure here may stop the rounds.
+            LogFailure(run, $"the model of round {round}: {error.Message}", error);
         }
 
         TimeSpan rest = time.GetElapsedTime(began) * PauseOverWork;
@@ -111,10 +111,10 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     }
 
     /// <summary>That the node stops is no news.</summary>
-    private void Complain(string run, string what, Exception error) => log.Event(
+    private void LogFailure(string run, string what, Exception error) => log.Event(
         _stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "model-trouble", $"run {run}: {what}", ("run", run), ("reason", error.Message));
 
-    private void Say(string run, CentreReport found)
+    private void LogResult(string run, CentreReport found)
     {
         string path = models.PathOf(run);
         bool isOwn = File.Exists(path);

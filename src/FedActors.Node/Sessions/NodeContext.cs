@@ -24,6 +24,8 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
     /// <summary>Tells this process from other processes of the site.</summary>
     public required Guid Boot { get; init; }
 
+    public ClientId Number => Kit.Identity.Client!.Value;
+
     /// <summary>Ends the lane if its settings want that at the end of a run.</summary>
     public void StopIfWanted(RunBrief ended)
     {
@@ -35,28 +37,5 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     /// <summary>Prepares training with these options: reads the data, or starts the script.</summary>
     public NodeTask TaskFor(NodeOptions options) => Trainer is not null && options.State == Site.Options.State
-        ? Trainer.TaskFor(options) : NodeTask.Create(options, Kit.Identity.Client!.Value);
-}
-
-/// <summary>The run that a <see cref="NodeHost"/> takes part in.</summary>
-/// <param name="Name">Null for whichever runs are led, one after the other.</param>
-internal sealed record HostedRun(string? Name)
-{
-    /// <summary>What its updates are if it adds up statistics; null if it trains.</summary>
-    public SumRelease? Sum { get; init; }
-
-    /// <summary>Completes when the run is over, if somebody else may find that out first.</summary>
-    public Task? Over { get; init; }
-
-    /// <summary>Tells the seeds that the run's model has been evaluated here.</summary>
-    public Func<Task>? Judged { get; init; }
-
-    /// <summary>Whether a host for any run ends when the seeds ask for the masked sum of test scores, so that the node can join it.</summary>
-    public bool EndsForScores { get; init; }
-
-    /// <summary>Whether this process has taken part in a run before.</summary>
-    public bool HasServed { get; init; }
-
-    /// <summary>Whether it is the run itself, and neither a sum of statistics nor a rehearsal.</summary>
-    public bool Trains => Sum is null && Over is null;
+        ? Trainer.TaskFor(options) : NodeTask.Create(options, Number);
 }

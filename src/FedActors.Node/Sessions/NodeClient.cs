@@ -1,0 +1,52 @@
+namespace FedActors.Node.Sessions;
+
+/// <summary>Makes a node's <see cref="ClientMachine"/> for one run, with the site's keys, policy and memory.</summary>
+internal static class NodeClient
+{
+    /// <param name="metrics">What may leave the site beside updates.</param>
+    public static ClientMachine Create(NodeContext node, NodeTask task, MetricsPolicy metrics) => new SiteSecurity
+    {
+        Secrets = SystemRandomness.Instance,
+        Trust = TrustOf(node),
+        Policy = node.Options.Rules.Policy,
+        Metrics = metrics,
+        Memory = node.Site.Ledgers.Memory(node.Options),
+        Dimension = task.Shape.Dimension,
+    }.CreateClient(node.Number, task.Trainer.Examples, node.Options.Federation.Clients, CapabilitiesOf(node.Options, task));
+
+    /// <summary>Where the update is kept that is trained and not yet committed. One from other settings or data is never used.</summary>
+    public static FileFinishedUpdates FinishedUpdates(NodeContext node, NodeTask task)
+    {
+        NodeOptions options = node.Options;
+        string setting = $"{options.Federation.Configuration} part {options.Centre ?? node.Number.Value} "
+            + $"with {task.Trainer.Examples} examples{(options.Rules.Policy is { } policy ? $", telling {policy.Metrics}" : "")}";
+        return new FileFinishedUpdates(
+            node.Lane.PathOf("finished", options), setting, why => node.Log.Event(LogLevel.Warning, "finished-update", why));
+    }
+
+    /// <summary>A kit that cannot sign for secure aggregation declines the tasks of such runs, and serves all others.</summary>
+    private static CertificateTrust? TrustOf(NodeContext node)
+    {
+        CertificateTrust? trust = CertificateTrust.Of(node.Kit, TimeProvider.System, out string? problem);
+        if (problem is not null)
+        {
+            node.Log.Event(LogLevel.Warning, "kit", problem);
+        }
+
+        return trust;
+    }
+
+    private static Capabilities CapabilitiesOf(NodeOptions options, NodeTask task)
+    {
+        string kind = options.Federation.TrainerKind;
+        string[] kinds = kind is not (FederationOptions.ProcessKind or FederationOptions.ScriptKind) ? [kind]
+            : options.Federation.Model.IsOfScript ? [FederationOptions.ProcessKind, FederationOptions.ScriptKind]
+            : [FederationOptions.ProcessKind];
+        bool tellsClasses = options.TellsExamplesPerClass && task.ExamplesPerClass?.Count <= Capabilities.ClassesMax;
+        long memory = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
+        return new Capabilities(options.Federation.ThreadCount, memory, kinds, tellsClasses ? task.ExamplesPerClass : null)
+        {
+            MasksMetrics = true,
+        };
+    }
+}

@@ -1,0 +1,79 @@
+using FedActors.Learning.Processes;
+
+namespace FedActors.Node.Sessions;
+
+/// <summary>
+/// What trains for one run at a node. A task waits for a training slot, is charged to the site's privacy budget, and is then trained in
+/// this process or by the run's script.
+/// </summary>
+internal sealed class RunTraining : IDisposable
+{
+    private readonly NodeTask _task;
+    private readonly FileCentreMemory _memory;
+    private readonly TrainingPool _pool;
+
+    /// <param name="needsSlot">False for sums of statistics, which are short and must not wait for another run's training.</param>
+    public RunTraining(NodeContext node, NodeTask task, RunGate gate, bool needsSlot)
+    {
+        (NodeOptions options, NodeLane lane, ILogger log) = (node.Options, node.Lane, node.Log);
+        _task = task;
+        if (task.Processes is { } processes)
+        {
+            processes.Output.Heard = line => log.Event(LogLevel.Information, "trainer", line);
+            processes.Rounds = () => gate.Part?.Description?.Method.Rounds;
+            processes.Progressed = far => log.Event(LogLevel.Information, "training", far);
+            processes.Troubled = why => log.Event(LogLevel.Warning, "trainer-trouble", why, ("reason", why));
+        }
+
+        Trainer = new TimedTrainer(Charged(node, task), log, TimeProvider.System, options.Rules.Metrics);
+        _memory = new FileCentreMemory(lane.PathOf(NodeLane.Memory, options), why => log.Event(LogLevel.Warning, "memory", why));
+        var site = new LocalCentre(needsSlot ? new QueuedTrainer(Trainer, node.Training, lane.Name, log) : Trainer)
+        {
+            ClipNorm = task.ClipNorm,
+            EvaluationFlaw = task.Evaluator is not null ? null
+                : "this site has no test examples to evaluate the model on: set data.test-share, or give fedactors.tasks test=...",
+            Tests = GuardedTests(task, options.Rules.CellMin),
+            Memory = _memory,
+            Strategies = options.Federation.Strategy.Catalogue,
+        };
+        Models = new SiteModels(site with { Trainer = task.Trainer }, task.Evaluator, Path.Combine(options.State, "own-models"))
+        {
+            Card = task.Card, Rest = task.Rest,
+        };
+
+        // One task at a time, and a second thread for the next one while a cancelled one notices.
+        _pool = new TrainingPool(_ => site, threads: 2, waitingMax: 4);
+    }
+
+    public ITrainingService Service => _pool;
+
+    public TimedTrainer Trainer { get; }
+
+    /// <summary>Evaluates the run's models here, and makes the site's own.</summary>
+    public SiteModels Models { get; }
+
+    /// <summary>From now on the strategy's memory is that of this run.</summary>
+    public void Enter(string run) => _memory.Enter(run);
+
+    public void Dispose()
+    {
+        _pool.Dispose();
+        _task.Processes?.Dispose();
+    }
+
+    private static ChargedTrainer Charged(NodeContext node, NodeTask task)
+    {
+        DataSetRules rules = node.Options.Rules;
+        bool tellsReasons = rules.CellMin == 1 && rules.Metrics.Allows(SiteMetrics.TrainLoss);
+        return new ChargedTrainer(
+            new QuietTrainer(task.Trainer, node.Log, tellsReasons), node.Site.Ledgers.Examples(node.Options), rules.ExampleBudget,
+            text => node.Log.Event(LogLevel.Information, "example-privacy", text))
+        {
+            AddsNoise = task.AddsNoise,
+        };
+    }
+
+    private static IEvaluator? GuardedTests(NodeTask task, int cellMin) => task.Evaluator is { } tests && cellMin > 1
+        ? new TestRowGuard(tests, cellMin) { Withheld = task.Processes is { } script ? why => script.WarnOnce(why) : null }
+        : task.Evaluator;
+}
