@@ -1,6 +1,9 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>Keeps the site's position on the run of one lane, examines it again when that is due, and records each change. One caller at a time.</summary>
+/// <summary>
+/// Keeps the site's position on the run of one lane, examines it again when that is due, and records each change. One caller at a
+/// time.
+/// </summary>
 /// <param name="lane">The concurrent run; empty for the queue.</param>
 internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, TimeProvider time) : IDisposable
 {
@@ -20,7 +23,8 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
             site.Limit.Leave(lane);
         }
 
-        if (_present is not { } present || present.Run != run || present.DescriptionDigest != description?.Digest() || IsDue(present))
+        if (_present is not { } present || present.Run != run || present.DescriptionDigest != description?.Digest()
+            || IsDue(present))
         {
             ForgetData();
             present = new RunReview(site, lane, log).Examine(run, description);
@@ -71,14 +75,18 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
     private void Record(SiteRun part)
     {
         Sha256Digest? digest = part.Request?.Digest() ?? part.DescriptionDigest;
-        SiteLogEntry Entry(SiteLogEvent happened, string summary) =>
-            new(time.GetUtcNow(), happened, "run", summary) { Run = part.Run, DataSet = part.DataSet, Digest = digest?.ToString() };
+        SiteLogEntry Entry(SiteLogEvent happened, string summary) => new(time.GetUtcNow(), happened, "run", summary)
+        {
+            Run = part.Run, DataSet = part.DataSet, Digest = digest?.ToString(),
+        };
         if (_requested != (part.Run, digest))
         {
             (_requested, _decided) = ((part.Run, digest), null);
-            SiteRequest? request = part.Request ?? (part.Description is { } asked ? new(site.Federation, asked, part.DataSet, part.Rules.CellMin, SiteMetrics.None) : null);
+            SiteRequest? request = part.Request ?? (part.Description is { } asked
+                ? new(site.Federation, asked, part.DataSet, part.Rules.CellMin, SiteMetrics.None) : null);
             site.Record.Add(Entry(SiteLogEvent.Request, request is null ? "The seeds name the run and do not describe it."
-                : string.Join(" ", RequestSummary.Of(request).Where(line => part.Request is not null || line.Heading is not ("Columns" or "What leaves"))
+                : string.Join(" ", RequestSummary.Of(request)
+                    .Where(line => part.Request is not null || line.Heading is not ("Columns" or "What leaves"))
                     .Select(line => $"{line.Heading}: {line.Text}."))));
         }
 
@@ -92,8 +100,10 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         (LogLevel level, string text) = decision.Decision switch
         {
             Acceptance.Accepted => (part.Approval is null ? LogLevel.Debug : LogLevel.Information, $"run {part.Run} is accepted"),
-            Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} waits for approval at this site: `fedactors site pending --kit {site.Options.Kit}` shows the request"),
-            _ => (LogLevel.Warning, $"run {part.Run} is declined: {part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
+            Acceptance.Waiting => (LogLevel.Warning, $"run {part.Run} waits for approval at this site: "
+                + $"`fedactors site pending --kit {site.Options.Kit}` shows the request"),
+            _ => (LogLevel.Warning, $"run {part.Run} is declined: "
+                + $"{part.Refusal?.ForSite ?? decision.Flaw!.Replace("there", "here", StringComparison.Ordinal)}"),
         };
         string state = SettingType.Kebab(decision.Decision!.Value);
         log.Event(level, "decision", text, ("run", part.Run), ("decision", state), ("digest", digest?.ToString()));
@@ -104,7 +114,8 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         catch (IOException error)
         {
             // The exit lets nothing out while the log cannot be written.
-            log.Event(LogLevel.Error, "site-log", $"the decision is not in the site log: {error.Message}", ("reason", error.Message));
+            log.Event(LogLevel.Error, "site-log", $"the decision is not in the site log: {error.Message}",
+                ("reason", error.Message));
         }
     }
 }

@@ -14,12 +14,17 @@ internal sealed class RunData : IDisposable
     /// <summary>See <see cref="LabelledPictures.CountByClass"/>.</summary>
     public IReadOnlyList<long>? PicturesByClass { get; private init; }
 
-    /// <summary>Whether a node reads its data by a run's schema. Data that are divided among nodes are read alike by all of them.</summary>
+    /// <summary>
+    /// Whether a node reads its data by a run's schema. Data that are divided among nodes are read alike by all of them.
+    /// </summary>
     public static bool FollowsSchema(NodeOptions options) => options is { Centre: null, Federation.Data: { Centres: 1 } data }
         && (data.IsTable || data.Source == DataSource.Pictures);
 
-    /// <summary>Whether runs choose among a node's data or say how they are read, so that nothing can be prepared before a run.</summary>
-    public static bool DependsOnRun(NodeOptions node, bool hasTrainer) => node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
+    /// <summary>
+    /// Whether runs choose among a node's data or say how they are read, so that nothing can be prepared before a run.
+    /// </summary>
+    public static bool DependsOnRun(NodeOptions node, bool hasTrainer) =>
+        node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
 
     /// <param name="hasTrainer">Whether a program's own trainer has the data.</param>
     /// <exception cref="DataRequestException">The data cannot meet the request.</exception>
@@ -41,15 +46,22 @@ internal sealed class RunData : IDisposable
         }
 
         (string directory, PictureOptions wanted) = (PictureLoader.DirectoryOf(data), PictureLoader.OptionsOf(data));
-        return new RunData { Pictures = LabelledPictures.Look(directory, wanted), PicturesByClass = LabelledPictures.CountByClass(directory, wanted) };
+        return new RunData
+        {
+            Pictures = LabelledPictures.Look(directory, wanted),
+            PicturesByClass = LabelledPictures.CountByClass(directory, wanted),
+        };
     }
 
     /// <summary>Leaves out all rows but these.</summary>
-    public void Keep(ulong[] fingerprints) => Rows = fingerprints.Length == Rows!.Fingerprints.Length ? Rows : Rows.Only(fingerprints.ToHashSet());
+    public void Keep(ulong[] fingerprints) =>
+        Rows = fingerprints.Length == Rows!.Fingerprints.Length ? Rows : Rows.Only(fingerprints.ToHashSet());
 
     public void Dispose() => _opened?.Dispose();
 
-    /// <summary>A label in the run's schema chooses the column of that name. A site without such a column calls its label otherwise.</summary>
+    /// <summary>
+    /// A label in the run's schema chooses the column of that name. A site without such a column calls its label otherwise.
+    /// </summary>
     private static SiteRows OpenTable(DataOptions data, DataRequest request, SchemaLabel? label)
     {
         if (request.Label is not null || label is null || (data.Label is { } own && Wording.Key(own) == Wording.Key(label.Name)))
@@ -68,18 +80,24 @@ internal sealed class RunData : IDisposable
             rows.Dispose();
         }
 
-        return SiteRows.Open(data, request with { Label = label.Name, Regression = request.Regression ?? (label.IsClass ? false : null) });
+        return SiteRows.Open(data,
+            request with { Label = label.Name, Regression = request.Regression ?? (label.IsClass ? false : null) });
     }
 
-    /// <summary>Only a table of the site's own can be narrowed. A node that shares the run's file has applied the same request already.</summary>
+    /// <summary>
+    /// Only a table of the site's own can be narrowed. A node that shares the run's file has applied the same request already.
+    /// </summary>
     private static void RequireNoChoice(DataOptions data, DataRequest request)
     {
         bool choosesRows = request.Where is not null || request.Columns.Count > 0;
         bool choosesColumns = data.IsTable && (request.Label is not null || request.Ignored.Count > 0);
-        if ((choosesRows || choosesColumns) && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })
+        if ((choosesRows || choosesColumns)
+            && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })
         {
-            const string Problem = "the run chooses rows or columns, and the site's data are not a table of its own to choose from";
-            throw new DataRequestException("data.source", $"{Problem}. Use source = csv or sql with centres = 1, or remove the choice from the run.", Problem);
+            const string Problem =
+                "the run chooses rows or columns, and the site's data are not a table of its own to choose from";
+            throw new DataRequestException("data.source",
+                $"{Problem}. Use source = csv or sql with centres = 1, or remove the choice from the run.", Problem);
         }
     }
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Holds a node to <c>node.runs-max</c>. Lanes are served in the order in which they came, so that nodes with the same limit join the
-/// same runs and do not wait for each other. Safe for many threads.
+/// Holds a node to <c>node.runs-max</c>. Lanes are served in the order in which they came, so that nodes with the same limit join
+/// the same runs and do not wait for each other. Safe for many threads.
 /// </summary>
 internal sealed class RunLimit(int runsMax)
 {

@@ -1,13 +1,16 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Examines a run for a site, in this order: data set, policy, number of runs, data, approval, and answers over nearly the same rows.
+/// Examines a run for a site, in this order: data set, policy, number of runs, data, approval, and answers over nearly the same
+/// rows.
 /// </summary>
 /// <param name="lane">The concurrent run; empty for the queue.</param>
 internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 {
-    // Too few rows, none, and too small a difference share one sentence: telling them apart would answer a question about a few rows.
-    private const string FilterRefused = "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
+    // Too few rows, none, and too small a difference share one sentence: telling them apart would answer a question about a few
+    // rows.
+    private const string FilterRefused =
+        "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
 
     public SiteRun Examine(string run, RunDescription? description)
     {
@@ -15,12 +18,18 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (site.Options.WithDataSet(name) is not { } options)
         {
             string lacks = name is null ? "no default data set, and the run names none in data.set" : $"no data set named {name}";
-            return new(run, description, site.Options) { Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets") };
+            return new(run, description, site.Options)
+            {
+                Refusal = new($"it offers {lacks}", $"this site offers {lacks}. See node.data-sets"),
+            };
         }
 
         if (ValidatePolicy(options, run, description) is { } broken)
         {
-            return new(run, description, options) { Refusal = new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}") };
+            return new(run, description, options)
+            {
+                Refusal = new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}"),
+            };
         }
 
         if (!site.Limit.TryEnter(lane))
@@ -49,17 +58,21 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (description is null)
         {
             return rules.Approval == ApprovalMode.Manual
-                ? new PolicyRefusal("approval", $"run {run}: the seeds do not describe it, so nobody can approve it. They must be upgraded")
+                ? new PolicyRefusal(
+                    "approval", $"run {run}: the seeds do not describe it, so nobody can approve it. They must be upgraded")
                 : rules.Policy?.JudgeName(run);
         }
 
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
-            ? new PolicyRefusal("example-privacy", $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max demands")
+            ? new PolicyRefusal("example-privacy",
+                $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max demands")
             : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, site.Ledgers.Memory(options))
                 ?? (options.Federation.Model.IsOfScript ? description.Method.Script?.Judge(policy, run) : null);
     }
 
-    /// <param name="ofRows">Why the filter fails. It depends on rows, so a site that approves by hand says it only after the approval.</param>
+    /// <param name="ofRows">
+    /// Why the filter fails. It depends on rows, so a site that approves by hand says it only after the approval.
+    /// </param>
     private RunData Read(NodeOptions options, RunDescription? description, out RunRefusal? ofRows)
     {
         DataRequest request = description?.Data ?? DataRequest.None with { Shuffled = true };
@@ -70,9 +83,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             ofRows = null;
             return Open(request);
         }
-        catch (DataRequestException error) when (request.Where is not null && RunData.FollowsSchema(options) && options.Federation.Data.IsTable)
+        catch (DataRequestException error)
+            when (request.Where is not null && RunData.FollowsSchema(options) && options.Federation.Data.IsTable)
         {
-            ofRows = error.SelectsNoRow ? new RunRefusal(FilterRefused, error.Message) { MayPass = true } : RefusalOf(error, options);
+            ofRows = error.SelectsNoRow ? new RunRefusal(FilterRefused, error.Message) { MayPass = true }
+                : RefusalOf(error, options);
             return Open(request with { Where = null });
         }
     }
@@ -80,7 +95,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     private SiteRun Decide(string run, RunDescription? description, NodeOptions options, RunData data, RunRefusal? ofRows)
     {
         DataSetRules rules = options.Rules;
-        SiteRequest? request = description is null ? null : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
+        SiteRequest? request = description is null ? null
+            : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
         Func<Verdict?>? approval = null;
         if (rules.Approval == ApprovalMode.Manual)
         {
@@ -95,7 +111,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         }
 
         RowHistory.RowClaim? claim = null;
-        RunRefusal? refusal = ofRows ?? (data.Rows is null || rules.CellMin == 1 ? null : GuardDifferences(options, description?.Data.Where, data, out claim));
+        RunRefusal? refusal = ofRows ?? (data.Rows is null || rules.CellMin == 1 ? null
+            : GuardDifferences(options, description?.Data.Where, data, out claim));
         return new(run, description, options)
         {
             Data = data, Request = request, Approval = approval, Refusal = refusal, IsReady = true, Claim = claim,
@@ -109,8 +126,10 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         claim = site.Ledgers.Rows(options).Claim(selected, filter);
         if (claim?.Rows is not { } usable)
         {
-            string why = selected.Length < cellMin ? $"are fewer than {cellMin}" : $"differ by fewer than {cellMin} from those that earlier runs have used or runs under way use";
-            return new RunRefusal(FilterRefused, $"its {Figures.Count(selected.Length, "row")} {why} (node.policy.cell-min), so its results would reveal single rows")
+            string why = selected.Length < cellMin ? $"are fewer than {cellMin}"
+                : $"differ by fewer than {cellMin} from those that earlier runs have used or runs under way use";
+            return new RunRefusal(FilterRefused, $"its {Figures.Count(selected.Length, "row")} {why} (node.policy.cell-min), so "
+                + "its results would reveal single rows")
             {
                 MayPass = true,
             };
@@ -118,8 +137,9 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
         if (usable.Length < selected.Length)
         {
-            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: since an earlier run fewer than {cellMin} rows "
-                + "have changed (node.policy.cell-min), and the difference between the two runs would reveal them. They are used once more rows have changed");
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: since an "
+                + $"earlier run fewer than {cellMin} rows have changed (node.policy.cell-min), and the difference between the "
+                + "two runs would reveal them. They are used once more rows have changed");
         }
 
         data.Keep(usable);
@@ -131,13 +151,15 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     {
         Label = table?.Options.Label,
         Columns = table is null ? null : [.. SiteTable.Offered(table.Profile, table.Options).Select(column => column.Name)
-            .Where(name => description.Schema is not { IsPart: false } written || written.Columns.Any(column => Wording.Key(column.Name) == Wording.Key(name)))
+            .Where(name => description.Schema is not { IsPart: false } written
+                || written.Columns.Any(column => Wording.Key(column.Name) == Wording.Key(name)))
             .Order(StringComparer.Ordinal)],
         Rows = hasRows ? table?.Profile.Rows : null,
     };
 
     private static RunRefusal RefusalOf(Exception error, NodeOptions options) => new(
-        error is DataRequestException misfit && options.Rules.Metrics.Allows(SiteMetrics.Columns) ? misfit.ForOperator.TrimEnd('.')
+        error is DataRequestException misfit && options.Rules.Metrics.Allows(SiteMetrics.Columns)
+            ? misfit.ForOperator.TrimEnd('.')
             : "its data cannot be read for this run, and its own log says why",
         error.Message.TrimEnd('.')) { MayPass = true };
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// The records that protect a site over all its runs. Each exists once for a data set and is shared by the runs under way, so that they
-/// cannot exceed a bound together. Safe for many threads.
+/// The records that protect a site over all its runs. Each exists once for a data set and is shared by the runs under way, so
+/// that they cannot exceed a bound together. Safe for many threads.
 /// </summary>
 internal sealed class SiteLedgers(ILogger log)
 {

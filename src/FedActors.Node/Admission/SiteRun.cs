@@ -47,7 +47,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     /// <summary>Reads a person's present decision; null if the site needs none.</summary>
     public Func<Verdict?>? Approval { get; init; }
 
-    /// <summary>Whether the data were prepared for the run. A request that had to wait is read again once it is approved.</summary>
+    /// <summary>
+    /// Whether the data were prepared for the run. A request that had to wait is read again once it is approved.
+    /// </summary>
     public bool IsReady { get; init; }
 
     /// <summary>The rows that the run may use; null if the site does not guard against differences between runs.</summary>

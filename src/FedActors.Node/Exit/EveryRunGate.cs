@@ -1,6 +1,8 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>The gate of a node that needs no schema: it dials at once, and examines whichever run the seed welcomes it to.</summary>
+/// <summary>
+/// The gate of a node that needs no schema: it dials at once, and examines whichever run the seed welcomes it to.
+/// </summary>
 /// <param name="rereads">Whether the gate closes when the next run comes, so that the node reads its data again.</param>
 /// <param name="ended">Told if a run ends while the site stays out of it.</param>
 /// <param name="started">The model with which a script was started; null if no script trains.</param>
@@ -11,7 +13,9 @@ internal sealed class EveryRunGate(
 
     private SiteRun? _examined;
 
-    /// <summary>Whether the gate has closed because the run passes other settings or arguments than the script was started with.</summary>
+    /// <summary>
+    /// Whether the gate has closed because the run passes other settings or arguments than the script was started with.
+    /// </summary>
     public bool NeedsOtherScript { get; private set; }
 
     public override async Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation)
@@ -27,7 +31,8 @@ internal sealed class EveryRunGate(
             return false;
         }
 
-        NeedsOtherScript = started is not null && description is not null && ScriptInputs.Over(description.Method.Script, started) is var asked
+        NeedsOtherScript = started is not null && description is not null
+            && ScriptInputs.Over(description.Method.Script, started) is var asked
             && (asked.Settings != started.Settings || !asked.Arguments.SequenceEqual(started.Arguments));
         if (NeedsOtherScript || (rereads && Part is { } served && served.Run != terms.RunId))
         {
@@ -49,7 +54,8 @@ internal sealed class EveryRunGate(
     {
         if (Closed.IsCompleted || _examined is not { Description: { } description } part)
         {
-            await Task.Delay(Closed.IsCompleted ? Timeout.InfiniteTimeSpan : _examined is null ? AskAgain : DialAgain, cancellation);
+            await Task.Delay(
+                Closed.IsCompleted ? Timeout.InfiniteTimeSpan : _examined is null ? AskAgain : DialAgain, cancellation);
             return;
         }
 

@@ -3,10 +3,11 @@ using System.Text.Json.Nodes;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The part of the <see cref="SiteExit"/> that stands between a client and its session. It checks each task against what the site has accepted,
-/// filters each message, and logs both.
+/// The part of the <see cref="SiteExit"/> that stands between a client and its session. It checks each task against what the site
+/// has accepted, filters each message, and logs both.
 /// </summary>
-internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
+internal sealed class ExitSession(
+    NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
     : IClientPort, IInbox<ClientInput>, IAsyncDisposable
 {
     private volatile ClientMessage.TrainTask? _task;
@@ -62,7 +63,8 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
 
     public void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo)
     {
-        if (Admitted() is { } part && (update.IsHidden || sum is not { NeedsMasks: true }) && Record(part, key, Outbound.Of(update.Note, metrics), update))
+        if (Admitted() is { } part && (update.IsHidden || sum is not { NeedsMasks: true })
+            && Record(part, key, Outbound.Of(update.Note, metrics), update))
         {
             link.Upload(key, update, replyTo);
         }
@@ -79,10 +81,12 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
     /// <summary>A model that is still here from the last task; null if it is not.</summary>
     public ModelVector? Held(Sha256Digest model) => link.Held(model);
 
-    public Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) => link.ModelAsync(model, cancellation);
+    public Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) =>
+        link.ModelAsync(model, cancellation);
 
     /// <summary>Asks which model a run exports.</summary>
-    public Task<ModelPlace> PlaceAsync(string run, CancellationToken cancellation) => exit.ModelAsync(run, link.Seeds, cancellation);
+    public Task<ModelPlace> PlaceAsync(string run, CancellationToken cancellation) =>
+        exit.ModelAsync(run, link.Seeds, cancellation);
 
     /// <summary>Reports how good a model of the run of that task is here.</summary>
     public Task ReportAsync(ClientMessage.TrainTask asked, CentreReport found, CancellationToken cancellation) =>
@@ -122,14 +126,16 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {
         const string Reason = "policy: approval";
-        exit.Warn("trouble", $"policy, rule approval: the task of round {task.Key.Round} is refused, because {violation}, which the site has not accepted.");
+        exit.Warn("trouble", $"policy, rule approval: the task of round {task.Key.Round} is refused, because {violation}, which "
+            + "the site has not accepted.");
         exit.Record(Request(part, task.Key, "declined", $"the task is outside what the site has accepted: {violation}"));
         link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
 
         // If the run's description has changed, the next welcome says so.
         if (link.Interrupt())
         {
-            Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("its tasks are not what this site has accepted")));
+            Client!.Tell(
+                new ClientInput.FromAggregator(new ClientMessage.RunEnded("its tasks are not what this site has accepted")));
         }
     }
 
@@ -158,7 +164,10 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
                 return exit.Record(null);
             case AggregatorMessage.Secured secured when _secured != (part, secured.Key, secured.Reply.Stage):
                 _secured = (part, secured.Key, secured.Reply.Stage);
-                exit.Note(exit.Release(part, "key-exchange", ReleaseText.Of(secured.Reply)) with { Round = secured.Key.Round.Value });
+                exit.Note(exit.Release(part, "key-exchange", ReleaseText.Of(secured.Reply)) with
+                {
+                    Round = secured.Key.Round.Value,
+                });
                 return true;
             case AggregatorMessage.UpdateReady ready:
                 return Record(part, ready.Key, ready.Note, update: null);
@@ -194,8 +203,10 @@ internal sealed class ExitSession(NodeLink link, RunGate gate, MetricsPolicy met
         return isWritten;
     }
 
-    private SiteLogEntry Request(SiteRun part, TaskKey key, string decision, string summary) => new(time.GetUtcNow(), SiteLogEvent.Request, "task", summary)
-    {
-        Run = part.Run, DataSet = part.DataSet, Round = key.Round.Value, Decision = decision, Digest = _task is { } task && task.Key == key ? task.Model.ToString() : null,
-    };
+    private SiteLogEntry Request(SiteRun part, TaskKey key, string decision, string summary) =>
+        new(time.GetUtcNow(), SiteLogEvent.Request, "task", summary)
+        {
+            Run = part.Run, DataSet = part.DataSet, Round = key.Round.Value, Decision = decision,
+            Digest = _task is { } task && task.Key == key ? task.Model.ToString() : null,
+        };
 }

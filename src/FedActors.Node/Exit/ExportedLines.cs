@@ -1,19 +1,24 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>What a telemetry collector gets of a node's log. Most lines may quote the site's data, so only their event and position leave.</summary>
+/// <summary>
+/// What a telemetry collector gets of a node's log. Most lines may quote the site's data, so only their event and position leave.
+/// </summary>
 internal static class ExportedLines
 {
     private static readonly HashSet<string> WithoutData =
     [
-        "connected", "disconnected", "not-connected", "redirected", "letter-missed", "run-ended", "cluster", "kit", "probes", "first-model", "resumed",
-        "trained", "stopped",
+        "connected", "disconnected", "not-connected", "redirected", "letter-missed", "run-ended", "cluster", "kit", "probes",
+        "first-model", "resumed", "trained", "stopped",
     ];
 
-    private static readonly HashSet<string> Positions = ["node", "client", "run", "round", "attempt", "answer", "decision", "seconds", "parameters"];
+    private static readonly HashSet<string> Positions =
+        ["node", "client", "run", "round", "attempt", "answer", "decision", "seconds", "parameters"];
 
     private const string ExportTrouble = "export-trouble";
 
-    /// <summary>A log for exporters that gets the filtered lines of the node's own, and passes the exporters' own trouble back to it.</summary>
+    /// <summary>
+    /// A log for exporters that gets the filtered lines of the node's own, and passes the exporters' own trouble back to it.
+    /// </summary>
     public static HostLog Of(HostLog log)
     {
         var exported = new HostLog(entry =>
@@ -35,8 +40,12 @@ internal static class ExportedLines
 
     private static LogEntry Reduce(LogEntry entry)
     {
-        KeyValuePair<string, object?>[] kept = [.. entry.Fields.Where(field => Positions.Contains(field.Key) && field.Value is not null)];
+        KeyValuePair<string, object?>[] kept =
+            [.. entry.Fields.Where(field => Positions.Contains(field.Key) && field.Value is not null)];
         string position = string.Concat(kept.Select(field => $", {field.Key} {field.Value}"));
-        return entry with { Text = LogEvents.OneLine($"{entry.Name}{position}; the node's own log has the details"), Fields = kept };
+        return entry with
+        {
+            Text = LogEvents.OneLine($"{entry.Name}{position}; the node's own log has the details"), Fields = kept,
+        };
     }
 }

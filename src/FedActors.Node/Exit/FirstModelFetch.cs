@@ -1,11 +1,15 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>Where a run trains only some tensors, each node needs the others: one that lacks the file in <c>model.from</c> takes it from the seeds.</summary>
+/// <summary>
+/// Where a run trains only some tensors, each node needs the others: one that lacks the file in <c>model.from</c> takes it from
+/// the seeds.
+/// </summary>
 internal static class FirstModelFetch
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(2);
 
-    public static bool IsNeeded(NodeOptions options) => options.Federation.Model is { Trained.Count: > 0, From: { } from } && !File.Exists(from.Path);
+    public static bool IsNeeded(NodeOptions options) =>
+        options.Federation.Model is { Trained.Count: > 0, From: { } from } && !File.Exists(from.Path);
 
     public static void Run(NodeOptions options, PeerTransport transport, ILogger log, StopRequest stop)
     {
@@ -17,8 +21,10 @@ internal static class FirstModelFetch
             {
                 ModelPlace place = seeds.ModelAsync(run, round: 0).GetAwaiter().GetResult();
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-                long bytes = seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path).GetAwaiter().GetResult();
-                log.Event(LogLevel.Information, "first-model", $"the first model of run {run} is here: {path}, {bytes} bytes", ("run", run), ("file", path));
+                long bytes =
+                    seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path).GetAwaiter().GetResult();
+                log.Event(LogLevel.Information, "first-model", $"the first model of run {run} is here: {path}, {bytes} bytes",
+                    ("run", run), ("file", path));
                 return;
             }
             catch (Exception error) when (error is not (IOException or UnauthorizedAccessException))
@@ -26,7 +32,8 @@ internal static class FirstModelFetch
                 if (error.Message != said)
                 {
                     said = error.Message;
-                    log.Event(LogLevel.Information, "first-model", $"{path} is not there, and the seeds do not give the first model of run {run} yet: {said}", ("run", run), ("reason", said));
+                    log.Event(LogLevel.Information, "first-model", $"{path} is not there, and the seeds do not give the first "
+                        + $"model of run {run} yet: {said}", ("run", run), ("reason", said));
                 }
             }
         }

@@ -1,7 +1,9 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>Keeps in the node's own log why training has failed: a trainer's reason may quote a row.</summary>
-/// <param name="tellsReasons">Whether the reasons that the trainer gives by itself may leave the site. Its exceptions never do.</param>
+/// <param name="tellsReasons">
+/// Whether the reasons that the trainer gives by itself may leave the site. Its exceptions never do.
+/// </param>
 internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReasons) : ITrainer
 {
     public long Examples => trainer.Examples;

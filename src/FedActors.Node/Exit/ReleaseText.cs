@@ -21,7 +21,8 @@ internal static class ReleaseText
         note.HasMetricProblem ? ", that a metric could not be computed" : null);
 
     /// <summary>Named metrics for the values of a log entry.</summary>
-    public static JsonObject Of(IEnumerable<NamedMetric> metrics) => new(metrics.DistinctBy(metric => metric.Label).Select(metric =>
+    public static JsonObject Of(IEnumerable<NamedMetric> metrics) =>
+        new(metrics.DistinctBy(metric => metric.Label).Select(metric =>
         KeyValuePair.Create(metric.Label, (JsonNode?)new JsonObject
         {
             ["value"] = double.IsFinite(metric.Value) ? metric.Value : null, ["total"] = metric.Total, ["count"] = metric.Count,

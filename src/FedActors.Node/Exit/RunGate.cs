@@ -8,7 +8,9 @@ internal abstract class RunGate : ISessionGate
     /// <summary>The run of the present session; null before the first.</summary>
     public SiteRun? Part { get; protected set; }
 
-    /// <summary>Completes if the node has to prepare again, because another run is led or this one is not accepted any longer.</summary>
+    /// <summary>
+    /// Completes if the node has to prepare again, because another run is led or this one is not accepted any longer.
+    /// </summary>
     public Task Closed => _closed.Task;
 
     public abstract Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation);

@@ -4,9 +4,9 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The one way from a node to the seeds. It lets nothing about the site's data out before the site has accepted the run, applies the policy and the
-/// disclosure threshold, and writes what leaves into the site's log first. Sessions go through its <see cref="ExitSession"/>s.
-/// Each lane has an instance; all write to the same log.
+/// The one way from a node to the seeds. It lets nothing about the site's data out before the site has accepted the run, applies
+/// the policy and the disclosure threshold, and writes what leaves into the site's log first. Sessions go through its
+/// <see cref="ExitSession"/>s. Each lane has an instance; all write to the same log.
 /// </summary>
 /// <param name="lane">The concurrent run; empty for the queue.</param>
 internal sealed class SiteExit(
@@ -27,9 +27,10 @@ internal sealed class SiteExit(
 
     /// <param name="sum">What the session's updates are if they are sums; null if it trains.</param>
     /// <param name="examples">How many rows the site trains on.</param>
-    public ExitSession Open(NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) => new(
-        new NodeLink(options with { Seeds = seeds, Gate = gate, Lane = lane }, transport, observe), gate,
-        sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
+    public ExitSession Open(
+        NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) =>
+        new(new NodeLink(options with { Seeds = seeds, Gate = gate, Lane = lane }, transport, observe), gate,
+            sum is { Kind: ScoresKind } ? rules.Metrics : rules.Metrics.For(examples), sum, this, time);
 
     public bool IsConcurrent => lane.Length > 0;
 
@@ -69,10 +70,11 @@ internal sealed class SiteExit(
         }
 
         SiteTable? table = DescriptionOf(part, withSums);
-        bool mayLeave = part.IsAccepted && (table is null || Record(Release(part, "columns", "names and types of columns, categories and classes") with
+        SiteLogEntry EntryOf(SiteTable told) => Release(part, "columns", "names and types of columns, categories and classes") with
         {
-            Values = JsonSerializer.SerializeToElement(table, AgreementJson.Default.SiteTable),
-        }, isDurable: true));
+            Values = JsonSerializer.SerializeToElement(told, AgreementJson.Default.SiteTable),
+        };
+        bool mayLeave = part.IsAccepted && (table is null || Record(EntryOf(table), isDurable: true));
         return mayLeave ? SendAsync(table!, AgreementJson.Default.SiteTable, cancellation) : Task.FromResult<RunBrief?>(null);
     }
 
@@ -85,7 +87,8 @@ internal sealed class SiteExit(
             return null;
         }
 
-        string[] Lacking(Table table) => [.. part.Description?.Data.Ignored.Where(name => !DataRequest.Names(table.Options.Unused, name)) ?? []];
+        string[] Lacking(Table table) =>
+            [.. part.Description?.Data.Ignored.Where(name => !DataRequest.Names(table.Options.Unused, name)) ?? []];
         return part.Data is { Pictures: { } pictures } data ? SiteTable.Of(pictures, data.PicturesByClass, rules.CellMin)
             : part.Data?.Rows?.Table is not { } table ? null
             : SiteTable.Of(table.Profile, table.Options, rules.CellMin) with
@@ -111,7 +114,8 @@ internal sealed class SiteExit(
         TableProfile profile = table.ProfileBy(draft.Schema);
         var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
-        return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values }, ModelShape.Flat(layout.Length)), release);
+        return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values },
+            ModelShape.Flat(layout.Length)), release);
     }
 
     /// <summary>The site's part in the masked sum of a run's test scores.</summary>
@@ -119,18 +123,22 @@ internal sealed class SiteExit(
     {
         ScoreCounts? counts = scores.Counts;
         bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.CellMin;
-        string summary = counts is null ? "the script's metrics of the model on the test data" : "counts of the model's answers on the test rows";
+        string summary = counts is null ? "the script's metrics of the model on the test data"
+            : "counts of the model's answers on the test rows";
         var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
         var shape = ModelShape.Flat(ScoresRun.LengthFor(counts?.Classes ?? 0, counts?.Outputs ?? 0));
         return (new NodeTask(new ScoresTrainer(scores, tellsStep), shape), release);
     }
 
-    /// <summary>Says that the run's model is evaluated here, and whether the site has scores to add up; nothing of how good they are.</summary>
+    /// <summary>
+    /// Says that the run's model is evaluated here, and whether the site has scores to add up; nothing of how good they are.
+    /// </summary>
     public Task<RunBrief?> ReportEvaluatedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
     {
         bool hasScores = scores is not null && part is { IsAccepted: true }
             && Record(Release(part, "message", "told the seed that the site has test scores for the masked sum"));
-        JudgedModel report = !hasScores ? new JudgedModel(0, 0) : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
+        JudgedModel report = !hasScores ? new JudgedModel(0, 0)
+            : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
         {
             CellMin = part!.Rules.CellMin, HasMetrics = scores.Metrics is not null,
         };
@@ -139,11 +147,13 @@ internal sealed class SiteExit(
 
     /// <summary>Reports how good a model is on the site's test rows, as far as that may leave.</summary>
     /// <param name="metrics">What the site and the run allow.</param>
-    public async Task ReportAsync(SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
+    public async Task ReportAsync(
+        SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
     {
         CentreReport told = metrics.Release(ScoreDisclosure.Limit(found, metrics.CellMin), SystemRandomness.Instance);
-        var values = new JsonObject(JsonSerializer.SerializeToNode(told with { Scores = null }, AdminJson.Default.CentreReport)!.AsObject()
-            .Where(field => field is { Value: not null, Key: not "isEmpty" }).Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value!.DeepClone())));
+        JsonNode fields = JsonSerializer.SerializeToNode(told with { Scores = null }, AdminJson.Default.CentreReport)!;
+        var values = new JsonObject(fields.AsObject().Where(field => field is { Value: not null, Key: not "isEmpty" })
+            .Select(field => KeyValuePair.Create(field.Key, (JsonNode?)field.Value!.DeepClone())));
         if (told.Scores?.Open() is { } scores)
         {
             values["scores"] = Readable(scores);
@@ -224,9 +234,11 @@ internal sealed class SiteExit(
         long[] sums = scores.Sums.ToArray();
         int cells = scores.Classes * scores.Classes;
         static JsonArray ArrayOf(IEnumerable<long> counts) => [.. counts.Select(count => (JsonNode)count)];
-        found["predictionsByTrueClass"] = scores.HasConfusion ? new JsonArray([.. sums[..cells].Chunk(scores.Classes).Select(ArrayOf)]) : "withheld";
+        found["predictionsByTrueClass"] = scores.HasConfusion
+            ? new JsonArray([.. sums[..cells].Chunk(scores.Classes).Select(ArrayOf)]) : "withheld";
         found["rowsInProbabilityBins"] = new JsonArray(
-            [.. sums.Skip(cells).Take(scores.ScoredClasses * 2 * scores.Bins).Chunk(scores.Bins).Select(bins => ArrayOf(bins.Where(count => count > 0)))]);
+            [.. sums.Skip(cells).Take(scores.ScoredClasses * 2 * scores.Bins).Chunk(scores.Bins).Select(bins =>
+                ArrayOf(bins.Where(count => count > 0)))]);
         return found;
     }
 
@@ -247,11 +259,13 @@ internal sealed class SiteExit(
         {
             return new RunBrief(lane, RunStage.Ended) { Detail = $"the run has ended: {error.Problem.Detail}" };
         }
-        catch (Exception error) when (cancellation.IsCancellationRequested && error is not ProblemException { Problem.Reason: Reasons.NotFound })
+        catch (Exception error)
+            when (cancellation.IsCancellationRequested && error is not ProblemException { Problem.Reason: Reasons.NotFound })
         {
             return null;
         }
-        catch (Exception error) when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
+        catch (Exception error)
+            when (error is ProblemException { Problem.Retryable: true } or NoSeedException or OperationCanceledException)
         {
             if (!IsConcurrent)
             {

@@ -1,6 +1,8 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>Gives no measure or metric of a round's model if it would rest on too few test rows, in all or of one class.</summary>
+/// <summary>
+/// Gives no measure or metric of a round's model if it would rest on too few test rows, in all or of one class.
+/// </summary>
 internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
 {
     private readonly MetricsPolicy _policy = new() { CellMin = cellMin };
@@ -10,20 +12,24 @@ internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
 
     public Evaluation Evaluate(ReadOnlyMemory<float> model)
     {
-        (Evaluation found, ScoreCounts? counts) = Withheld is null ? (tests.Evaluate(model), null) : tests.EvaluateAndScore(model);
+        (Evaluation found, ScoreCounts? counts) = Withheld is null ? (tests.Evaluate(model), null)
+            : tests.EvaluateAndScore(model);
         bool isFew = found.Examples < cellMin;
-        string[] small = [.. found.Metrics.Tested().Where(metric => isFew || _policy.IsSmall(metric)).Select(metric => metric.Name)];
+        string[] small =
+            [.. found.Metrics.Tested().Where(metric => isFew || _policy.IsSmall(metric)).Select(metric => metric.Name)];
         if (small.Length > 0)
         {
             Withheld?.Invoke($"These metrics stay at this site, because their count or the number of test examples is below "
                 + $"node.policy.cell-min = {cellMin}: {string.Join(", ", small)}. Check the counts that the script gives.");
         }
 
-        return isFew || (found.Metrics is not null && counts is not null && ScoreDisclosure.TellsCell(counts, found.Accuracy, cellMin))
+        return isFew
+            || (found.Metrics is not null && counts is not null && ScoreDisclosure.TellsCell(counts, found.Accuracy, cellMin))
             ? new Evaluation(found.Examples, double.NaN, null) { Problem = found.Problem } : found;
     }
 
     public ScoreCounts? Score(ReadOnlyMemory<float> model) => tests.Score(model) is { } counts && counts.Examples >= cellMin
-        && !Enumerable.Range(0, counts.Classes).Any(truth => SmallCells.IsSmall(counts.Sums.Slice(truth * counts.Classes, counts.Classes).ToArray().Sum(), cellMin))
+        && !Enumerable.Range(0, counts.Classes).Any(truth =>
+            SmallCells.IsSmall(counts.Sums.Slice(truth * counts.Classes, counts.Classes).ToArray().Sum(), cellMin))
         ? counts : null;
 }

@@ -4,11 +4,21 @@ namespace FedActors.Node.Hosting;
 internal static class NodeCluster
 {
     /// <summary>A membership that begins with the first connection; null for a guest.</summary>
-    public static CentreMembership? Of(NodeOptions options, SiteKit kit, ILogger log, IOwnActors? actors) => options.Membership == NodeMembership.Member
-        ? new CentreMembership(kit.Identity, said => log.Event(LogLevel.Information, "cluster", said), new MemberOptions { Akka = options.Akka, Actors = actors })
-        : actors is null ? null : throw new ArgumentException("node.membership is guest, and this program has actors of its own, which only members can have. Set node.membership = member.");
+    public static CentreMembership? Of(NodeOptions options, SiteKit kit, ILogger log, IOwnActors? actors)
+    {
+        if (options.Membership != NodeMembership.Member)
+        {
+            return actors is null ? null : throw new ArgumentException("node.membership is guest, and this program has actors of "
+                + "its own, which only members can have. Set node.membership = member.");
+        }
 
-    /// <summary>Its way into the cluster, which has not begun. A newer process of the site ends this one, as it does in a run.</summary>
+        var member = new MemberOptions { Akka = options.Akka, Actors = actors };
+        return new CentreMembership(kit.Identity, text => log.Event(LogLevel.Information, "cluster", text), member);
+    }
+
+    /// <summary>
+    /// Its way into the cluster, which has not begun. A newer process of the site ends this one, as it does in a run.
+    /// </summary>
     public static MemberLink Link(IClusterMembership membership, NodeOptions options, ILogger log, StopRequest stop)
     {
         string? said = null;
@@ -20,7 +30,8 @@ internal static class NodeCluster
             }
             else if (refusal.Detail != Interlocked.Exchange(ref said, refusal.Detail))
             {
-                log.Event(LogLevel.Warning, "cluster", $"not in the cluster ({refusal.Reason}): {refusal.Detail}", ("reason", refusal.Reason));
+                log.Event(LogLevel.Warning, "cluster", $"not in the cluster ({refusal.Reason}): {refusal.Detail}",
+                    ("reason", refusal.Reason));
             }
         });
     }

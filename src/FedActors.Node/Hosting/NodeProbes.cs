@@ -33,10 +33,12 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
         catch (Exception error) when (error is IOException or SocketException)
         {
             probes.Dispose();
-            throw new MalformedInputException("node.probes", $"{address} cannot be listened on: {error.GetBaseException().Message.TrimEnd('.')}. Name a free port and an address of this machine.");
+            throw new MalformedInputException("node.probes", $"{address} cannot be listened on: "
+                + $"{error.GetBaseException().Message.TrimEnd('.')}. Name a free port and an address of this machine.");
         }
 
-        log.Event(LogLevel.Information, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz", ("address", app.Urls.Single()));
+        log.Event(LogLevel.Information, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz",
+            ("address", app.Urls.Single()));
         return probes;
     }
 
@@ -44,7 +46,8 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
 
     private static Task TellAsync(HttpContext context, bool isWell)
     {
-        (context.Response.StatusCode, context.Response.ContentType) = (isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, "text/plain");
+        (context.Response.StatusCode, context.Response.ContentType) =
+            (isWell ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, "text/plain");
         return context.Response.WriteAsync(isWell ? "ok" : "not-connected", context.RequestAborted);
     }
 }

@@ -26,7 +26,7 @@ internal static class NodeProgram
         Exit codes: 0 stopped, or the run has ended; 1 something broke; 2 command line or configuration; 3 kit, data, or refused by the seeds.
         """;
 
-    // Each lane may hold a connection while it waits for a brief, and no transfer may wait behind those. They are opened when needed.
+    // Each lane may hold a connection while it waits for a brief, and no transfer may wait behind those.
     private const int ConnectionsMax = 4 * ConcurrentLanes.LanesMax;
 
     // Leaving the cluster may take half of it.
@@ -36,7 +36,8 @@ internal static class NodeProgram
     {
         try
         {
-            HostArguments parsed = HostArguments.Parse(arguments, ConfigurationName, new Dictionary<string, string> { ["--seed"] = "node.seeds" });
+            HostArguments parsed =
+                HostArguments.Parse(arguments, ConfigurationName, new Dictionary<string, string> { ["--seed"] = "node.seeds" });
             if (parsed.WantsHelp || arguments.Length == 0)
             {
                 Console.Out.WriteLine(Help);
@@ -53,7 +54,8 @@ internal static class NodeProgram
 
             using var log = new HostLog(options.Log, Console.Out, TimeProvider.System);
             using HostLog exported = ExportedLines.Of(log);
-            using IDisposable? telemetry = Telemetry.Start("fedactors-node", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, exported);
+            using IDisposable? telemetry = Telemetry.Start(
+                "fedactors-node", () => SiteKit.Load(options.Kit).Identity.Name, Environment.GetEnvironmentVariable, exported);
             _ = StartMemory.GiveBackAsync();
             return ServiceProcess.Run(() => TakePart(options, log, stop), reason => stop.Ask(reason, HostExit.Done));
         }
@@ -65,19 +67,22 @@ internal static class NodeProgram
 
     /// <param name="hasTrainer">Whether the program around it trains, so that the file only declares the run's data.</param>
     public static NodeOptions Read(string file, IReadOnlyList<string> settings, bool hasTrainer = false) =>
-        NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings, "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true), hasTrainer);
+        NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings,
+            "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true), hasTrainer);
 
     /// <summary>Takes part until it is asked to stop, or the run has ended for this node.</summary>
     /// <param name="actors">Actors of the program around it; null for none.</param>
     /// <param name="trainer">The program's own trainer; null for what the file describes.</param>
     /// <param name="contact">Told whether a seed answers, for the program's health check.</param>
-    public static HostExit TakePart(NodeOptions options, ILogger log, StopRequest stop, IOwnActors? actors = null, ITrainer? trainer = null, SeedContact? contact = null)
+    public static HostExit TakePart(NodeOptions options, ILogger log, StopRequest stop, IOwnActors? actors = null,
+        ITrainer? trainer = null, SeedContact? contact = null)
     {
         log.Warn(options.Ineffective);
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity is not { Role: PeerRole.Node, Client: { } number })
         {
-            throw new MalformedInputException(options.Kit, $"this is the kit of {kit.Identity}, not of a node. Name a node's kit in node.kit.");
+            throw new MalformedInputException(options.Kit,
+                $"this is the kit of {kit.Identity}, not of a node. Name a node's kit in node.kit.");
         }
 
         options = options with { SiteName = kit.Identity.Name };
@@ -139,13 +144,16 @@ internal static class NodeProgram
 
         if (trainer is not null && options.TrainingSlots > 1)
         {
-            log.Event(LogLevel.Warning, "trainer", "node.training-slots has no effect: this program's trainer does one task at a time");
+            log.Event(LogLevel.Warning, "trainer",
+                "node.training-slots has no effect: this program's trainer does one task at a time");
         }
 
         return trainer?.TaskFor(options) ?? TryStart(options, number, log);
     }
 
-    /// <summary>Prepares the node's own work before any run is known; null if its script lacks a run's settings or a module.</summary>
+    /// <summary>
+    /// Prepares the node's own work before any run is known; null if its script lacks a run's settings or a module.
+    /// </summary>
     private static NodeTask? TryStart(NodeOptions options, ClientId number, ILogger log)
     {
         try
@@ -154,22 +162,30 @@ internal static class NodeProgram
         }
         catch (MalformedInputException error) when (AdaptedClients.LacksModule(options.Federation.Model, error))
         {
-            log.Event(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node tries again when a run begins.", ("reason", error.Message));
+            log.Event(LogLevel.Warning, "trainer-trouble", $"{error.Message} The node tries again when a run begins.",
+                ("reason", error.Message));
             return null;
         }
-        catch (MalformedInputException error) when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
+        catch (MalformedInputException error)
+            when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
         {
-            log.Event(LogLevel.Information, "trainer", $"the script is started when a run has sent its settings and arguments. Without them: {cause.Message}");
+            log.Event(LogLevel.Information, "trainer",
+                $"the script is started when a run has sent its settings and arguments. Without them: {cause.Message}");
             return null;
         }
     }
 
-    /// <summary>Each run reads its data again. A default file that cannot be read ends the start; a database or a further data set may be there later.</summary>
+    /// <summary>
+    /// Each run reads its data again. A default file that cannot be read ends the start; a database or a further data set may be
+    /// there later.
+    /// </summary>
     private static void CheckData(NodeOptions options, ILogger log, bool hasTrainer)
     {
-        foreach (NamedDataSet set in options.DataSets.Where(set => set.Data.Source == DataSource.Csv && !Path.Exists(set.Data.Csv.PathIn(null))))
+        foreach (NamedDataSet set in options.DataSets
+            .Where(set => set.Data.Source == DataSource.Csv && !Path.Exists(set.Data.Csv.PathIn(null))))
         {
-            log.Event(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that choose it are declined until there is");
+            log.Event(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that "
+                + "choose it are declined until there is");
         }
 
         DataOptions data = options.Federation.Data;
@@ -192,7 +208,8 @@ internal static class NodeProgram
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new MalformedInputException(SiteLog.PathIn(state), $"{error.Message.TrimEnd('.')}. A node records there what leaves its site, and does not start without it.");
+            throw new MalformedInputException(SiteLog.PathIn(state),
+                $"{error.Message.TrimEnd('.')}. A node records there what leaves its site, and does not start without it.");
         }
     }
 }

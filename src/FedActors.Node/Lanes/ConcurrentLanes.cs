@@ -1,8 +1,8 @@
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Asks the seeds which runs are led beside the queue, and follows each on a thread of its own until it ends. What goes wrong in one of
-/// these runs stays in its lane. Safe for many threads.
+/// Asks the seeds which runs are led beside the queue, and follows each on a thread of its own until it ends. What goes wrong in
+/// one of these runs stays in its lane. Safe for many threads.
 /// </summary>
 /// <param name="queue">The queue's lane, from which the others take what the node shares.</param>
 internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
@@ -24,6 +24,10 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     /// <summary>Whether this process has ever followed a concurrent run.</summary>
     public bool HasFoundRuns => _hasFoundRuns;
 
+    public static void LogFailure(NodeContext node, string reason) => node.Log.Event(LogLevel.Error, "run-trouble",
+        $"this node has left {(node.Lane.IsQueue ? "the queue's" : "the")} run: {reason.TrimEnd('.')}. "
+        + $"It tries again in {RetryAfterFailure.TotalSeconds} s, and stays in its other runs", ("reason", reason));
+
     public void Begin() => _watching = Task.Run(WatchAsync);
 
     /// <summary>Asks for the list now, and waits for it a moment at most.</summary>
@@ -39,7 +43,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     {
         for (Refresh(); Ends() is [_, ..] ends; Refresh())
         {
-            queue.Log.Event(LogLevel.Information, "runs-left", $"the node ends after {Figures.Count(ends.Length, "concurrent run")}");
+            queue.Log.Event(LogLevel.Information, "runs-left",
+                $"the node ends after {Figures.Count(ends.Length, "concurrent run")}");
             if (Task.WaitAny(queue.Process.Requested, Task.WhenAll(ends)) == 0)
             {
                 return;
@@ -117,7 +122,9 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>A lane ends when its own run says so, and never because a list lacks it: a new leader may not know all runs yet.</summary>
+    /// <summary>
+    /// A lane ends when its own run says so, and never because a list lacks it: a new leader may not know all runs yet.
+    /// </summary>
     private void Start(IReadOnlyList<string> runs)
     {
         lock (_lanes)
@@ -145,8 +152,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         if (exit != HostExit.Done)
         {
             // The next list starts the lane again if the run is still led.
-            node.Log.Event(LogLevel.Error, "run-trouble", $"this node has left the run: {reason.TrimEnd('.')}. "
-                + $"It tries again in {RetryAfterFailure.TotalSeconds} s, and stays in its other runs", ("reason", reason));
+            LogFailure(node, reason);
             _closing.Token.WaitHandle.WaitOne(RetryAfterFailure);
         }
         else if (!_closing.IsCancellationRequested)

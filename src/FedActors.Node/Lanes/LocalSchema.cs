@@ -5,7 +5,9 @@ internal static class LocalSchema
 {
     private const int NamedMax = 5;
 
-    /// <summary>The run's schema with this site's name for the label, and with the classes that are too rare here to have been named.</summary>
+    /// <summary>
+    /// The run's schema with this site's name for the label, and with the classes that are too rare here to have been named.
+    /// </summary>
     /// <exception cref="DataRequestException">It uses a column that the site has not offered to the run.</exception>
     public static Schema Of(Schema agreed, SiteRun part)
     {
@@ -46,7 +48,8 @@ internal static class LocalSchema
 
         if (table is not null && schema is null)
         {
-            log.Event(LogLevel.Information, "columns", "the run has no schema: columns are taken by position, and scaled by this node's own rows");
+            log.Event(LogLevel.Information, "columns",
+                "the run has no schema: columns are taken by position, and scaled by this node's own rows");
         }
         else if (table is not null && brief.IsUnscaled)
         {
@@ -77,7 +80,8 @@ internal static class LocalSchema
     public static string WhyMisfit(Schema? agreed, SiteRun part, MalformedInputException error)
     {
         Table? table = part.Data?.Rows?.Table;
-        string[] missing = table is null ? [] : [.. (agreed?.Columns.Select(column => column.Name) ?? []).Append(table.Options.Label!)
+        string[] missing = table is null ? []
+            : [.. (agreed?.Columns.Select(column => column.Name) ?? []).Append(table.Options.Label!)
             .Where(name => table.Profile.Find(name) is null).Take(NamedMax).Select(name => $"\"{name}\"")];
         bool namesColumns = part.Rules.Metrics.Allows(SiteMetrics.Columns);
         return namesColumns && error is DataRequestException refused ? refused.ForOperator.TrimEnd('.')

@@ -31,11 +31,14 @@ internal sealed class NodeLanes(NodeContext node)
     private void Announce(ConcurrentLanes concurrent)
     {
         (string reason, HostExit exit) = node.Process.Wait();
-        node.Log.Event(exit == HostExit.Done ? LogLevel.Information : LogLevel.Error, "stopping", $"stopping: {reason}", ("reason", reason));
+        LogLevel level = exit == HostExit.Done ? LogLevel.Information : LogLevel.Error;
+        node.Log.Event(level, "stopping", $"stopping: {reason}", ("reason", reason));
         concurrent.Stop();
     }
 
-    /// <summary>A failure in the queue's run ends a node that has no other runs. Any other node follows the queue again.</summary>
+    /// <summary>
+    /// A failure in the queue's run ends a node that has no other runs. Any other node follows the queue again.
+    /// </summary>
     private (string Reason, HostExit Exit) FollowQueue(NodeTask? prepared, ConcurrentLanes concurrent)
     {
         for (bool isFirst = true; ; isFirst = false)
@@ -59,8 +62,7 @@ internal sealed class NodeLanes(NodeContext node)
                 reason = HostFailure.MessageOf(error);
             }
 
-            node.Log.Event(LogLevel.Error, "run-trouble", $"this node has left the queue's run: {reason.TrimEnd('.')}. It tries again in "
-                + $"{ConcurrentLanes.RetryAfterFailure.TotalSeconds} s, and stays in its other runs", ("reason", reason));
+            ConcurrentLanes.LogFailure(node, reason);
             if (node.Process.Wait(ConcurrentLanes.RetryAfterFailure))
             {
                 return node.Process.Wait();
@@ -74,7 +76,8 @@ internal sealed class NodeLanes(NodeContext node)
         using CancellationTokenRegistration link = node.Process.Token.Register(() => stop.Ask("the node stops", HostExit.Done));
         using var admission = new RunAdmission(node.Site, node.Lane.Name, node.Log, TimeProvider.System);
         NodeContext queue = node with { Stop = stop };
-        _ = prepared is null ? new RunFollower(queue, admission, hasServed).Run() : SessionFollower.Run(queue, admission, prepared);
+        _ = prepared is null ? new RunFollower(queue, admission, hasServed).Run()
+            : SessionFollower.Run(queue, admission, prepared);
         return stop.Wait();
     }
 

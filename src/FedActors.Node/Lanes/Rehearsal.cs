@@ -3,8 +3,9 @@ using FedActors.Hocon;
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Does what a run asks of a node once before the run, while the node waits for other sites: dials, trains and keeps an update. The code is compiled then when all sites
-/// are there; on a machine that they share they would otherwise all compile at that moment. It changes nothing, and a failure costs only time.
+/// Does what a run asks of a node once before the run, while the node waits for other sites: dials, trains and keeps an update.
+/// The code is compiled then when all sites are there; on a machine that they share they would otherwise all compile at that
+/// moment. It changes nothing, and a failure costs only time.
 /// </summary>
 /// <param name="isMasked">Whether the run masks updates.</param>
 internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
@@ -17,7 +18,8 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         data { source = blobs, centres = 5, blobs { features = 2, classes = 2, examples = 40, test-examples = 10 } }
         """;
 
-    private const string Masked = "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }, training.clip-norm = 1";
+    private const string Masked =
+        "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }, training.clip-norm = 1";
 
     // A long table takes longer to read than code takes to compile.
     private const int RowsMax = 10_000;
@@ -35,7 +37,10 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         _ = Task.Run(() => Try(Train), CancellationToken.None);
     });
 
-    /// <summary>The run begins: returns when the seed has no connection of the rehearsal any more, which would take the place of the node's own.</summary>
+    /// <summary>
+    /// The run begins: returns when the seed has no connection of the rehearsal any more, which would take the place of the
+    /// node's own.
+    /// </summary>
     public void End()
     {
         _ending.Cancel();
@@ -55,7 +60,8 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         }
         catch (Exception error)
         {
-            node.Log.Event(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}", ("reason", error.Message));
+            node.Log.Event(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}",
+                ("reason", error.Message));
         }
     }
 
@@ -81,21 +87,25 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
             table.Read(schema);
         }
 
-        byte[] brief = JsonSerializer.SerializeToUtf8Bytes(new RunBrief(Name, RunStage.Train) { Schema = schema, Model = ModelTerms.Of(node.Options.Federation.Model) }, AgreementJson.Default.RunBrief);
+        var sample = new RunBrief(Name, RunStage.Train) { Schema = schema, Model = ModelTerms.Of(node.Options.Federation.Model) };
+        byte[] brief = JsonSerializer.SerializeToUtf8Bytes(sample, AgreementJson.Default.RunBrief);
         JsonSerializer.Deserialize(brief, AgreementJson.Default.RunBrief);
 
         string directory = Path.Combine(node.Options.State, Name);
         var updates = new FileFinishedUpdates(Path.Combine(directory, "finished"), Name, _ => { });
         float[] values = [0, 1];
-        updates.Save(new FinishedUpdate(new RoundNumber(1), default, 1, new LocalTraining(), new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), 1, 1, 1, null, null))));
+        updates.Save(new FinishedUpdate(new RoundNumber(1), default, 1, new LocalTraining(),
+            new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), 1, 1, 1, null, null))));
         Directory.Delete(directory, recursive: true);
 
         var frame = new ArrayBufferWriter<byte>();
-        WireCodec.Write(new WireMessage.FromSeed(new ClientMessage.TrainTask(new TaskKey(new RoundNumber(1), 1, 0), default, 1, new LocalTraining(), TimeSpan.Zero)), frame);
+        WireCodec.Write(new WireMessage.FromSeed(new ClientMessage.TrainTask(new TaskKey(new RoundNumber(1), 1, 0), default, 1,
+            new LocalTraining(), TimeSpan.Zero)), frame);
         WireCodec.Read(frame.WrittenSpan, WireSide.Seed);
 
         FederationOptions run = FederationReader.ReadText(isMasked ? $"{Play}\n{Masked}" : Play, Name);
-        InProcessFederation.Run(run, FederatedTaskFactory.Create(run), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), _ending.Token);
+        InProcessFederation.Run(run, FederatedTaskFactory.Create(run), new MemoryJournal(), new MemoryModelStore(),
+            new RunLog(() => 0), _ending.Token);
         node.Log.Event(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
     }
 

@@ -3,13 +3,15 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Follows the briefs of one lane, step by step: it decides on the run, describes the site's data, adds up columns, trains on rows that
-/// are read as the run's schema says, and adds up scores. Seeds of the first release give no briefs: there columns are taken by position.
+/// Follows the briefs of one lane, step by step: it decides on the run, describes the site's data, adds up columns, trains on
+/// rows that are read as the run's schema says, and adds up scores. Seeds of the first release give no briefs: there columns are
+/// taken by position.
 /// </summary>
 internal sealed class RunFollower(
     NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
 {
-    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10), MisfitPatience = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10),
+        MisfitPatience = TimeSpan.FromSeconds(3);
 
     // A site that reads for longer says so, or a run that has enough other sites would begin without it.
     private static readonly TimeSpan ReadQuietly = TimeSpan.FromMilliseconds(40);
@@ -38,9 +40,11 @@ internal sealed class RunFollower(
                 }
             }
         }
-        catch (ProblemException error) when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
+        catch (ProblemException error)
+            when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
         {
-            _log.Event(LogLevel.Warning, "columns", "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
+            _log.Event(LogLevel.Warning, "columns",
+                "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
             return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
         }
         finally
@@ -102,7 +106,9 @@ internal sealed class RunFollower(
     {
         RunDescription? description = BriefedRun.DescriptionOf(brief);
         Task<SiteRun> reading = Task.Run(() => admission.Consider(BriefedRun.NameOf(brief), description));
-        for (TimeSpan wait = ReadQuietly; description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0; wait = AskAgain)
+        for (TimeSpan wait = ReadQuietly;
+            description is not null && Task.WaitAny([reading, _stop.Requested], wait) < 0;
+            wait = AskAgain)
         {
             _hasDeclined = true;
             Await(token => _exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, token));
@@ -166,7 +172,9 @@ internal sealed class RunFollower(
 
         if (!part.HasOwnData && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
-            _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads its table by what the other sites agree on. Add columns, and column-sums for its part in means and deviations.");
+            _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads "
+                + "its table by what the other sites agree on. Add columns, and column-sums for its part in means and "
+                + "deviations.");
         }
 
         _described = part;
@@ -181,10 +189,14 @@ internal sealed class RunFollower(
             case RunStage.Judge when _evaluationReportedIn != brief.Version:
                 _evaluationReportedIn = brief.Version;
                 return Await(token => _exit.ReportEvaluatedAsync(part, scores, token));
-            case RunStage.AddScores when (brief.IsOfMetricsOnly ? scores?.Metrics is not null : scores?.Counts is not null) && part!.IsAccepted:
-                (NodeTask task, SumRelease release) = SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
-                NodeOptions own = ForSums(part, ScoresTrainer.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
-                _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Sum = release }).Exit;
+            case RunStage.AddScores
+                when (brief.IsOfMetricsOnly ? scores?.Metrics is not null : scores?.Counts is not null) && part!.IsAccepted:
+                (NodeTask task, SumRelease release) =
+                    SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
+                NodeOptions own =
+                    ForSums(part, ScoresTrainer.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
+                _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part),
+                    new HostedRun(brief.Run) { Sum = release }).Exit;
                 break;
             case RunStage.Ended:
                 admission.End();
@@ -195,7 +207,9 @@ internal sealed class RunFollower(
         return Next(brief);
     }
 
-    /// <summary>The node's options for a step that adds up statistics. The policy's rules on models and rounds apply to training only.</summary>
+    /// <summary>
+    /// The node's options for a step that adds up statistics. The policy's rules on models and rounds apply to training only.
+    /// </summary>
     private static NodeOptions ForSums(SiteRun part, string trainerKind, RunBrief step)
     {
         NodeOptions options = part.Options;
@@ -219,13 +233,15 @@ internal sealed class RunFollower(
         Task over = Task.Run(async () =>
         {
             while (!watching.IsCancellationRequested
-                && (await _exit.AskAsync(brief.Version, watching.Token) is not { } next || (next.Stage == RunStage.Sum && next.Run == brief.Run)))
+                && (await _exit.AskAsync(brief.Version, watching.Token) is not { } next
+                    || (next.Stage == RunStage.Sum && next.Run == brief.Run)))
             {
                 await Task.Delay(10, watching.Token);
             }
         });
         var run = new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) };
-        _end = NodeHost.RunOnce(node with { Options = ForSums(part, SumsTrainer.Kind, brief) }, task, new SingleRunGate(part), run).Exit;
+        _end = NodeHost.RunOnce(
+            node with { Options = ForSums(part, SumsTrainer.Kind, brief) }, task, new SingleRunGate(part), run).Exit;
         watching.Cancel();
         (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
     }
@@ -235,7 +251,9 @@ internal sealed class RunFollower(
         if (_hasSummed)
         {
             _hasSummed = false;
-            _log.Event(LogLevel.Information, "columns", brief.IsUnscaled ? "the columns could not be added up: numbers are scaled by this node's own rows" : "the columns of all sites are added up; the run begins");
+            _log.Event(LogLevel.Information, "columns", brief.IsUnscaled
+                ? "the columns could not be added up: numbers are scaled by this node's own rows"
+                : "the columns of all sites are added up; the run begins");
         }
 
         // Generated and divided data, and those of a program's own trainer, are the same in every run.
@@ -245,17 +263,21 @@ internal sealed class RunFollower(
         {
             HasServed = _hasServed, ReportEvaluated = () => _exit.ReportEvaluatedAsync(null, null, CancellationToken.None),
         };
-        (_end, SiteScores? scores) = NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
+        (_end, SiteScores? scores) =
+            NodeHost.RunOnce(node with { Options = own }, node.TaskFor(own), new SingleRunGate(part), run);
         (_evaluated, _hasServed) = ((part, scores), true);
     }
 
-    /// <summary>A node whose own file fits no run ends. One that has served, or whose data the run has chosen, stays for the next run.</summary>
+    /// <summary>
+    /// A node whose own file fits no run ends. One that has served, or whose data the run has chosen, stays for the next run.
+    /// </summary>
     private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
     {
         FederationOptions own = node.Options.Federation;
         bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
         bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
-        string reason = isOfScript ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
+        string reason = isOfScript
+            ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
             : LocalSchema.WhyMisfit(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
             || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;
@@ -263,7 +285,8 @@ internal sealed class RunFollower(
         {
             using var patience = new CancellationTokenSource(MisfitPatience);
             string fix = part.Data?.Pictures is null ? "the file or data.csv" : "them or data.pictures";
-            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason}. Correct {fix} there, and start the node again" }, part, patience.Token);
+            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason}. Correct {fix} there, and start the node again" },
+                part, patience.Token);
 
             // The node's own log has the error in any case.
             told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();

@@ -24,7 +24,8 @@ internal static class SessionFollower
             if (gate.NeedsOtherScript || (hasScript && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.
-                return new RunFollower(node, admission, hasServed: run.HasServed || gate.Part is not null, (gate.Part, scores)).Run();
+                bool hasServed = run.HasServed || gate.Part is not null;
+                return new RunFollower(node, admission, hasServed, (gate.Part, scores)).Run();
             }
         }
     }

@@ -13,7 +13,9 @@ internal sealed record HostedRun(string? Name)
     /// <summary>Tells the seeds that the run's model has been evaluated here.</summary>
     public Func<Task>? ReportEvaluated { get; init; }
 
-    /// <summary>Whether a host for any run ends when the seeds ask for the masked sum of test scores, so that the node can join it.</summary>
+    /// <summary>
+    /// Whether a host for any run ends when the seeds ask for the masked sum of test scores, so that the node can join it.
+    /// </summary>
     public bool EndsForScores { get; init; }
 
     /// <summary>Whether this process has taken part in a run before.</summary>

@@ -1,15 +1,16 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// Evaluates a run's models at this site, beside the rounds: now and then the one that the last task brought, and the exported one when the run has ended.
-/// No round waits for it. The results are reported to the seeds as far as the site's policy allows.
+/// Evaluates a run's models at this site, beside the rounds: now and then the one that the last task brought, and the exported
+/// one when the run has ended. No round waits for it. The results are reported to the seeds as far as the site's policy allows.
 /// </summary>
 internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
     // While the run lasts, rounds have this machine for nine tenths of the time at least.
     private const int PauseOverWork = 9;
 
-    // Each pause is twice as long as the one before: a run's first models are much better from one to the next, and somebody is looking.
+    // Each pause is twice as long as the one before: a run's first models are much better from one to the next, and somebody is
+    // looking.
     private static readonly TimeSpan PauseFirst = TimeSpan.FromSeconds(2), PauseLast = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -19,7 +20,10 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     private DateTimeOffset _due;
     private TimeSpan _pause;
 
-    /// <summary>What the run's exported model answers to this site's test rows; null until it is evaluated. No other model's scores may enter a masked sum.</summary>
+    /// <summary>
+    /// What the run's exported model answers to this site's test rows; null until it is evaluated. No other model's scores may
+    /// enter a masked sum.
+    /// </summary>
     public SiteScores? Scores { get; private set; }
 
     /// <summary>Follows what the client does; returns at once.</summary>
@@ -32,7 +36,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
                 (_due, _pause) = _last?.Asked.Terms!.RunId == asked.Terms.RunId ? (_due, _pause) : (default, PauseFirst);
                 _last = models.HasWork(task.Local) ? new Trained(asked, task) : null;
             }
-            else if (effect is ClientEffect.TaskEnded { Answer: UpdateAnswer.Counted or UpdateAnswer.CountedLate } && _last is { MadeBy.Value: > 0 } last
+            else if (effect is ClientEffect.TaskEnded { Answer: UpdateAnswer.Counted or UpdateAnswer.CountedLate }
+                && _last is { MadeBy.Value: > 0 } last
                 && _work.IsCompleted && time.GetUtcNow() >= _due && link.Held(last.Asked.TrainedFrom) is { } model)
             {
                 _work = Task.Run(() => EvaluateAsync(last, last.MadeBy, last.Asked.TrainedFrom, model));
@@ -68,13 +73,15 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             if (place.Round > 0)
             {
                 var digest = Sha256Digest.Parse(place.Digest);
-                await EvaluateAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token), isExported: true);
+                await EvaluateAsync(last, new RoundNumber(place.Round), digest, await link.ModelAsync(digest, _stopping.Token),
+                    isExported: true);
             }
         }
         catch (Exception error)
         {
             // Seeds may end with the run. The model before the last is mostly here.
-            LogFailure(run, $"its last model could not be had: {error.Message.TrimEnd('.')}. An earlier one stands in for it", error);
+            LogFailure(run,
+                $"its last model could not be had: {error.Message.TrimEnd('.')}. An earlier one stands in for it", error);
             if (last.MadeBy.Value > 0 && link.Held(last.Asked.TrainedFrom) is { } model)
             {
                 await EvaluateAsync(last, last.MadeBy, last.Asked.TrainedFrom, model);
@@ -82,7 +89,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
     }
 
-    private async Task EvaluateAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model, bool isExported = false)
+    private async Task EvaluateAsync(Trained last, RoundNumber round, Sha256Digest digest, ModelVector model,
+        bool isExported = false)
     {
         long began = time.GetTimestamp();
         ClientMessage.TrainTask asked = last.Asked;
@@ -112,24 +120,27 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
 
     /// <summary>That the node stops is no news.</summary>
     private void LogFailure(string run, string what, Exception error) => log.Event(
-        _stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "model-trouble", $"run {run}: {what}", ("run", run), ("reason", error.Message));
+        _stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "model-trouble", $"run {run}: {what}",
+        ("run", run), ("reason", error.Message));
 
     private void LogResult(string run, CentreReport found)
     {
         string path = models.PathOf(run);
         bool isOwn = File.Exists(path);
-        string global = found.Accuracy is { } share ? $" has accuracy {Figures.Percent(share)} here" : found.Loss is { } loss ? $" has loss {Figures.Loss(loss)} here" : "";
-        string own = isOwn ? $"; this site's own, made from it, is {path}{(found.PersonalAccuracy is { } fit ? $" and has accuracy {Figures.Percent(fit)}" : "")}" : "";
+        string global = found.Accuracy is { } share ? $" has accuracy {Figures.Percent(share)} here"
+            : found.Loss is { } loss ? $" has loss {Figures.Loss(loss)} here" : "";
+        string own = isOwn ? "; this site's own, made from it, is "
+            + $"{path}{(found.PersonalAccuracy is { } fit ? $" and has accuracy {Figures.Percent(fit)}" : "")}" : "";
         ModelMetrics? metrics = found.Scores?.Open() is { } counts ? ModelMetrics.Of(counts) : null;
         string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricWords.Rows("test", found.Rows)}";
         string more = metrics is null ? rows : $"{rows}: {MetricWords.Line(metrics)}";
         string named = MetricWords.Named(found.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel());
         more += named.Length == 0 ? "" : global.Length == 0 ? $" has {named} here" : $"; {named}";
         log.Event(LogLevel.Information, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
-            ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss), ("ownAccuracy", found.PersonalAccuracy), ("ownLoss", found.PersonalLoss),
-            ("ownModel", isOwn ? path : null),
-            ("examples", found.Rows), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision), ("f1", metrics?.F1),
-            ("meanAbsoluteError", metrics?.MeanAbsoluteError), ("r2", metrics?.R2));
+            ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss),
+            ("ownAccuracy", found.PersonalAccuracy), ("ownLoss", found.PersonalLoss), ("ownModel", isOwn ? path : null),
+            ("examples", found.Rows), ("auc", metrics?.Auc), ("recall", metrics?.Recall), ("precision", metrics?.Precision),
+            ("f1", metrics?.F1), ("meanAbsoluteError", metrics?.MeanAbsoluteError), ("r2", metrics?.R2));
     }
 
     /// <summary>The last training that this site agreed to.</summary>

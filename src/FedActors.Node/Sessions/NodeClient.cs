@@ -14,7 +14,9 @@ internal static class NodeClient
         Dimension = task.Shape.Dimension,
     }.CreateClient(node.Number, task.Trainer.Examples, node.Options.Federation.Clients, CapabilitiesOf(node.Options, task));
 
-    /// <summary>Where the update is kept that is trained and not yet committed. One from other settings or data is never used.</summary>
+    /// <summary>
+    /// Where the update is kept that is trained and not yet committed. One from other settings or data is never used.
+    /// </summary>
     public static FileFinishedUpdates FinishedUpdates(NodeContext node, NodeTask task)
     {
         NodeOptions options = node.Options;

@@ -2,7 +2,9 @@ using FedActors.Actors;
 
 namespace FedActors.Node.Sessions;
 
-/// <summary>What the parts of one lane share. The properties with <c>required</c> are the same for all lanes of the node.</summary>
+/// <summary>
+/// What the parts of one lane share. The properties with <c>required</c> are the same for all lanes of the node.
+/// </summary>
 /// <param name="Stop">Ends this lane only.</param>
 internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger Log, StopRequest Stop, SiteExit Exit)
 {

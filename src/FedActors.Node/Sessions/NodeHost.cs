@@ -33,8 +33,8 @@ internal sealed class NodeHost : IAsyncDisposable
         _fit = FitOf(node, task);
         var link = new NodeLinkOptions
         {
-            Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name, HasServed = run.HasServed,
-            Shape = task.Shape, Rest = task.Rest?.FrozenDigest, Fit = _fit, Design = task.Design,
+            Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
+            HasServed = run.HasServed, Shape = task.Shape, Rest = task.Rest?.FrozenDigest, Fit = _fit, Design = task.Design,
             Downloads = node.Lane.PathOf("downloads", node.Options),
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task.Trainer.Examples, run.Sum, OnLink);
@@ -66,7 +66,8 @@ internal sealed class NodeHost : IAsyncDisposable
         if (host._fit is { Wanted.IsCompleted: true } fit)
         {
             FederationOptions own = node.Options.Federation;
-            NodeOptions fitted = node.Options with { Federation = own with { Model = own.Model with { Layout = fit.Wanted.Result } } };
+            NodeOptions fitted =
+                node.Options with { Federation = own with { Model = own.Model with { Layout = fit.Wanted.Result } } };
             return RunOnce(node, fit is DrawnFit ? task with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
         }
 
@@ -118,7 +119,8 @@ internal sealed class NodeHost : IAsyncDisposable
     /// <summary>In the queue's lane a node with drawn updates keeps the size that its file gives.</summary>
     private static IFollowingFit? FitOf(NodeContext node, NodeTask task) => task switch
     {
-        { Processes.Tensors: { HoldsRest: true } tensors } => new ScriptFit(tensors, task.Rest, node.Options.Federation.Model, node.Log),
+        { Processes.Tensors: { HoldsRest: true } tensors } =>
+            new ScriptFit(tensors, task.Rest, node.Options.Federation.Model, node.Log),
         { Trainer: SyntheticTrainer } when !node.Lane.IsQueue => new DrawnFit(),
         _ => null,
     };
@@ -246,7 +248,8 @@ internal sealed class NodeHost : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _node.Log.Event(LogLevel.Warning, "receipt", $"the last receipts are not kept: {error.Message}", ("reason", error.Message));
+            _node.Log.Event(LogLevel.Warning, "receipt", $"the last receipts are not kept: {error.Message}",
+                ("reason", error.Message));
         }
     }
 }

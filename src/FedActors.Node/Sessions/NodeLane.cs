@@ -1,8 +1,8 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// What a node follows by itself: the queue's runs one after the other, or one concurrent run. A concurrent run keeps its finished update,
-/// strategy memory and downloads in a directory of its own; the queue keeps them in the node's state directory.
+/// What a node follows by itself: the queue's runs one after the other, or one concurrent run. A concurrent run keeps its
+/// finished update, strategy memory and downloads in a directory of its own; the queue keeps them in the node's state directory.
 /// </summary>
 /// <param name="Name">The concurrent run; empty for the queue.</param>
 /// <param name="NodeState">The node's state directory.</param>
@@ -21,7 +21,8 @@ internal sealed record NodeLane(string Name, string NodeState)
         + Sha256Digest.Of(Encoding.UTF8.GetBytes(Name)).ToString()[..DigestDigits]);
 
     /// <summary>The concurrent runs that an earlier process has begun and not seen end.</summary>
-    public static IReadOnlyList<NodeLane> Unfinished(string nodeState) => Path.Combine(nodeState, Runs) is var runs && Directory.Exists(runs)
+    public static IReadOnlyList<NodeLane> Unfinished(string nodeState) =>
+        Path.Combine(nodeState, Runs) is var runs && Directory.Exists(runs)
         ? [.. Directory.GetDirectories(runs).Select(root => Path.Combine(root, NameFile)).Where(File.Exists)
             .Select(file => new NodeLane(File.ReadAllText(file), nodeState)).Where(lane => !lane.IsQueue)]
         : [];

@@ -1,7 +1,9 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>Logs what a node does: one line for each task, and its connections.</summary>
-/// <param name="omitsEnd">Whether the run's end is no news here: the run itself follows its sums, and a concurrent lane logs its own end.</param>
+/// <param name="omitsEnd">
+/// Whether the run's end is no news here: the run itself follows its sums, and a concurrent lane logs its own end.
+/// </param>
 internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider time, bool omitsEnd)
 {
     private readonly LinkWords _words = new(time);
@@ -12,7 +14,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
         LogLevel.Information, "started",
         $"node {node.Name} ({node.Client}) of '{node.Federation}': {(task.Processes?.ExamplesMax is null ? "" : "at most ")}"
         + $"{trainer.Examples} examples, {task.Shape.Dimension} parameters; seeds {string.Join(", ", seeds)}",
-        ("node", node.Name), ("client", node.Client?.Value), ("examples", trainer.Examples), ("parameters", task.Shape.Dimension));
+        ("node", node.Name), ("client", node.Client?.Value),
+        ("examples", trainer.Examples), ("parameters", task.Shape.Dimension));
 
     /// <summary>The link has news; called from one thread at a time.</summary>
     public void Log(LinkEvent happened)
@@ -35,7 +38,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
         switch (effect)
         {
             case ClientEffect.Train train:
-                (_isEvaluation, _weightMax) = (EvaluationOnly.IsAskedBy(train.Task.Local), train.Asked?.Masked?.Setting.Encoding.WeightMax);
+                (_isEvaluation, _weightMax) =
+                    (EvaluationOnly.IsAskedBy(train.Task.Local), train.Asked?.Masked?.Setting.Encoding.WeightMax);
                 break;
             case ClientEffect.TaskEnded ended: LogTask(ended); break;
             case ClientEffect.Report report: log.Event(LogLevel.Warning, "trouble", report.Message); break;
@@ -63,7 +67,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
         if (!_hasLoggedCap && _weightMax > 1 && trainer.Last?.Examples > _weightMax)
         {
             _hasLoggedCap = true;
-            log.Event(LogLevel.Warning, "trouble", $"under masks this site's {trainer.Last.Examples} examples weigh as {_weightMax}. "
+            log.Event(LogLevel.Warning, "trouble",
+                $"under masks this site's {trainer.Last.Examples} examples weigh as {_weightMax}. "
                 + "To weigh it by its size, raise aggregation.weight-max in the run's file");
         }
 

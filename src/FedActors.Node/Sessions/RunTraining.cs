@@ -3,8 +3,8 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// What trains for one run at a node. A task waits for a training slot, is charged to the site's privacy budget, and is then trained in
-/// this process or by the run's script.
+/// What trains for one run at a node. A task waits for a training slot, is charged to the site's privacy budget, and is then
+/// trained in this process or by the run's script.
 /// </summary>
 internal sealed class RunTraining : IDisposable
 {
@@ -12,7 +12,9 @@ internal sealed class RunTraining : IDisposable
     private readonly FileCentreMemory _memory;
     private readonly TrainingPool _pool;
 
-    /// <param name="needsSlot">False for sums of statistics, which are short and must not wait for another run's training.</param>
+    /// <param name="needsSlot">
+    /// False for sums of statistics, which are short and must not wait for another run's training.
+    /// </param>
     public RunTraining(NodeContext node, NodeTask task, RunGate gate, bool needsSlot)
     {
         (NodeOptions options, NodeLane lane, ILogger log) = (node.Options, node.Lane, node.Log);
@@ -31,7 +33,8 @@ internal sealed class RunTraining : IDisposable
         {
             ClipNorm = task.ClipNorm,
             EvaluationFlaw = task.Evaluator is not null ? null
-                : "this site has no test examples to evaluate the model on: set data.test-share, or give fedactors.tasks test=...",
+                : "this site has no test examples to evaluate the model on: "
+                    + "set data.test-share, or give fedactors.tasks test=...",
             Tests = GuardedTests(task, options.Rules.CellMin),
             Memory = _memory,
             Strategies = options.Federation.Strategy.Catalogue,

@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace FedActors.Node.Training;
 
-/// <summary>A trainer that remembers how its last training went, for the log, and notes each when debugging: none should happen twice.</summary>
+/// <summary>
+/// A trainer that remembers how its last training went, for the log, and notes each when debugging: none should happen twice.
+/// </summary>
 /// <param name="metrics">What a telemetry collector may be told.</param>
 internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider time, MetricsPolicy metrics) : ITrainer
 {

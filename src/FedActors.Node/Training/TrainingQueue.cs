@@ -1,8 +1,8 @@
 namespace FedActors.Node.Training;
 
 /// <summary>
-/// The node's training slots, which all its runs share. The thread of a task waits here until the <see cref="FairQueue{T}"/> gives it
-/// a slot. Safe for many threads.
+/// The node's training slots, which all its runs share. The thread of a task waits here until the <see cref="FairQueue{T}"/>
+/// gives it a slot. Safe for many threads.
 /// </summary>
 internal sealed class TrainingQueue(int slots, TimeProvider time)
 {
