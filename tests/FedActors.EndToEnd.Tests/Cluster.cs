@@ -24,6 +24,7 @@ internal sealed class Cluster : IDisposable
     private readonly string _run;
     private readonly int[] _ports;
     private readonly FaultyProxy[] _proxies;
+    private string? _operator;
 
     /// <param name="run">The run's file.</param>
     /// <param name="shape">Its seeds; null for one with a store of its own.</param>
@@ -95,7 +96,7 @@ internal sealed class Cluster : IDisposable
     public string Store => $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}";
 
     /// <summary>The directory of an operator's kit.</summary>
-    public string Operator() =>
+    public string Operator() => _operator ??=
         _federation.Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" }, [.. Enumerable.Range(1, _shape.Seeds).Select(Address)]);
 
     /// <summary>The directory of a site's kit and state.</summary>

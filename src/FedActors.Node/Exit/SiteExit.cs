@@ -70,10 +70,11 @@ internal sealed class SiteExit(
         }
 
         SiteTable? table = DescriptionOf(part, withSums);
-        SiteLogEntry EntryOf(SiteTable told) => Release(part, "columns", "names and types of columns, categories and classes") with
-        {
-            Values = JsonSerializer.SerializeToElement(told, AgreementJson.Default.SiteTable),
-        };
+        SiteLogEntry EntryOf(SiteTable told) =>
+            Release(part, "columns", "names and types of columns, categories and classes") with
+            {
+                Values = JsonSerializer.SerializeToElement(told, AgreementJson.Default.SiteTable),
+            };
         bool mayLeave = part.IsAccepted && (table is null || Record(EntryOf(table), isDurable: true));
         return mayLeave ? SendAsync(table!, AgreementJson.Default.SiteTable, cancellation) : Task.FromResult<RunBrief?>(null);
     }
