@@ -13,7 +13,9 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
-    private volatile Snapshot _now = new(0, [], IsQueueIdle: false, SessionHub.JustStarted);
+
+    // Versions begin at random, so that a node does not take another seed's list for the one that it knows.
+    private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], IsQueueIdle: false, SessionHub.JustStarted);
 
     public SessionHub Queue => queue;
 

@@ -109,6 +109,25 @@ public sealed class SeedHostTests : IDisposable
         Assert.Equal("trial", Assert.Single(again.Runs.All()).RunId);
     }
 
+    [Fact]
+    public async Task An_aggregator_that_crashes_starts_again_and_the_seed_keeps_its_lease()
+    {
+        int draws = 0;
+        SeedTask crashing = _task with
+        {
+            InitialModel = () => Interlocked.Increment(ref draws) == 1 ? throw new InvalidOperationException("a bug") : _task.InitialModel(),
+        };
+        var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
+        using var store = new StoreConnection($"{address}", () => FederationStore.Open(address), _log, TimeProvider.System);
+        Task<HostExit> running = Start(store, crashing);
+        using HttpClient http = Http();
+
+        SeedStatus status = await Status(http, seed => seed.Run?.Detail?.StartsWith("it waits for nodes", StringComparison.Ordinal) == true);
+        Assert.Equal((2, 1), (draws, status.Epoch));
+        _stop.Ask("the test is over", HostExit.Done);
+        Assert.Equal(HostExit.Done, await running.WaitAsync(Patience, TestContext.Current.CancellationToken));
+    }
+
     private Task<HostExit> Start(StoreConnection door, SeedTask task)
     {
         SiteKit kit = _federation.Load("seed-1");
