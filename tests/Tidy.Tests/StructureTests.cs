@@ -10,7 +10,6 @@ public sealed class StructureTests
 
         "Core",
 
-        "Seed",
 
     ];
 

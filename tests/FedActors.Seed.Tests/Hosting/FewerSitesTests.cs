@@ -10,7 +10,7 @@ using FedActors.Hocon;
 using FedActors.Network.Admin;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
-using FedActors.Seed.Leading;
+using FedActors.Seed.Registration;
 using FedActors.Seed.Operating;
 using FedActors.Seed.State;
 using FedActors.Storage;

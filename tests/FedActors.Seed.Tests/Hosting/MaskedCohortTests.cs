@@ -2,7 +2,7 @@ using FedActors.Core;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Network.Wire;
-using FedActors.Seed.Hosting;
+using FedActors.Seed.Registration;
 
 namespace FedActors.Seed.Tests.Hosting;
 

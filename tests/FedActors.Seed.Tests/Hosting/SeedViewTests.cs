@@ -9,7 +9,7 @@ using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Wire;
-using FedActors.Seed.Agreeing;
+using FedActors.Seed.Tables;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Operating;
 using FedActors.Seed.State;

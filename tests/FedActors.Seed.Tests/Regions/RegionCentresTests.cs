@@ -1,7 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Core.Rounds;
 using FedActors.Hocon;
-using FedActors.Seed.Hosting;
+using FedActors.Seed.Registration;
 using FedActors.Seed.Regions;
 using FedActors.Sites.Terms;
 

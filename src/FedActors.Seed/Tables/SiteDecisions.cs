@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Agreeing;
+namespace FedActors.Seed.Tables;
 
 /// <summary>The sites that do not take part in the present run yet, as they keep saying. Safe for many threads.</summary>
 internal sealed class SiteDecisions(TimeProvider time)

@@ -1,6 +1,6 @@
 using FedActors.Actors;
 
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Runs;
 
 /// <summary>One aggregator in this seed: its actor, its threads, and the way it ends.</summary>
 internal sealed class AggregatorHost

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Agreeing;
+namespace FedActors.Seed.Tables;
 
 /// <summary>
 /// Keeps what sites say of their tables, and tells each what the run that is led wants of it. A node that knows the last answer waits here for the next one. What a node has

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
-using FedActors.Seed.Leading;
+using FedActors.Seed.Leadership;
 
-namespace FedActors.Seed.Tests.Leading;
+namespace FedActors.Seed.Tests.Leadership;
 
 /// <summary>Notes what a seed is told to do.</summary>
 internal sealed class RecordingHost : ILeadershipHost

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Registration;
 
 /// <summary>Runs that operators have started by a command. They wait in the store, so that whichever seed leads finds them.</summary>
 internal static class StartedRuns
@@ -28,7 +28,7 @@ internal static class StartedRuns
         options = options with { Run = options.Run with { StartedBy = by } };
 
         // A model that the settings do not allow is refused now, and not when its turn comes.
-        Hosting.ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
+        ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
         return new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default);
     }
 

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Agreeing;
+namespace FedActors.Seed.Tables;
 
 internal static class StoredColumns
 {

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Leadership;
 
 /// <summary>
 /// Plays a run of a few rounds in this process and dials its own server before either is needed, so that a standby that takes over has the code at hand. Finding

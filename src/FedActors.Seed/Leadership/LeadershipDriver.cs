@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Leadership;
 
 /// <summary>What a seed does when its leadership changes; called on the driver's thread, so that each has to be quick.</summary>
 internal interface ILeadershipHost

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Runs;
 
 /// <summary>One epoch of this seed, and whether it is over: set by the leadership's thread, read by the aggregator's.</summary>
 internal sealed class LeaderEpoch(Epoch epoch)

@@ -10,9 +10,9 @@ using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
-using FedActors.Seed.Leading;
+using FedActors.Seed.Runs;
 
-namespace FedActors.Seed.Tests.Leading;
+namespace FedActors.Seed.Tests.Runs;
 
 /// <summary>Two seeds whose machines draw the first model a little differently, and the store that they share.</summary>
 public sealed class RunInStoreTests : IRunRegistry, IModelStore

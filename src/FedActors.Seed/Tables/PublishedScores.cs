@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Agreeing;
+namespace FedActors.Seed.Tables;
 
 /// <summary>What the seed may publish of the scores that sites have added up under masks.</summary>
 /// <param name="Metrics">Null if every figure would rest on too few rows.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Leadership;
 
 /// <summary>Asks the store for the lease on a thread of its own, one question after the other.</summary>
 internal sealed class LeaseAsker : IDisposable

@@ -1,9 +1,9 @@
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Execution;
-using FedActors.Seed.Leading;
+using FedActors.Seed.Leadership;
 
-namespace FedActors.Seed.Tests.Leading;
+namespace FedActors.Seed.Tests.Leadership;
 
 /// <summary>The driver in real time: leases that outlast a machine that stalls, but where their end is tested.</summary>
 public sealed class LeadershipDriverTests : IDisposable

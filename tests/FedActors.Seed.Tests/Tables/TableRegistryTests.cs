@@ -3,28 +3,28 @@ using FedActors.Computations.Agreement;
 using FedActors.Core.Identity;
 using FedActors.Learning.Tables;
 using FedActors.Network.Identity;
-using FedActors.Seed.Agreeing;
+using FedActors.Seed.Tables;
 using FedActors.Sites.Terms;
 
-namespace FedActors.Seed.Tests.Agreeing;
+namespace FedActors.Seed.Tests.Tables;
 
 /// <summary>What a node has said of its table counts for one run and one process.</summary>
-public sealed class TableDeskTests
+public sealed class TableRegistryTests
 {
     private static readonly PeerIdentity Anna = new("hospitals", PeerRole.Node, "anna", new ClientId(1), "1"), Ben = new("hospitals", PeerRole.Node, "ben", new ClientId(2), "2");
 
-    private readonly TableRegistry _desk = new(() => null, TimeProvider.System);
+    private readonly TableRegistry _tables = new(() => null, TimeProvider.System);
 
     [Fact]
     public async Task A_table_is_told_anew_for_each_run()
     {
-        _desk.Gather(new RunBrief("first", RunStage.Wait));
+        _tables.Gather(new RunBrief("first", RunStage.Wait));
         RunBrief waiting = await Say(Anna, "age");
         Assert.Equal((RunStage.Wait, "age"), (waiting.Stage, Columns()));
 
-        _desk.Tell(new RunBrief("first", RunStage.Ended));
-        _desk.Gather(new RunBrief("second", RunStage.Wait));
-        Assert.Empty(_desk.Present);
+        _tables.Tell(new RunBrief("first", RunStage.Ended));
+        _tables.Gather(new RunBrief("second", RunStage.Wait));
+        Assert.Empty(_tables.Present);
         Assert.Equal(RunStage.Describe, (await Ask(Anna, waiting.Version)).Stage);
         Assert.Equal(RunStage.Wait, (await Say(Anna, "age", "marker")).Stage);
         Assert.Equal("age marker", Columns());
@@ -33,52 +33,52 @@ public sealed class TableDeskTests
     [Fact]
     public async Task What_an_earlier_process_of_a_node_said_does_not_count()
     {
-        _desk.Gather(new RunBrief("run", RunStage.Wait));
+        _tables.Gather(new RunBrief("run", RunStage.Wait));
         await Say(Anna, "age");
         await Say(Ben, "age");
         Assert.Equal(RunStage.Describe, (await Ask(Anna, after: -1)).Stage);
-        Assert.Equal("ben", Assert.Single(_desk.Present).Site);
+        Assert.Equal("ben", Assert.Single(_tables.Present).Site);
     }
 
     [Fact]
     public async Task A_node_that_hangs_up_while_it_waits_takes_its_table_with_it()
     {
-        _desk.Gather(new RunBrief("run", RunStage.Wait));
+        _tables.Gather(new RunBrief("run", RunStage.Wait));
         RunBrief waiting = await Say(Anna, "age");
         using var line = new CancellationTokenSource();
-        Task<(byte[]?, Network.Wire.Problem?)> asking = _desk.AnswerAsync(Anna, null, waiting.Version, line.Token);
-        Assert.Single(_desk.Present);
+        Task<(byte[]?, Network.Wire.Problem?)> asking = _tables.AnswerAsync(Anna, null, waiting.Version, line.Token);
+        Assert.Single(_tables.Present);
         await line.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => asking);
-        Assert.Empty(_desk.Present);
+        Assert.Empty(_tables.Present);
     }
 
     [Fact]
     public async Task What_a_run_has_begun_with_outlives_a_node_that_starts_again()
     {
-        _desk.Gather(new RunBrief("run", RunStage.Wait));
+        _tables.Gather(new RunBrief("run", RunStage.Wait));
         await Say(Anna, "age");
-        _desk.Tell(new RunBrief("run.columns-1", RunStage.Sum));
+        _tables.Tell(new RunBrief("run.columns-1", RunStage.Sum));
         Assert.Equal(RunStage.Sum, (await Ask(Anna, after: -1)).Stage);
-        Assert.Null(_desk.RefusalOf(Anna));
+        Assert.Null(_tables.RefusalOf(Anna));
     }
 
     [Fact]
     public async Task A_node_whose_file_does_not_fit_is_named_with_the_reason_until_it_is_back()
     {
         var said = new List<string>();
-        _desk.MisfitReport = (node, flaw) => said.Add($"{node}: {flaw}");
-        _desk.Gather(new RunBrief("run", RunStage.Wait));
+        _tables.MisfitReport = (node, flaw) => said.Add($"{node}: {flaw}");
+        _tables.Gather(new RunBrief("run", RunStage.Wait));
         await Tell(Ben, JsonSerializer.SerializeToUtf8Bytes(new SiteDecision { Flaw = "its file has no column \"outcome\"" }, AgreementJson.Default.SiteDecision));
         Assert.Equal(["ben: its file has no column \"outcome\""], said);
-        Assert.Equal(said, _desk.Misfits);
-        Assert.Empty(_desk.Present);
+        Assert.Equal(said, _tables.Misfits);
+        Assert.Empty(_tables.Present);
 
         await Ask(Ben, after: -1);
-        Assert.Empty(_desk.Misfits);
+        Assert.Empty(_tables.Misfits);
     }
 
-    private string Columns() => string.Join(' ', Assert.Single(_desk.Present).Table!.Columns.Select(column => column.Name));
+    private string Columns() => string.Join(' ', Assert.Single(_tables.Present).Table!.Columns.Select(column => column.Name));
 
     private Task<RunBrief> Say(PeerIdentity node, params string[] columns) => Tell(node, JsonSerializer.SerializeToUtf8Bytes(
         new SiteTable("outcome", [.. columns.Select(name => new SiteColumn(name, ColumnKind.Number))]) { Classes = ["no", "yes"] }, AgreementJson.Default.SiteTable));
@@ -87,7 +87,7 @@ public sealed class TableDeskTests
 
     private async Task<RunBrief> Tell(PeerIdentity node, byte[]? said, int after = -1)
     {
-        (byte[]? answer, Network.Wire.Problem? problem) = await _desk.AnswerAsync(node, said, after, TestContext.Current.CancellationToken);
+        (byte[]? answer, Network.Wire.Problem? problem) = await _tables.AnswerAsync(node, said, after, TestContext.Current.CancellationToken);
         Assert.Null(problem);
         return JsonSerializer.Deserialize(answer, AgreementJson.Default.RunBrief)!;
     }

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.Leadership;
 
 internal static class LeadershipLines
 {

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Registration;
 
 /// <summary>Lets a seed resume the run of its own file although the file now gives other options than the run began with.</summary>
 internal static class BegunRun

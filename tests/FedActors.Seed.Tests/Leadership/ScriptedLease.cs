@@ -2,7 +2,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 
-namespace FedActors.Seed.Tests.Leading;
+namespace FedActors.Seed.Tests.Leadership;
 
 /// <summary>A lease in memory that the test can break or hold up. It never expires by itself.</summary>
 internal sealed class ScriptedLease : ILeaseStore

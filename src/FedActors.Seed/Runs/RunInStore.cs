@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Leading;
+namespace FedActors.Seed.Runs;
 
 /// <summary>The run as all seeds share it: its configuration, which this seed must have too, and what operators want of it.</summary>
 /// <param name="openModels">Opens the run's models in the store, with what the registry knows of it by then.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.Registration;
 
 /// <summary>Refuses a run whose model is too large for this seed when the run is added, and not in its first round.</summary>
 internal static class ModelSize

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Hosting;
+namespace FedActors.Seed.Registration;
 
 /// <summary>What messages have room for where updates are masked; within one process there is no such bound.</summary>
 internal static class MaskedCohort
