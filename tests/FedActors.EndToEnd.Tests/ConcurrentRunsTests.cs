@@ -30,14 +30,16 @@ public sealed class ConcurrentRunsTests
         killed.Until("leads");
         Array.ForEach(runs[1..], run => Start(cluster, kit, run.Name, Long, $"training.learning-rate={run.Rate}"));
         Site[] nodes = [cluster.Node(0), cluster.Node(1)];
-        Array.ForEach(runs, run => killed.Until("round", line => RunOf(line) == run.Name && line.GetProperty("round").GetInt32() >= 12));
+        Array.ForEach(runs, run =>
+            killed.Until("round", line => RunOf(line) == run.Name && line.GetProperty("round").GetInt32() >= 12));
         killed.Kill();
 
         Site next = cluster.Seed(Long, "training.learning-rate=0.05", Exit);
         foreach ((string name, string rate) in runs)
         {
             int committed = killed.Said("round").Last(line => RunOf(line.Json) == name).Int("round");
-            Assert.InRange(next.Until("resumed", line => RunOf(line) == name).GetProperty("round").GetInt32(), committed, int.MaxValue);
+            Assert.InRange(next.Until("resumed", line => RunOf(line) == name).GetProperty("round").GetInt32(), committed,
+                int.MaxValue);
             next.Until("round", line => RunOf(line) == name);
             Assert.True(next.IsRunning);
             OperatorCommand.Ask("stop", "--run", name, "--kit", kit, "--yes");
@@ -111,7 +113,10 @@ public sealed class ConcurrentRunsTests
     [Fact]
     public void Runs_of_one_privacy_population_take_turns_and_together_keep_its_budget()
     {
-        const string Private = "run { rounds = 1000, uploads-min = 1 }, privacy { mechanism = central, noise-multiplier = 4, epsilon = 2, delta = 1e-3 }";
+        const string Private = """
+            run { rounds = 1000, uploads-min = 1 }
+            privacy { mechanism = central, noise-multiplier = 4, epsilon = 2, delta = 1e-3 }
+            """;
         using var cluster = new Cluster($"{Run}\n{Private}");
         string kit = cluster.Operator();
         Site seed = cluster.Seed("run.rounds=2", Exit);
@@ -119,7 +124,8 @@ public sealed class ConcurrentRunsTests
         Start(cluster, kit, "cancelled");
         Start(cluster, kit, "second");
         seed.Until("waiting", line => RunOf(line) == "second");
-        Assert.Contains("it waits for run trial, which spends the same privacy budget", OperatorCommand.Run("status", "--kit", kit), StringComparison.Ordinal);
+        Assert.Contains("it waits for run trial, which spends the same privacy budget",
+            OperatorCommand.Run("status", "--kit", kit), StringComparison.Ordinal);
         OperatorCommand.Ask("stop", "--run", "cancelled", "--kit", kit, "--yes");
         End(seed, "cancelled");
         cluster.Node(0);
@@ -143,20 +149,24 @@ public sealed class ConcurrentRunsTests
         string[] runs = ["trial", "second", "third"];
         Start(cluster, kit, "second", "seed=6");
         Start(cluster, kit, "third", "seed=7");
-        string file = PatientTables.Write(cluster, Sites, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
+        string file = PatientTables.Write(cluster, Sites, (_, patient) =>
+            patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
         for (int site = 0; site < Sites; site++)
         {
-            cluster.Node(site, [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, file, site)), "data.csv.test-share=0.25"]);
+            cluster.Node(site,
+                [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, file, site)), "data.csv.test-share=0.25"]);
         }
 
         Assert.Equal((0, ""), seed.End());
         Assert.Equal(runs.Length, seed.Said("columns").Count(line => line.Json.TryGetProperty("rows", out _)));
         Assert.All(runs, run => Assert.Contains(
-            seed.Said("model"), line => line.Text("run") == run && line.Sentence.Contains("added up under masks", StringComparison.Ordinal)));
+            seed.Said("model"), line =>
+                line.Text("run") == run && line.Sentence.Contains("added up under masks", StringComparison.Ordinal)));
     }
 
     private static void Start(Cluster cluster, string kit, string name, params string[] settings) => OperatorCommand.Ask(
-        ["start", cluster.RunFile, "--now", "--kit", kit, .. settings.Append($"name={name}").SelectMany(setting => new[] { "--set", setting })]);
+        ["start", cluster.RunFile, "--now", "--kit", kit,
+            .. settings.Append($"name={name}").SelectMany(setting => new[] { "--set", setting })]);
 
     private static JsonElement End(Site seed, string run) => seed.Until("run-ended", line => RunOf(line) == run);
 

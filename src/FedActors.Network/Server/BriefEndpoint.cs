@@ -53,7 +53,8 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
     }
 
     private static int After(HttpContext context) =>
-        int.TryParse(context.Request.Query["after"], NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version : -1;
+        int.TryParse(context.Request.Query["after"], NumberStyles.None, CultureInfo.InvariantCulture, out int version) ? version
+            : -1;
 
     private static async Task<byte[]> BodyOf(HttpContext context)
     {

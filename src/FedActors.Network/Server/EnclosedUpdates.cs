@@ -4,14 +4,14 @@ namespace FedActors.Network.Server;
 /// Takes the short updates that come with their offers, by the same rules as those that come by request. One that is not taken is as good as
 /// not sent: the aggregator finds no body, and its node sends it by a request, which says what is wrong with it.
 /// </summary>
-internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks board, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
+internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks tasks, ServerLimits limits, NetworkMetrics metrics, TimeProvider time)
 {
     /// <summary>Puts an offer's body into the spool.</summary>
     /// <returns>Why it was not taken, for the log; null where it was, or was here already.</returns>
     public async Task<Problem?> Take(Peer peer, AggregatorMessage.UpdateReady offer, EnclosedBody enclosed)
     {
         ReadOnlyMemory<byte> file = enclosed.File;
-        if (spool.FormFor(peer.Client) is not { } form || board.Judge(peer.Client, offer.Key, offer.Note.Body, out UploadReceipt? receipt) is not null || receipt is not null)
+        if (spool.FormFor(peer.Client) is not { } form || tasks.Judge(peer.Client, offer.Key, offer.Note.Body, out UploadReceipt? receipt) is not null || receipt is not null)
         {
             // Not asked for any more, or here already: the aggregator's answer says which.
             return null;
@@ -59,7 +59,7 @@ internal sealed class EnclosedUpdates(UpdateSpool spool, AssignedTasks board, Se
             return problem;
         }
 
-        board.Receive(peer.Client, body.ReceiptFor(offer.Key));
+        tasks.Receive(peer.Client, body.ReceiptFor(offer.Key));
         return null;
     }
 }

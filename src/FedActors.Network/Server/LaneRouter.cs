@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Network.Server;
 
 /// <summary>
-/// Finds the lane that a node's request is for. <c>?run=NAME</c> names a concurrent run, and <c>?run=</c> the queue. A request without the
-/// query comes from a node that takes part in one run at a time. Safe for many threads.
+/// Finds the lane that a node's request is for. <c>?run=NAME</c> names a concurrent run, and <c>?run=</c> the queue. A request
+/// without the query comes from a node that takes part in one run at a time. Safe for many threads.
 /// </summary>
 internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
 {
@@ -85,25 +85,34 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         string shown = ShownText.OneLine(run, 200, '?');
         return (null, now.NotLeading ?? (_ended.ContainsKey(run)
             ? new Refusal(Reasons.RunEnded, $"run {shown} has ended, and nothing more counts in it.", Retryable: false)
-            : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists them.", Retryable: false)));
+            : new Refusal(Reasons.UnknownRun, $"no concurrent run is named {shown}; {WirePaths.ConcurrentRuns} lists them.",
+                Retryable: false)));
     }
 
-    /// <summary>Waits while no seed leads, but not for long: a node that is sent away would return later than the next leader is ready.</summary>
+    /// <summary>
+    /// Waits while no seed leads, but not for long: a node that is sent away would return later than the next leader is ready.
+    /// </summary>
     public async Task WaitForLeaderAsync(TimeSpan patience, CancellationToken cancellation) =>
         await WaitAsync(now => now.NotLeading?.Reason == Reasons.NoLeader, patience, cancellation);
 
-    /// <summary>The concurrent runs that need sites, the oldest first. Waits a moment for a version other than <paramref name="after"/>.</summary>
+    /// <summary>
+    /// The concurrent runs that need sites, the oldest first. Waits a moment for a version other than <paramref name="after"/>.
+    /// </summary>
     public async Task<(ConcurrentRunList? List, Refusal? Refusal)> ListAsync(int after, CancellationToken cancellation)
     {
         await WaitForLeaderAsync(queue.UndecidedMax, cancellation);
         Snapshot found = await WaitAsync(now => now.NotLeading is null && now.Version == after, ListWaitMax, cancellation);
         return found.NotLeading is { } refusal ? (null, refusal)
-            : (new ConcurrentRunList(found.Version, [.. found.Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)]), null);
+            : (new ConcurrentRunList(found.Version, [.. found.Lanes.Where(lane => lane.NeedsSites).Select(lane => lane.Run)]),
+                null);
     }
 
-    /// <summary>A node that names no lane stays where it has its session. Otherwise it gets the queue, or the oldest run if that is idle.</summary>
+    /// <summary>
+    /// A node that names no lane stays where it has its session. Otherwise it gets the queue, or the oldest run if that is idle.
+    /// </summary>
     private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
-        : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node)) ?? Array.Find(now.Lanes, lane => now.IsQueueIdle && lane.NeedsSites))?.Hub
+        : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node))
+        ?? Array.Find(now.Lanes, lane => now.IsQueueIdle && lane.NeedsSites))?.Hub
             ?? queue;
 
     private async Task<Snapshot> WaitAsync(Func<Snapshot, bool> mustWait, TimeSpan patience, CancellationToken cancellation)
@@ -126,7 +135,8 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         lock (_gate)
         {
             Snapshot before = _now;
-            _now = change(before) with { Version = before.Version + 1, Replaced = new(TaskCreationOptions.RunContinuationsAsynchronously) };
+            _now = change(before) with { Version = before.Version + 1,
+                Replaced = new(TaskCreationOptions.RunContinuationsAsynchronously) };
             before.Replaced.SetResult();
             return before;
         }

@@ -3,7 +3,9 @@ using Microsoft.AspNetCore.Http;
 
 namespace FedActors.Network.Server;
 
-/// <summary>A node's session from the upgrade to its end: finds its lane, lets it in, and passes its messages to that lane's hub.</summary>
+/// <summary>
+/// A node's session from the upgrade to its end: finds its lane, lets it in, and passes its messages to that lane's hub.
+/// </summary>
 internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusals)
 {
     private static readonly TimeSpan LastWordTime = TimeSpan.FromMilliseconds(300);
@@ -18,8 +20,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
     public int Count => Volatile.Read(ref _count);
 
     /// <summary>
-    /// How many sessions this seed must expect: as many as it has had at one time, or as a run waits for. The first nodes must not be told to
-    /// send heartbeats as often as a few nodes may.
+    /// How many sessions this seed must expect: as many as it has had at one time, or as a run waits for. The first nodes must
+    /// not be told to send heartbeats as often as a few nodes may.
     /// </summary>
     private int Crowd => Math.Max(Volatile.Read(ref _most), seed.Lanes.Hubs.Sum(hub => hub.MembersMin));
 
@@ -29,12 +31,14 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         Peer peer = Peer.Of(context);
         if (!context.WebSockets.IsWebSocketRequest || peer.Identity.Client is null)
         {
-            return new Problem(400, Reasons.Malformed, $"{WirePaths.Session} is a node's WebSocket; ask for the upgrade.", Retryable: false);
+            return new Problem(400, Reasons.Malformed, $"{WirePaths.Session} is a node's WebSocket; ask for the upgrade.",
+                Retryable: false);
         }
 
         if (!context.WebSockets.WebSocketRequestedProtocols.Contains(ProtocolVersion.SubProtocol))
         {
-            return new Problem(400, Reasons.UnsupportedVersion, $"The session's sub-protocol must be {ProtocolVersion.SubProtocol}.", Retryable: false);
+            return new Problem(400, Reasons.UnsupportedVersion,
+                $"The session's sub-protocol must be {ProtocolVersion.SubProtocol}.", Retryable: false);
         }
 
         try
@@ -46,7 +50,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
                 return new Problem(503, Reasons.Overloaded, $"{_limits.SessionsMax} nodes are connected; this seed takes no more.", Retryable: true, RetryAfterMilliseconds: 5000);
             }
 
-            context.Response.Headers[WirePaths.PingMilliseconds] = ((int)(1000 * Crowd / _limits.PingsPerSecond)).ToString(CultureInfo.InvariantCulture);
+            context.Response.Headers[WirePaths.PingMilliseconds] =
+                ((int)(1000 * Crowd / _limits.PingsPerSecond)).ToString(CultureInfo.InvariantCulture);
 
             // Counted before the upgrade is answered: after that the node may give up and dial again.
             long dial = Interlocked.Increment(ref _dials);
@@ -156,7 +161,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
 
         try
         {
-            if (await _recorder.Register(session.Identity, open.Boot, session.Dial, hub.LastDials, cancellation) is not { } incarnation)
+            if (await _recorder.Register(session.Identity, open.Boot, session.Dial, hub.LastDials,
+                cancellation) is not { } incarnation)
             {
                 return SessionHub.Overtaken;
             }
@@ -170,7 +176,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         catch (Exception error) when (error is not OperationCanceledException)
         {
             refusals.Failed($"the registration of {session.Identity.Name}", error);
-            return new Refusal(Reasons.StoreUnavailable, "the seed cannot reach its store.", Retryable: true, RetryAfterMilliseconds: 1000);
+            return new Refusal(Reasons.StoreUnavailable, "the seed cannot reach its store.", Retryable: true,
+                RetryAfterMilliseconds: 1000);
         }
 
         // Cluster membership must outlast a concurrent run, so that run's session never carries it.
@@ -184,7 +191,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             Incarnation = session.Incarnation,
             Channel = cluster is null ? null : ConnectionChannel.Name,
             Description = terms.Description?.Invoke(),
-            HeartbeatMilliseconds = Math.Max(terms.Welcome.HeartbeatMilliseconds, (int)(1000 * Crowd / _limits.GreetingsPerSecond)),
+            HeartbeatMilliseconds =
+                Math.Max(terms.Welcome.HeartbeatMilliseconds, (int)(1000 * Crowd / _limits.GreetingsPerSecond)),
         });
         if (refusal is null && cluster is not null)
         {
@@ -233,7 +241,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
             }
 
             // An aggregator that has ended refuses nobody: its seed is about to say to all who leads next.
-            if (await hub.Deliver(terms, new RunInput.FromClient(session.Client, session.Incarnation, node.Message)) == TellResult.Full)
+            if (await hub.Deliver(terms,
+                new RunInput.FromClient(session.Client, session.Incarnation, node.Message)) == TellResult.Full)
             {
                 const string Busy = "the aggregator has more to do than it can; connect again.";
                 session.Refuse(new Refusal(Reasons.Overloaded, Busy, Retryable: true, RetryAfterMilliseconds: 1000), refusals);
@@ -246,7 +255,8 @@ internal sealed class SessionEndpoint(SeedServerOptions seed, RefusalLog refusal
         NodeSession session, SessionHub hub, LeaderTerms terms, AggregatorMessage.UpdateReady offer, EnclosedBody? enclosed)
     {
         // What nobody asked for, or what is decided upon, costs no signature.
-        if (terms.Receipts is { } receipts && hub.Tasks.Judge(session.Client, offer.Key, offer.Note.Body, out UploadReceipt? decided) is null && decided is null)
+        if (terms.Receipts is { } receipts
+            && hub.Tasks.Judge(session.Client, offer.Key, offer.Note.Body, out UploadReceipt? decided) is null && decided is null)
         {
             receipts.Check(session.Client, offer);
         }

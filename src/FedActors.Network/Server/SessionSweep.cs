@@ -1,11 +1,14 @@
 namespace FedActors.Network.Server;
 
-/// <summary>At intervals, ends the connections whose certificates are no longer valid, and drops updates that can no longer count.</summary>
+/// <summary>
+/// At intervals, ends the connections whose certificates are no longer valid, and drops updates that can no longer count.
+/// </summary>
 internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) : IDisposable
 {
     private ITimer? _timer;
 
-    public void Start() => _timer = seed.Time.CreateTimer(_ => Sweep(), null, seed.Limits.SweepInterval, seed.Limits.SweepInterval);
+    public void Start() =>
+        _timer = seed.Time.CreateTimer(_ => Sweep(), null, seed.Limits.SweepInterval, seed.Limits.SweepInterval);
 
     public void Dispose() => _timer?.Dispose();
 
@@ -26,7 +29,8 @@ internal sealed class SessionSweep(SeedServerOptions seed, RefusalLog refusals) 
                 }
             }
 
-            seed.Cluster.Recheck(member => IsValid(member, refusal => seed.Cluster.NoteRefusal(member.Identity, refusal.Reason, refusal.Detail)));
+            seed.Cluster.Recheck(member =>
+                IsValid(member, refusal => seed.Cluster.NoteRefusal(member.Identity, refusal.Reason, refusal.Detail)));
         }
         catch (Exception error)
         {

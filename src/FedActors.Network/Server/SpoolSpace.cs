@@ -8,7 +8,8 @@ internal sealed class SpoolSpace(ServerLimits limits)
 
     public long DiskBytes => Volatile.Read(ref _disk);
 
-    public bool TryTakeMemory(long bytes) => bytes <= limits.MemoryUpdateBytesMax && TryTake(ref _memory, bytes, limits.MemoryUpdatesBytesMax);
+    public bool TryTakeMemory(long bytes) =>
+        bytes <= limits.MemoryUpdateBytesMax && TryTake(ref _memory, bytes, limits.MemoryUpdatesBytesMax);
 
     public bool TryTakeDisk(long bytes) => TryTake(ref _disk, bytes, limits.SpoolBytesMax);
 

@@ -45,12 +45,14 @@ internal sealed class LaneFactory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _log.Event(LogLevel.Warning, "spool-trouble", $"updates of ended runs stay in {Root} for now: {error.Message}", ("reason", error.Message));
+            _log.Event(LogLevel.Warning, "spool-trouble", $"updates of ended runs stay in {Root} for now: {error.Message}",
+                ("reason", error.Message));
         }
     }
 
     private string DirectoryOf(string run) =>
-        Path.Combine(Root, $"{ConcurrentPrefix}{Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(run).AsSpan()).ToString()[..16]}");
+        Path.Combine(Root,
+            $"{ConcurrentPrefix}{Sha256Digest.Of(System.Text.Encoding.UTF8.GetBytes(run).AsSpan()).ToString()[..16]}");
 
     private Lane Create(UpdateSpool spool, RunProgress progress, ILogger log) =>
         new(new SessionHub(spool, _options.Limits, _metrics, TimeProvider.System), progress, log);

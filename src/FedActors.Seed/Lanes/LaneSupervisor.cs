@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// Leads all runs of one term: those of the queue one after the other, and each concurrent run in a lane of its own. The runs share the
-/// lease and the store, and nothing else.
+/// Leads all runs of one term: those of the queue one after the other, and each concurrent run in a lane of its own. The runs
+/// share the lease and the store, and nothing else.
 /// </summary>
 /// <param name="region">Leads the queue's lane if this federation is a region.</param>
 internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlanner planner, RegionLane? region, StopRequest stop)
@@ -30,15 +30,17 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
             }
 
             await (_lastOfQueue?.WaitForEvaluationsAsync() ?? Task.CompletedTask);
-            stop.Ask("the run has ended", _hasFailedRun || _lastOfQueue?.End?.Reason == RunEndReason.Failed ? HostExit.Failed : HostExit.Done);
+            bool isFailed = _hasFailedRun || _lastOfQueue?.End?.Reason == RunEndReason.Failed;
+            stop.Ask("the run has ended", isFailed ? HostExit.Failed : HostExit.Done);
         }
         catch (Exception error)
         {
-            // Runs handle their own failures. What arrives here is the end of the term, or the fault of the store or of this seed.
+            // Runs handle their own failures. This is the end of the term, or a fault of the store or the seed.
             if (!term.Over.IsCancellationRequested)
             {
                 string reason = HostFailure.MessageOf(error);
-                lanes.Queue.Log.Event(LogLevel.Error, "aggregator-failed", $"the runs of epoch {term.Epoch} cannot be led: {reason}",
+                lanes.Queue.Log.Event(LogLevel.Error, "aggregator-failed",
+                    $"the runs of epoch {term.Epoch} cannot be led: {reason}",
                     ("epoch", term.Epoch.Value), ("reason", reason));
                 _seed.Resign(term.Epoch, reason);
             }
@@ -131,7 +133,8 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         else if (by is not null && lane == lanes.Queue && plan.End!.Reason != RunEndReason.Failed)
         {
-            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} was trained last, and stays the present one", ("run", name), ("by", by));
+            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} was trained last, and stays the present one",
+                ("run", name), ("by", by));
         }
 
         var run = new RunScope(term, lane, plan);

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// The queue's lane in a region: it trains the parent's runs one after the other. A region names no lane to its parent, so it takes part in
-/// the run of the parent's queue or, while that is idle, in the oldest concurrent run.
+/// The queue's lane in a region: it trains the parent's runs one after the other. A region names no lane to its parent, so it
+/// takes part in the run of the parent's queue or, while that is idle, in the oldest concurrent run.
 /// </summary>
 internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, StopRequest stop)
 {
@@ -104,7 +104,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
 
     private void ReportWait(string detail)
     {
-        lane.Log.Event(LogLevel.Information, "above-waiting", $"the region waits for the run above: {detail}", ("reason", detail));
+        lane.Log.Event(LogLevel.Information, "above-waiting", $"the region waits for the run above: {detail}",
+            ("reason", detail));
         if (!_hasEndedRun)
         {
             term.WhileLeading(() =>
@@ -140,7 +141,8 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
             lane.Log.Event(LogLevel.Warning, "above-last-run",
-                $"the run that this region has led last cannot be read, and is not gone on with if it is over: {error.Message}", ("reason", error.Message));
+                $"the run that this region has led last cannot be read, and is not gone on with if it is over: {error.Message}",
+                ("reason", error.Message));
             return null;
         }
     }

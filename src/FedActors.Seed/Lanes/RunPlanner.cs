@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
-/// <summary>Reads from the store which runs a leader has to lead, and in which order the queue has them. It serves one term.</summary>
+/// <summary>
+/// Reads from the store which runs a leader has to lead, and in which order the queue has them. It serves one term.
+/// </summary>
 /// <param name="ownTask">The model and strategy of the run in the seed's own file.</param>
 internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
 {
@@ -14,7 +16,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
     public PlannedRun? NextInQueue()
     {
         RegisteredRun[] started = [.. StartedRuns.Behind(seed.Store, Own.Name)];
-        PlannedRun? next = _hasPlanned ? FirstUnfinished(started) : Interrupted(started) ?? FirstUnfinished(started) ?? TrainedLast(started);
+        PlannedRun? next = _hasPlanned ? FirstUnfinished(started)
+            : Interrupted(started) ?? FirstUnfinished(started) ?? TrainedLast(started);
         _hasPlanned = true;
         if (next is not null)
         {
@@ -24,7 +27,9 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
         return next;
     }
 
-    /// <summary>A run that an operator has started. One that cannot be read is planned as failed, so that it holds up no other.</summary>
+    /// <summary>
+    /// A run that an operator has started. One that cannot be read is planned as failed, so that it holds up no other.
+    /// </summary>
     public PlannedRun Started(RegisteredRun known)
     {
         try
@@ -33,10 +38,11 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
         }
         catch (Exception error) when (error is not StoreException)
         {
-            FederationOptions named = Own with { Name = known.RunId, Run = Own.Run with { RunId = known.RunId, Privacy = null, StartedBy = "an operator" } };
+            RunOptions named = Own.Run with { RunId = known.RunId, Privacy = null, StartedBy = "an operator" };
             (RunEndReason reason, string detail) = known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoredEnds.StoppedDetail)
                 : (RunEndReason.Failed, $"it cannot be opened: {HostFailure.MessageOf(error).TrimEnd('.')}");
-            return new PlannedRun(named) { End = StoredEnds.AtLastRound(seed.Store, known.RunId, reason, detail) };
+            RunEnd end = StoredEnds.AtLastRound(seed.Store, known.RunId, reason, detail);
+            return new PlannedRun(Own with { Name = known.RunId, Run = named }) { End = end };
         }
     }
 
@@ -49,7 +55,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
 
     private PlannedRun? FirstUnfinished(RegisteredRun[] started)
     {
-        IEnumerable<PlannedRun> waiting = started.Where(run => run.Wish != RunWish.Stop && !_passed.Contains(run.RunId)).Select(Started);
+        IEnumerable<PlannedRun> waiting =
+            started.Where(run => run.Wish != RunWish.Stop && !_passed.Contains(run.RunId)).Select(Started);
         foreach (PlannedRun run in _passed.Contains(Own.Name) ? waiting : waiting.Prepend(OwnRun()))
         {
             // The failure of a run that cannot be read has yet to be reported.
@@ -69,7 +76,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
     {
         IRoundJournal journal = seed.Store.OpenJournal(seed.Self);
         long TrainedAt(string run) => journal.Last(run)?.ClosedAt.Microseconds ?? long.MinValue;
-        return started.MaxBy(run => TrainedAt(run.RunId)) is { } last && TrainedAt(last.RunId) > TrainedAt(Own.Name) ? Started(last) : OwnRun();
+        return started.MaxBy(run => TrainedAt(run.RunId)) is { } last && TrainedAt(last.RunId) > TrainedAt(Own.Name)
+            ? Started(last) : OwnRun();
     }
 
     private PlannedRun OwnRun()

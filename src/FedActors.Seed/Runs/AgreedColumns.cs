@@ -13,5 +13,6 @@ internal sealed record AgreedColumns(Schema? Schema, bool IsUnscaled = false)
 
     /// <summary>The draft's columns without scales: its orders of magnitude serve only the sums.</summary>
     public static AgreedColumns Unscaled(SchemaDraft draft) => new(
-        draft.Schema with { Columns = [.. draft.Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] }, IsUnscaled: true);
+        draft.Schema with { Columns = [.. draft.Schema.Columns.Select(column => column with { Mean = 0, Deviation = 1 })] },
+        IsUnscaled: true);
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// One step of a run. A new leader executes all steps again, so a step first looks in the store for what is done already. An exception fails
-/// this run and no other.
+/// One step of a run. A new leader executes all steps again, so a step first looks in the store for what is done already. An
+/// exception fails this run and no other.
 /// </summary>
 internal interface IRunStep
 {

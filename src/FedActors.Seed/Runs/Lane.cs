@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// Where nodes meet a run: its sessions with their tasks and spool, the sites' tables, its status and its log. The queue's lane serves one
-/// run after the other. Each concurrent run has a lane of its own.
+/// Where nodes meet a run: its sessions with their tasks and spool, the sites' tables, its status and its log. The queue's lane
+/// serves one run after the other. Each concurrent run has a lane of its own.
 /// </summary>
 internal sealed partial class Lane
 {
@@ -13,9 +13,11 @@ internal sealed partial class Lane
         (Sessions, Progress, Log) = (sessions, progress, log);
         Tables = new TableRegistry(() => sessions.NotLeading, TimeProvider.System)
         {
-            MisfitReport = (node, error) => log.Event(LogLevel.Warning, "columns", $"{node} has ended: {error}", ("node", node), ("reason", error)),
+            MisfitReport = (node, error) =>
+                log.Event(LogLevel.Warning, "columns", $"{node} has ended: {error}", ("node", node), ("reason", error)),
         };
-        Tables.Decisions.Changed = (node, sentence) => log.Event(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
+        Tables.Decisions.Changed = (node, sentence) =>
+            log.Event(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
         (sessions.Tables, sessions.Knocked) = (Tables, Tables.Knock);
         (progress.Sessions, progress.Waiting, progress.Undecided) = (sessions, () => Tables.Waiting, Tables.Decisions.Sentences);
     }
@@ -61,7 +63,8 @@ internal sealed partial class Lane
 
     /// <summary>Replaces the site numbers in a sentence of the run's machines with the names that operators know.</summary>
     public string WithNames(string sentence) => NumberedSite().Replace(
-        sentence, match => Sessions.NameOf(new ClientId(int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))) ?? match.Value);
+        sentence, match =>
+            Sessions.NameOf(new ClientId(int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))) ?? match.Value);
 
     [GeneratedRegex(@"(?<![\w-])client-([0-9]{1,6})\b")]
     private static partial Regex NumberedSite();

@@ -23,7 +23,9 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     /// <summary>A lock for each set of columns that masked runs add up, by its schema.</summary>
     public ConcurrentDictionary<string, SemaphoreSlim> MaskedSums { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>Completes when a run has finished or an operator has asked for something. Take it before reading what may change.</summary>
+    /// <summary>
+    /// Completes when a run has finished or an operator has asked for something. Take it before reading what may change.
+    /// </summary>
     public Task Changed => Volatile.Read(ref _changed).Task;
 
     /// <summary>Waits for that change, or for a second: an operator may have asked at another seed.</summary>
@@ -53,7 +55,8 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
     }
 
     public void NotifyChanged() =>
-        Interlocked.Exchange(ref _changed, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
+        Interlocked.Exchange(ref _changed,
+            new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
     /// <summary>Gives up the lease, and waits until the term is over.</summary>
     /// <exception cref="OperationCanceledException">Always, then.</exception>

@@ -74,8 +74,10 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
             Compression = rounds.Local.Compression,
             IsMasked = rounds.Encryption is not null,
             IsEncrypted = rounds.Encryption?.Kind == SecAggKind.Paillier
-                || (rounds.Encryption is not null && rounds.Privacy is { AdaptiveClip.Enabled: true } or { Noise: NoiseKind.Skellam }),
-            NamesStrategy = rounds.Local.Strategy is not null || (rounds.Versions is { } versions && (versions.Mixes || rounds.Encryption is not null)),
+                || (rounds.Encryption is not null
+                    && rounds.Privacy is { AdaptiveClip.Enabled: true } or { Noise: NoiseKind.Skellam }),
+            NamesStrategy = rounds.Local.Strategy is not null
+                || (rounds.Versions is { } versions && (versions.Mixes || rounds.Encryption is not null)),
             StalenessMax = rounds.LatenessMax,
             Welcome = new WelcomeTerms
             {

@@ -15,8 +15,9 @@ internal sealed class RunQuorum(RunScope run)
         QuorumChange change = stored.Validate(own) is null ? stored : stored with { UploadsMin = null };
         if (run.Lane.Progress.Change(own.RunId, change))
         {
+            var first = new QuorumChange(own.MembersMin, own.UploadsMin);
             run.Log.Event(LogLevel.Warning, "quorum",
-                $"run {own.RunId} continues with {change}, as an operator has set; it began with {new QuorumChange(own.MembersMin, own.UploadsMin)}",
+                $"run {own.RunId} continues with {change}, as an operator has set; it began with {first}",
                 ("run", own.RunId), ("membersMin", change.MembersMin), ("uploadsMin", change.UploadsMin));
             if (change.UploadsMin is not null)
             {
@@ -27,12 +28,15 @@ internal sealed class RunQuorum(RunScope run)
         return change;
     }
 
-    /// <summary>The same for the aggregator, to which a site that refuses the run is present although it has no session.</summary>
+    /// <summary>
+    /// The same for the aggregator, to which a site that refuses the run is present although it has no session.
+    /// </summary>
     public QuorumChange ForAggregator()
     {
         QuorumChange change = Refresh();
         int refused = run.Lane.Tables.Decisions.RefusedByPolicy;
         _hasSeenRefusals |= refused > 0;
-        return _hasSeenRefusals ? change with { MembersMin = Math.Max(1, (change.MembersMin ?? run.Options.Run.MembersMin) - refused) } : change;
+        return _hasSeenRefusals
+            ? change with { MembersMin = Math.Max(1, (change.MembersMin ?? run.Options.Run.MembersMin) - refused) } : change;
     }
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// One run under way at the leading seed. It executes the run's steps and gives them what belongs to this run alone: its lane, its
-/// aggregator, and what earlier steps have found.
+/// One run under way at the leading seed. It executes the run's steps and gives them what belongs to this run alone: its lane,
+/// its aggregator, and what earlier steps have found.
 /// </summary>
 internal sealed class RunScope
 {
@@ -23,7 +23,6 @@ internal sealed class RunScope
             term.Add(this);
             lane.ExpectRun();
             Present(plan.Options);
-            DescribeToSites(Options);
             term.Seed.Router.SetNeedsSites(lane.Sessions, plan.End is null && TurnHolder is null);
         });
     }
@@ -100,7 +99,8 @@ internal sealed class RunScope
 
     /// <summary>Ends the lane's sessions, and refuses new ones until an aggregator starts.</summary>
     /// <param name="next">What new sessions are told, if that differs.</param>
-    public void CloseSessions(Refusal refusal, Refusal? next = null) => Term.WhileLeading(() => Lane.Sessions.StepDown(refusal, next ?? refusal));
+    public void CloseSessions(Refusal refusal, Refusal? next = null) =>
+        Term.WhileLeading(() => Lane.Sessions.StepDown(refusal, next ?? refusal));
 
     /// <summary>Shows operators what the run waits for.</summary>
     public void Wait(RunNotice notice) => Term.WhileLeading(() => Lane.Progress.Wait(notice));
@@ -111,15 +111,19 @@ internal sealed class RunScope
         bool isFailed = end.Reason == RunEndReason.Failed;
         End = end;
         Lane.Progress.End(end);
-        Lane.Progress.Exports.End(
-            isFailed ? RunOutcome.Failed : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done, $"{end.Model}");
+        RunOutcome outcome = isFailed ? RunOutcome.Failed
+            : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done;
+        Lane.Progress.Exports.End(outcome, $"{end.Model}");
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
         Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
             $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail}; {rounds}model {end.Model}",
-            ("rounds", end.CommittedRounds), ("model", end.Model.ToString()), ("reason", end.Reason.ToString()), ("detail", end.Detail));
+            ("rounds", end.CommittedRounds), ("model", end.Model.ToString()), ("reason", end.Reason.ToString()),
+            ("detail", end.Detail));
     });
 
-    /// <summary>Sites evaluate the last model after the run has ended. A process that is about to exit waits a moment for them.</summary>
+    /// <summary>
+    /// Sites evaluate the last model after the run has ended. A process that is about to exit waits a moment for them.
+    /// </summary>
     public async Task WaitForEvaluationsAsync()
     {
         long began = TimeProvider.System.GetTimestamp();
@@ -145,6 +149,7 @@ internal sealed class RunScope
         Task watching = Task.Run(() => WatchOperatorsAsync(stopped));
         try
         {
+            DescribeToSites(Options);
             foreach (IRunStep step in steps)
             {
                 await step.RunAsync(this, stopped.Token);
@@ -169,7 +174,9 @@ internal sealed class RunScope
         }
     }
 
-    /// <summary>While no aggregator trains, nothing else notices that an operator has stopped the run or changed its quorum.</summary>
+    /// <summary>
+    /// While no aggregator trains, nothing else notices that an operator has stopped the run or changed its quorum.
+    /// </summary>
     private async Task WatchOperatorsAsync(CancellationTokenSource stopped)
     {
         for (Task changed = Term.Changed; End is null; changed = Term.Changed)
@@ -207,7 +214,8 @@ internal sealed class RunScope
         _evaluating = ScoresRun.Follows(Options) ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
         Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
         Lane.Tables.Judge(new RunBrief(Name, RunStage.Ended) { Detail = $"the run has ended: {detail}" });
-        Lane.Sessions.StepDown(new Refusal(Reasons.RunEnded, detail, Retryable: true, RetryAfterMilliseconds: NextRunMilliseconds));
+        Lane.Sessions.StepDown(
+            new Refusal(Reasons.RunEnded, detail, Retryable: true, RetryAfterMilliseconds: NextRunMilliseconds));
     });
 }
 

@@ -5,13 +5,17 @@ internal static class StoredEnds
 {
     public const string StoppedDetail = "an operator stopped the run";
 
-    /// <summary>How the run has ended under these options; null if it has rounds to train. A run that has failed is tried again.</summary>
+    /// <summary>
+    /// How the run has ended under these options; null if it has rounds to train. A run that has failed is tried again.
+    /// </summary>
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
         RoundRecord? last = store.LastEntry(known.RunId)?.Open(store.Name);
-        (RunEndReason Reason, string Detail)? end = (last is null ? null : StoppingCriteria.Met(run, last))
-            ?? (known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : last is null ? null : SpentBudget(store, run, now));
-        return end is var (reason, detail) ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
+        (RunEndReason, string)? end = last is null ? null : StoppingCriteria.Met(run, last);
+        end ??= known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : null;
+        end ??= last is null ? null : SpentBudget(store, run, now);
+        return end is var (reason, detail)
+            ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
     }
 
     /// <summary>An end after the last committed round, as far as the store can say which that is.</summary>
@@ -20,7 +24,8 @@ internal static class StoredEnds
         try
         {
             RoundRecord? last = store.LastEntry(run)?.Open(store.Name);
-            return new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? store.Runs.Find(run)?.InitialModel ?? default, detail);
+            Sha256Digest model = last?.NextModel ?? store.Runs.Find(run)?.InitialModel ?? default;
+            return new RunEnd(reason, last?.Round.Value ?? 0, model, detail);
         }
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
@@ -41,7 +46,8 @@ internal static class StoredEnds
         }
 
         // Reading needs no lease.
-        var ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId, store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population));
+        var ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId,
+            store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population));
         return StoppingCriteria.SpentPrivacy(privacy, ledger.Standing) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
     }
 }

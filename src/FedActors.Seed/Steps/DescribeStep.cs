@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Has the sites describe their tables, and merges their columns, categories and classes into one schema. A run with committed rounds keeps
-/// the schema that it began with.
+/// Has the sites describe their tables, and merges their columns, categories and classes into one schema. A run with committed
+/// rounds keeps the schema that it began with.
 /// </summary>
 /// <param name="isAgain">Whether the sites have described their tables for this run before.</param>
 internal sealed class DescribeStep(bool isAgain = false) : IRunStep
@@ -19,7 +19,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         {
             Use(run, TableTraining.AsBegun(run.Options, known));
             Schema? stored = StoredColumns.SchemaOf(known).Schema;
-            run.Columns = new AgreedColumns(stored, stored?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true);
+            run.Columns = new AgreedColumns(stored,
+                stored?.Columns.Any(column => column is { FillNumber: null, FillCategory: null }) == true);
             return;
         }
 
@@ -44,7 +45,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     }
 
     /// <summary>Waits for the sites, and until their tables fit together.</summary>
-    private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync(RunScope run, CancellationToken cancellation)
+    private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync(RunScope run,
+        CancellationToken cancellation)
     {
         (TableRegistry tables, TimeProvider time) = (run.Lane.Tables, TimeProvider.System);
         var heard = new SemaphoreSlim(0);
@@ -68,7 +70,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             else if (tables.Decisions.Any(Acceptance.Considering)
                 || (tables.Decisions.Any(Acceptance.Waiting) && needed == 1 && !run.Lane.Progress.IsQuorumGiven))
             {
-                // A run that does not say how many sites it needs begins with all that are there, also those that have yet to decide.
+                // A run that does not say how many sites it needs also waits for those that have yet to decide.
                 run.Wait(new RunNotice.DecisionsPending(sites.Count));
             }
             else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
@@ -85,7 +87,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     {
         try
         {
-            (string, SiteTable)[] described = [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
+            (string, SiteTable)[] described =
+                [.. sites.Where(site => site.Table is not null).Select(site => (site.Site, site.Table!))];
             draft = described.Length == 0 ? null : new SchemaMerge(described, run.Options.Data.Schema).Run();
             ModelFit.Require(run.Options, draft?.Schema);
             return true;
@@ -109,8 +112,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     {
         string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
         run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
-            ? $"{string.Join(", ", silent)}: the policy lets out no names of columns, so that tables are taken by position as data.declared "
-                + "describes them, each scaled by its own rows. A wrong order is not noticed. "
+            ? $"{string.Join(", ", silent)}: the policy lets out no names of columns, so that tables are taken "
+                + "by position as data.declared describes them, each scaled by its own rows. A wrong order is not noticed. "
                 + "Add columns and column-sums to node.policy.metrics, or write data.schema into the run's file"
             : "no site has a table; data are taken by position, as data.declared describes them");
         return new AgreedColumns(null);
@@ -130,8 +133,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };
         }
 
-        string cause = giving.Length == 0 ? "no site gives sums over its rows" : "too few sites give sums over their rows to mask them";
-        run.Log.Event(LogLevel.Warning, "columns", $"{cause}: each scales numbers by its own, and the model is worse where sites differ. "
+        string cause = giving.Length == 0 ? "no site gives sums over its rows"
+            : "too few sites give sums over their rows to mask them";
+        run.Log.Event(LogLevel.Warning, "columns",
+            $"{cause}: each scales numbers by its own, and the model is worse where sites differ. "
             + "A site gives them if it has node.policy.cell-min rows and allows column-sums in node.policy.metrics. "
             + "Otherwise write data.schema with means and deviations.");
         return AgreedColumns.Unscaled(draft);
@@ -140,11 +145,13 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     private static void LogDraft(RunScope run, IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
     {
         (Schema schema, IReadOnlyList<string> classes) = (draft.Schema, draft.Schema.Label.Classes);
-        string inputs = schema.Picture is { } picture ? $"pictures of {picture}" : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
+        string inputs = schema.Picture is { } picture ? $"pictures of {picture}"
+            : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
         string answer = schema.Label.IsClass
             ? $"the classes {string.Join(", ", classes.Take(10))}{(classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\""
             : $"the number \"{schema.Label.Name}\"";
-        run.Log.Event(LogLevel.Information, "columns", $"{sites.Count(site => site.Table is not null)} sites agree on {inputs} and {answer}",
+        run.Log.Event(LogLevel.Information, "columns",
+            $"{sites.Count(site => site.Table is not null)} sites agree on {inputs} and {answer}",
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
         IEnumerable<string> unknown = run.Options.Data.RequestForSites.Ignored
             .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
@@ -158,8 +165,9 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         if (string.Join(", ", sites.Where(site => !site.HasTable).Select(site => site.Site)) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "columns",
-                $"{others}: of an earlier release, or without a table. Such nodes take their columns by position and scale them by their own rows; "
-                    + $"upgrade them, or make sure that their columns stand in this order: {string.Join(", ", schema.FeatureNames.Take(50))}",
+                $"{others}: of an earlier release, or without a table. Such nodes take their columns by position and scale them "
+                    + "by their own rows; upgrade them, or make sure that their columns stand in this order: "
+                    + string.Join(", ", schema.FeatureNames.Take(50)),
                 ("nodes", others));
         }
     }

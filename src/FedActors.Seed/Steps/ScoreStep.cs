@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Scores the exported model of a run that masks its updates. Each site evaluates the model on its test rows and reports only that it has
-/// done so; one masked round then adds up the results. A failure here does not fail the run.
+/// Scores the exported model of a run that masks its updates. Each site evaluates the model on its test rows and reports only
+/// that it has done so; one masked round then adds up the results. A failure here does not fail the run.
 /// </summary>
 internal sealed class ScoreStep : IRunStep
 {
@@ -12,7 +12,8 @@ internal sealed class ScoreStep : IRunStep
 
     /// <summary>Whether a run that has ended so has scores to add up which the store lacks.</summary>
     public static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
-        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && ScoresRun.Follows(run) && NamedScores(store, run.Name) is null
+        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && ScoresRun.Follows(run)
+        && NamedScores(store, run.Name) is null
         && StoredScores.Of(run.Name, end.CommittedRounds, store.Runs.All(), store) is null;
 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
@@ -31,7 +32,8 @@ internal sealed class ScoreStep : IRunStep
 
         if (run.End!.Reason != RunEndReason.Failed)
         {
-            await Task.Run(() => run.Term.Seed.Results.WarnOfLeak(run.Name), cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Run(() => run.Term.Seed.Results.WarnOfLeak(run.Name), cancellation)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 
@@ -47,8 +49,10 @@ internal sealed class ScoreStep : IRunStep
 
         int quorum = run.Options.Run.UploadsMin;
         JudgedModel[] results = Participants(await EvaluateAsync(run, sites, cancellation), quorum);
-        string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1 ? "the sites' models do not tell the same classes"
-            : results.Length < quorum ? $"only {Figures.Count(results.Length, "site")} can say it, and run.uploads-min is {quorum}"
+        string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1
+            ? "the sites' models do not tell the same classes"
+            : results.Length < quorum
+            ? $"only {Figures.Count(results.Length, "site")} can say it, and run.uploads-min is {quorum}"
             : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites can say it" : null;
         if (problem is null)
         {
@@ -75,7 +79,8 @@ internal sealed class ScoreStep : IRunStep
         long began = TimeProvider.System.GetTimestamp();
         bool hasQuorum = false;
         TimeSpan limit = sites.Length == 0 ? ReturnMax
-            : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline : EvaluateMax;
+            : (options.Local.WantsMetrics || options.IsEvaluation) && options.Deadline > EvaluateMax ? options.Deadline
+            : EvaluateMax;
         while (true)
         {
             IReadOnlyDictionary<ClientId, JudgedModel> results = tables.Judged;
@@ -94,7 +99,9 @@ internal sealed class ScoreStep : IRunStep
         }
     }
 
-    /// <summary>The sites that have counts of answers; if they are too few, those that have named metrics, without their counts.</summary>
+    /// <summary>
+    /// The sites that have counts of answers; if they are too few, those that have named metrics, without their counts.
+    /// </summary>
     private static JudgedModel[] Participants(JudgedModel[] results, int quorum)
     {
         JudgedModel[] scored = [.. results.Where(each => each.HasScores)], named = [.. results.Where(each => each.HasMetrics)];
@@ -104,9 +111,11 @@ internal sealed class ScoreStep : IRunStep
 
     private static async Task AddAsync(RunScope run, RoundRecord last, JudgedModel[] results, CancellationToken cancellation)
     {
-        FederationOptions scores = ScoresRun.For(run.Options, last.Round.Value, run.Term.Epoch, results[0].Classes, results[0].Outputs,
-            results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
-        AggregatorHost host = run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)), run.Lane.Tables.RefusalOfScores);
+        FederationOptions scores =
+            ScoresRun.For(run.Options, last.Round.Value, run.Term.Epoch, results[0].Classes, results[0].Outputs,
+                results.Length, results.Max(each => each.CellMin ?? DataSetRules.CellMinDefault));
+        AggregatorHost host =
+            run.Aggregator.Start(run.Aggregator.OptionsFor(scores, AddingRun.TaskOf(scores)), run.Lane.Tables.RefusalOfScores);
         run.Brief(new RunBrief(scores.Name, RunStage.AddScores) { IsOfMetricsOnly = !results[0].HasScores });
         RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
         if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
@@ -116,7 +125,8 @@ internal sealed class ScoreStep : IRunStep
 
         if (results[0].HasScores)
         {
-            SummedScores summed = ScoreDigits.Read(totals.Values) ?? throw new IOException("the sites' parts do not belong together");
+            SummedScores summed = ScoreDigits.Read(totals.Values)
+                ?? throw new IOException("the sites' parts do not belong together");
             Publish(run, (last.Best?.Round ?? last.Round).Value, PublishedScores.Of(summed, scores.CellMin));
         }
 
@@ -134,7 +144,8 @@ internal sealed class ScoreStep : IRunStep
         if (found.Metrics is not { } metrics)
         {
             run.Log.Event(LogLevel.Warning, "model",
-                $"run {run.Name}: the figures of the model of round {round} are withheld: they rest on too few test rows (cell-min)",
+                $"run {run.Name}: the figures of the model of round {round} are withheld: "
+                    + "they rest on too few test rows (cell-min)",
                 ("run", run.Name), ("round", round), ("sites", found.Sites));
             return;
         }
@@ -144,9 +155,9 @@ internal sealed class ScoreStep : IRunStep
         run.Log.Event(LogLevel.Information, "model",
             $"run {run.Name}: the model of round {round} has {MetricWords.All(metrics)} on {rows}, "
                 + $"added up under masks{MetricWords.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
-            ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples), ("accuracy", metrics.Accuracy),
-            ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2), ("worstFrom", found.WorstFrom),
-            ("isApproximate", metrics.IsApproximate));
+            ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples),
+            ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError),
+            ("r2", metrics.R2), ("worstFrom", found.WorstFrom), ("isApproximate", metrics.IsApproximate));
     }
 
     /// <summary>The metrics of the sites' scripts, once they are added up.</summary>
@@ -154,5 +165,6 @@ internal sealed class ScoreStep : IRunStep
         store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store.Runs.All(), store) : null;
 
     private static void LogUnknown(RunScope run, string reason) => run.Log.Event(LogLevel.Warning, "model",
-        $"run {run.Name}: how good the last model is over all sites is not known: {reason}", ("run", run.Name), ("reason", reason));
+        $"run {run.Name}: how good the last model is over all sites is not known: {reason}",
+        ("run", run.Name), ("reason", reason));
 }

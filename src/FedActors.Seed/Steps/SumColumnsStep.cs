@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Has the sites add up counts, means and squares of their columns in two rounds, and completes the schema with these scales.</summary>
+/// <summary>
+/// Has the sites add up counts, means and squares of their columns in two rounds, and completes the schema with these scales.
+/// </summary>
 internal sealed class SumColumnsStep : IRunStep
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100), SumMax = TimeSpan.FromMinutes(2);
@@ -18,7 +20,8 @@ internal sealed class SumColumnsStep : IRunStep
             catch (SiteDeclinedException error)
             {
                 // The others begin again, so that the site has no part in their schema or scales.
-                run.Log.Event(LogLevel.Warning, "columns", $"the sites agree on their columns again: {error.Message}", ("reason", error.Message));
+                run.Log.Event(LogLevel.Warning, "columns", $"the sites agree on their columns again: {error.Message}",
+                    ("reason", error.Message));
                 _restarts++;
                 _ = run.Aggregator.StopAsync("the sites agree on their columns again");
                 await new DescribeStep(isAgain: true).RunAsync(run, cancellation);
@@ -27,17 +30,20 @@ internal sealed class SumColumnsStep : IRunStep
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
-                    $"columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.", ("reason", error.Message));
+                    $"columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.",
+                    ("reason", error.Message));
                 run.Columns = AgreedColumns.Unscaled(draft);
             }
 
             run.CloseSessions(
-                new Refusal(Reasons.RunEnded, "the columns of all sites are added up", Retryable: true, RetryAfterMilliseconds: 100),
+                new Refusal(Reasons.RunEnded, "the columns of all sites are added up", Retryable: true,
+                    RetryAfterMilliseconds: 100),
                 Lane.NotYet("the run begins at this moment"));
         }
     }
 
-    private async Task<Schema> CompleteAsync(RunScope run, SchemaDraft draft, IReadOnlyList<ReportedTable> giving, CancellationToken cancellation)
+    private async Task<Schema> CompleteAsync(RunScope run, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+        CancellationToken cancellation)
     {
         int wanted = giving.Count, cellMin = giving.Max(site => site.Table!.CellMin ?? DataSetRules.CellMinDefault);
         FederationOptions sums = SumsRun.For(run.Options, draft, run.Term.Epoch, wanted, _restarts) with { CellMin = cellMin };
@@ -48,18 +54,21 @@ internal sealed class SumColumnsStep : IRunStep
             : MaskedTotalsAsync(run, sums, draft, giving, cancellation));
         FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), totals.Values, cellMin);
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
-        string sites = counted < wanted ? $"{counted} of {wanted} sites are counted, because others were not in time" : "all sites are counted";
+        string sites = counted < wanted ? $"{counted} of {wanted} sites are counted, because others were not in time"
+            : "all sites are counted";
         run.Log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns",
-            $"{found.Rows} rows of {sites}; numbers are scaled by their means and deviations", ("rows", found.Rows), ("run", sums.Name));
+            $"{found.Rows} rows of {sites}; numbers are scaled by their means and deviations", ("rows", found.Rows),
+            ("run", sums.Name));
         return found.Complete(draft.Schema);
     }
 
     /// <summary>
-    /// Sites unmask sums that start from the same model only twice. So runs with the same columns add them up one after the other, and if the
-    /// first round shows unchanged tables, the result of the second is taken from the store.
+    /// Sites unmask sums that start from the same model only twice. So runs with the same columns add them up one after the
+    /// other, and if the first round shows unchanged tables, the result of the second is taken from the store.
     /// </summary>
     private static async Task<ModelVector> MaskedTotalsAsync(
-        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving, CancellationToken cancellation)
+        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+        CancellationToken cancellation)
     {
         SemaphoreSlim turn = run.Term.MaskedSums.GetOrAdd(SchemaJson.Write(draft.Schema), _ => new SemaphoreSlim(1));
         await turn.WaitAsync(cancellation);
@@ -68,7 +77,8 @@ internal sealed class SumColumnsStep : IRunStep
             ModelVector? known = null;
             if (StoredColumns.IsRepeated(sums, run.Store.Runs.All()))
             {
-                Sha256Digest first = await SumAsync(run, sums with { Run = sums.Run with { RoundsMax = 1 } }, draft, giving, cancellation);
+                Sha256Digest first =
+                    await SumAsync(run, sums with { Run = sums.Run with { RoundsMax = 1 } }, draft, giving, cancellation);
                 known = StoredColumns.SumsBefore(sums, first, run.Store.Runs.All(), run.Store);
             }
 
@@ -81,13 +91,16 @@ internal sealed class SumColumnsStep : IRunStep
     }
 
     private static async Task<ModelVector> TotalsAsync(
-        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving, CancellationToken cancellation) =>
-        StoredColumns.Read(run.Store, await SumAsync(run, sums, draft, giving, cancellation)) ?? throw new IOException("the sums are not in the store");
+        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+        CancellationToken cancellation) =>
+        StoredColumns.Read(run.Store, await SumAsync(run, sums, draft, giving, cancellation))
+            ?? throw new IOException("the sums are not in the store");
 
     /// <summary>Leads the rounds that add up the columns, and returns the digest of the totals.</summary>
     /// <exception cref="SiteDeclinedException">One of the sites no longer takes part.</exception>
     private static async Task<Sha256Digest> SumAsync(
-        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving, CancellationToken cancellation)
+        RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
+        CancellationToken cancellation)
     {
         TableRegistry tables = run.Lane.Tables;
         string? byPolicy = null;
@@ -100,7 +113,8 @@ internal sealed class SumColumnsStep : IRunStep
                     var notice = new RunNotice.ColumnsNotAdded(run.Lane.WithNames(failed.Reason));
                     run.Lane.Progress.Wait(notice);
                     byPolicy = notice.Reason.Contains("policy: ", StringComparison.Ordinal) ? notice.Reason : byPolicy;
-                    run.Log.Event(failed.Attempt == 1 ? LogLevel.Warning : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
+                    run.Log.Event(failed.Attempt == 1 ? LogLevel.Warning
+                        : LogLevel.Debug, "columns", notice.Cause, ("reason", notice.Reason));
                 }
             },
         };
@@ -121,7 +135,8 @@ internal sealed class SumColumnsStep : IRunStep
         }
 
         RunEnd end = await ending.WaitAsync(TimeSpan.Zero, cancellation);
-        return end.Reason == RunEndReason.RoundsDone ? end.Model : throw new IOException($"adding up columns has ended early: {end.Detail}");
+        return end.Reason == RunEndReason.RoundsDone ? end.Model
+            : throw new IOException($"adding up columns has ended early: {end.Detail}");
     }
 
     private sealed class SiteDeclinedException(string message) : Exception(message);

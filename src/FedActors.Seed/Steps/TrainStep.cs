@@ -2,7 +2,9 @@ using System.Runtime.ExceptionServices;
 
 namespace FedActors.Seed.Steps;
 
-/// <summary>Leads the run's rounds until it ends. An aggregator that crashes is started again, and resumes from the journal.</summary>
+/// <summary>
+/// Leads the run's rounds until it ends. An aggregator that crashes is started again, and resumes from the journal.
+/// </summary>
 /// <param name="above">The parent federation, if this one is a region.</param>
 /// <param name="brief">What nodes are told, if the run's own options do not say it.</param>
 internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
@@ -14,7 +16,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         FederationOptions options = run.Options;
-        options = run.Columns is { } agreed ? options with { Data = options.Data with { AgreedSchema = agreed.Schema } } : options;
+        options = run.Columns is { } agreed ? options with { Data = options.Data with { AgreedSchema = agreed.Schema } }
+            : options;
 
         // Nodes read their rows while this seed opens the run.
         run.CloseSessions(Lane.NotYet("the run begins at this moment"));
@@ -35,7 +38,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
                 RunEnd end = await LeadAsync(run, Observed(run, run.Aggregator.OptionsFor(options, task)), cancellation);
                 run.ReportEnd(end with { Detail = run.Lane.WithNames(end.Detail) });
             }
-            catch (Exception error) when (error is not (StoreException or RunAbandonedException) && !cancellation.IsCancellationRequested)
+            catch (Exception error) when (error is not (StoreException or RunAbandonedException)
+                && !cancellation.IsCancellationRequested)
             {
                 run.IsTraining = false;
                 await RecoverAsync(run, error, cancellation);
@@ -73,13 +77,15 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
                 progress.Resume(epoch, last, wish);
                 if (last is not null)
                 {
-                    run.Log.Event(LogLevel.Information, "resumed", $"the run goes on after round {last.Round}, model {last.NextModel.Short}",
+                    run.Log.Event(LogLevel.Information, "resumed",
+                        $"the run goes on after round {last.Round}, model {last.NextModel.Short}",
                         ("round", last.Round.Value), ("model", last.NextModel.ToString()));
                 }
             },
             Observe = (now, happened) =>
             {
-                happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = lane.WithNames(failed.Reason) } : happened;
+                happened = happened is RunEvent.RoundFailed failed ? failed with { Reason = lane.WithNames(failed.Reason) }
+                    : happened;
                 _restartAfter = happened is RunEvent.RoundCommitted ? RestartMin : _restartAfter;
                 progress.Hear(happened);
                 lines.Observe(now, happened);
@@ -97,7 +103,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
     private async Task RecoverAsync(RunScope run, Exception cause, CancellationToken cancellation)
     {
         string bug = cause is InvariantBrokenException ? " This is a bug of the program." : "";
-        run.Log.Event(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {run.Term.Epoch} has ended: {cause.Message}{bug}",
+        run.Log.Event(LogLevel.Error, "aggregator-failed",
+            $"the aggregator of epoch {run.Term.Epoch} has ended: {cause.Message}{bug}",
             ("epoch", run.Term.Epoch.Value), ("reason", cause.Message));
         if (IsFaultOfThisSeed(run, cause) && run.Term.Runs.Count == 1)
         {

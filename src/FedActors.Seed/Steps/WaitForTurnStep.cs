@@ -13,8 +13,10 @@ internal sealed class WaitForTurnStep : IRunStep
                 reported = holder.RunId;
                 var notice = new RunNotice.WaitsForTurn(holder.RunId, holder.Privacy!.Population);
                 run.Wait(notice);
-                run.Log.Event(LogLevel.Information, "waiting", notice.Cause, ("after", holder.RunId), ("population", notice.Population));
-                run.CloseSessions(Lane.NotYet("the run waits for another run that spends the same privacy budget", retryMilliseconds: 500));
+                run.Log.Event(LogLevel.Information, "waiting", notice.Cause, ("after", holder.RunId),
+                    ("population", notice.Population));
+                run.CloseSessions(
+                    Lane.NotYet("the run waits for another run that spends the same privacy budget", retryMilliseconds: 500));
             }
 
             await LeaderTerm.WaitAsync(changed, cancellation);

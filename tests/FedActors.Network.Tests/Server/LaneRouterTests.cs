@@ -50,7 +50,8 @@ public sealed class LaneRouterTests
         ModelVector update = UpdateFiles.Values(seed.Shape);
         using HttpClient http = seed.Http();
         Task<HttpResponseMessage> Put(string run) => http.PutAsync(
-            $"{WirePaths.Update(key, Sha256Digest.Of(update.Values))}?run={run}", new ByteArrayContent(SafetensorsWriter.ToArray(update)), Stop);
+            $"{WirePaths.Update(key, Sha256Digest.Of(update.Values))}?run={run}",
+                new ByteArrayContent(SafetensorsWriter.ToArray(update)), Stop);
 
         Problem notAsked = await (await Put("b")).Problem();
         Assert.Equal((Reasons.NotSelected, "Run b: "), (notAsked.Reason, notAsked.Detail[..7]));
@@ -118,7 +119,8 @@ public sealed class LaneRouterTests
     [Fact]
     public async Task The_spools_of_all_runs_share_the_seeds_limit()
     {
-        await using SeedFixture seed = await SeedFixture.Start(new ServerLimits { MemoryUpdateBytesMax = 0, SpoolBytesMax = 1500 });
+        await using SeedFixture seed =
+            await SeedFixture.Start(new ServerLimits { MemoryUpdateBytesMax = 0, SpoolBytesMax = 1500 });
         var space = new SpoolSpace(seed.Limits);
         UpdateSpool Spool(string run) => new(Path.Combine(seed.Federation.Path, run), run, seed.Limits, space);
         (UpdateSpool first, UpdateSpool second) = (Spool("a"), Spool("b"));
