@@ -30,10 +30,11 @@ internal sealed class ActorTree
         string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)
     {
         var mailbox = new RunMailbox<RunInput>(limits) { Registry = Aggregators };
-        var executor = new RoundExecutor(machine, options, run != options.RunId ? ports : ports with
+        AggregatorPorts observed = run != options.RunId ? ports : ports with
         {
             Observe = ports.Observe + ((_, happened) => mailbox.Publish(happened)),
-        });
+        };
+        var executor = new RoundExecutor(machine, observed, TrainingAggregation.For(options, observed));
         mailbox.Take = input => executor.Take(input, mailbox);
         Aggregators.Add(run, mailbox, ActorProps.Of(() => new AggregatorActor(executor, mailbox)));
         mailbox.Post(() => executor.Begin(mailbox));

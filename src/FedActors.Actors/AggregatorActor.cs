@@ -12,7 +12,7 @@ public sealed class AggregatorActor : ExecutorActor<RunInput>
 
     /// <summary>A stand-alone aggregator with an executor of its own.</summary>
     public AggregatorActor(RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits seat)
-        : base(seat) => _executor = new RoundExecutor(machine, options, ports);
+        : base(seat) => _executor = new RoundExecutor(machine, ports, TrainingAggregation.For(options, ports));
 
     internal AggregatorActor(RoundExecutor executor, RunMailbox<RunInput> mailbox)
         : base(mailbox) => _executor = executor;

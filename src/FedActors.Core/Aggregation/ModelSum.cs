@@ -113,7 +113,7 @@ internal sealed class ModelSum : IClosedSum
             return refusal;
         }
 
-        FoldOutcome outcome = _pass.Run(body, Scale.SizeMax(share), runner ?? InlineRangeRunner.Instance);
+        FoldOutcome outcome = _pass.Run(body, Scale.SizeMax(share.Centres, share.Weight), runner ?? InlineRangeRunner.Instance);
         if (outcome.IsFolded)
         {
             TensorPrimitives.Add(_ring.Span[^numbers.Length..], numbers, _ring.Span[^numbers.Length..]);
@@ -262,7 +262,7 @@ internal sealed class ModelSum : IClosedSum
 
     private FoldOutcome? CheckNumbers(long[] numbers, RegionShare share)
     {
-        long sizeMax = numbers.Length == 0 ? 0 : Scale.OfNumbers().SizeMax(share);
+        long sizeMax = numbers.Length == 0 ? 0 : Scale.OfNumbers().SizeMax(share.Centres, share.Weight);
         return RegionBody.CountOutside(numbers, sizeMax, out int first) == 0 ? null : new FoldOutcome(
             FoldResult.NumberOutOfRange, $"The region's sum of number {first + 1} of {numbers.Length} beside the model is {numbers[first]}; {sizeMax} is the most that its centres can reach.");
     }

@@ -1,12 +1,11 @@
 using System.Numerics.Tensors;
-using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Aggregation;
 
 /// <summary>Turns the exact sum of a round into the next model: read the ring, take the strategy's step, stretch by stretch.</summary>
 internal static class RoundClose
 {
-    private const int Stretch = 4096, Lanes = 8;
+    private const int Stretch = 4096;
 
     /// <summary>Writes the next model, and what travels with it.</summary>
     /// <param name="strategy">FedAvg, FedSGD or another.</param>
@@ -93,80 +92,9 @@ internal static class RoundClose
                 BufferStep.Apply(shape, offset, before[..length], aggregate[..length], toMean, whole.Next.Slice(offset, length));
             }
 
-            normSquared += whole.Vector == 0 ? ChangeSquared(before[..length], whole.Next.Slice(offset, length)) : 0;
+            normSquared += whole.Vector == 0 ? Reductions.ChangeSquared(before[..length], whole.Next.Slice(offset, length)) : 0;
         }
 
         return normSquared;
     }
-
-    /// <summary>Eight running totals, added up in a fixed order: the same bits on every machine, and as fast as memory gives the values.</summary>
-    internal static double ChangeSquared(ReadOnlySpan<float> before, ReadOnlySpan<float> after)
-    {
-        Vector512<double> totals = Vector512<double>.Zero;
-        int i = 0;
-        for (; i <= before.Length - Lanes; i += Lanes)
-        {
-            Vector512<double> change = Widen(after[i..]) - Widen(before[i..]);
-            totals += change * change;
-        }
-
-        double total = 0;
-        for (int lane = 0; lane < Lanes; lane++)
-        {
-            total += totals[lane];
-        }
-
-        for (; i < before.Length; i++)
-        {
-            double change = (double)after[i] - before[i];
-            total += change * change;
-        }
-
-        return total;
-    }
-
-    private static Vector512<double> Widen(ReadOnlySpan<float> values)
-    {
-        (Vector256<double> low, Vector256<double> high) = Vector256.Widen(Vector256.Create(values[..Lanes]));
-        return Vector512.Create(low, high);
-    }
-}
-
-/// <summary>The step that most strategies share, in float64 and rounded once.</summary>
-internal static class ServerStep
-{
-    private const int Stretch = 1024;
-
-    /// <summary>next = float32(current + rate * aggregate), element by element; the product is rounded before the sum, on every machine.</summary>
-    [SkipLocalsInit]
-    public static void Apply(in ServerSlice slice, double rate)
-    {
-        double factor = rate * slice.Round.RateFactor;
-        Span<double> buffer = stackalloc double[Stretch];
-        for (int offset = 0; offset < slice.Aggregate.Length; offset += Stretch)
-        {
-            int length = Math.Min(Stretch, slice.Aggregate.Length - offset);
-            Span<double> model = buffer[..length];
-            TensorPrimitives.ConvertTruncating(slice.Current.Slice(offset, length), model);
-            TensorPrimitives.MultiplyAdd(slice.Aggregate.Slice(offset, length), factor, model, model);
-            TensorPrimitives.ConvertTruncating<double, float>(model, slice.Next.Slice(offset, length));
-        }
-    }
-}
-
-/// <summary>The exact weighted sum of a round's updates, read out when the round closes.</summary>
-internal interface IClosedSum
-{
-    int Dimension { get; }
-
-    int Count { get; }
-
-    long TotalWeight { get; }
-
-    /// <summary>Writes a stretch of the sum over a divisor.</summary>
-    /// <param name="destination">float64: element i receives sum[offset + i] / divisor.</param>
-    void MeanInto(Span<double> destination, int offset, double divisor);
-
-    /// <summary>SHA-256 of its content: what a checker recomputes.</summary>
-    Sha256Digest Digest();
 }

@@ -12,9 +12,9 @@ internal static class LocalRound
     /// <param name="model">What was received: the global model, float32[d], and what the strategy shares beside it.</param>
     public static LocalUpdate Run(LocalCentre centre, TrainingTask task, ModelVector model, CancellationToken cancellation)
     {
-        if (StrategyOf(centre, task, out string? flaw) is not { } strategy)
+        if (StrategyOf(centre, task, out string? refusal) is not { } strategy)
         {
-            return new LocalUpdate.None(flaw!);
+            return new LocalUpdate.None(refusal!);
         }
 
         if (strategy is EvaluationOnly && centre.EvaluationFlaw is { } missing)
@@ -55,9 +55,10 @@ internal static class LocalRound
 
         // Last, and before the digest: what is named here is what every transport brings, in however few bytes.
         CodedUpdate? coded = null;
-        if (!task.Local.Compression.IsNone && UpdateCompressor.Apply(task, SharedLayout.PartsOf(model.Shape), update, centre.Memory, out coded) is { } trouble)
+        if (!task.Local.Compression.IsNone
+            && UpdateCompressor.Apply(task, SharedLayout.PartsOf(model.Shape), update, centre.Memory, out coded) is { } failure)
         {
-            return new LocalUpdate.None(trouble);
+            return new LocalUpdate.None(failure);
         }
 
         return new LocalUpdate.Ready(update, new UpdateNote(
@@ -88,9 +89,9 @@ internal static class LocalRound
         strategy.Personalise(new CentreWork(strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
 
     /// <summary>Whom the task names, or plain training where it names nobody.</summary>
-    private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? flaw)
+    private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? refusal)
     {
-        flaw = null;
+        refusal = null;
         if (task.Local.Strategy is not { } terms)
         {
             return Plain;
@@ -99,18 +100,19 @@ internal static class LocalRound
         try
         {
             Strategy strategy = centre.Strategies.Create(terms);
-            flaw = strategy.Flaw(task.Local);
-            return flaw is null ? strategy : null;
+            refusal = strategy.Flaw(task.Local);
+            return refusal is null ? strategy : null;
         }
         catch (ArgumentException error)
         {
-            flaw = error.Message;
+            refusal = error.Message;
             return null;
         }
     }
 }
 
-internal sealed record LocalCentre(ITrainer Trainer)
+/// <summary>Training as the work of a site: everything that the site brings to a <see cref="LocalRound"/>.</summary>
+internal sealed record LocalCentre(ITrainer Trainer) : ISiteWork
 {
     /// <summary>Its own bound on every update's norm, beside the task's: the tighter of the two counts.</summary>
     public double? ClipNorm { get; init; }
@@ -124,26 +126,9 @@ internal sealed record LocalCentre(ITrainer Trainer)
     public ICentreMemory Memory { get => field ??= new VolatileMemory(); init; }
 
     public StrategyCatalogue Strategies { get; init; } = StrategyCatalogue.BuiltIn;
-}
 
-/// <summary>Scales an update down to at most the clip bound in Euclidean norm: update / max(1, norm / bound), rounded down.</summary>
-/// <remarks>B. McMahan et al., "Learning differentially private recurrent language models", ICLR 2018, FlatClip.</remarks>
-internal static class NormClip
-{
-    // Three half units in the last place of a float32.
-    private const double RoundingRoom = 3 * 5.9604644775390625e-8;
+    public LocalUpdate Run(TrainingTask task, ModelVector model, CancellationToken cancellation) =>
+        LocalRound.Run(this, task, model, cancellation);
 
-    /// <returns>Whether the update was within the bound as it came.</returns>
-    public static bool Clip(Span<float> update, double bound)
-    {
-        double norm = Math.Sqrt(Reductions.NormSquared(update));
-        bool isWithin = norm <= bound;
-        if (!isWithin)
-        {
-            // A little less than bound / norm, so that the rounding of the factor and of each product never leaves the norm above the bound.
-            TensorPrimitives.Multiply(update, (float)(bound / norm * (1 - RoundingRoom)), update);
-        }
-
-        return isWithin;
-    }
+    public void Settle(RoundNumber round) => Memory.Settle(round);
 }

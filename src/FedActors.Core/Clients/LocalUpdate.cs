@@ -11,7 +11,7 @@ public abstract record LocalUpdate
     public sealed record Ready(float[] Values, UpdateNote Note) : LocalUpdate
     {
         /// <summary>The values in the fewer bytes in which they travel; null where they travel one by one.</summary>
-        public CodedUpdate? Coded { get; init; }
+        public IEncodedUpdate? Coded { get; init; }
 
         /// <summary>How single values travel: they are rounded already, so that none changes by it.</summary>
         public ValueCode Travels { get; init; }
@@ -22,7 +22,7 @@ public abstract record LocalUpdate
         internal IReadOnlyList<NamedMetric>? HiddenMetrics { get; init; }
 
         /// <summary>How many bytes travel, the file's head aside.</summary>
-        public long BodyBytes => Coded?.Plan.Bytes ?? (long)Values.Length * Travels.Bytes();
+        public long BodyBytes => Coded?.BodyBytes ?? (long)Values.Length * UpdateCompression.BitsOf(Travels) / 8;
     }
 
     /// <summary>No update.</summary>

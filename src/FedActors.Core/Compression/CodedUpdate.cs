@@ -3,7 +3,7 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Compression;
 
 /// <summary>A compressed update in memory, as the file in which it travels and is kept.</summary>
-public sealed class CodedUpdate : IUpdateFile
+public sealed class CodedUpdate : IEncodedUpdate
 {
     private readonly byte[] _head;
     private readonly (string Name, long Begin, byte[] Bytes)[] _tensors;
@@ -24,6 +24,8 @@ public sealed class CodedUpdate : IUpdateFile
     public CodePlan Plan { get; }
 
     public long Length { get; }
+
+    public long BodyBytes => Plan.Bytes;
 
     public static CodedUpdate Read(Stream file, CodePlan plan, string sourceName)
     {

@@ -39,7 +39,7 @@ internal static class ModelStep
             return null;
         }
 
-        norm = Math.Sqrt(RoundClose.ChangeSquared(before.Values[..parts.VectorLength], next.Values[..parts.VectorLength]));
+        norm = Math.Sqrt(Reductions.ChangeSquared(before.Values[..parts.VectorLength], next.Values[..parts.VectorLength]));
         return coded;
     }
 

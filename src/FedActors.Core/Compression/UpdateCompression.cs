@@ -42,7 +42,16 @@ public sealed record UpdateCompression
     internal bool HasLevels => Values >= ValueCode.Int8;
 
     /// <summary>How many bits of a file each value of an update takes, scales aside.</summary>
-    public double BitsPerValue => TopShare * ((HasLevels ? LevelCode.Of(this).Bits : Values.Bytes() * 8) + (TopShare < 1 ? PlaceBits : 0));
+    public double BitsPerValue => TopShare * (BitsOf(Values) + (TopShare < 1 ? PlaceBits : 0));
+
+    internal static int BitsOf(ValueCode code) => code switch
+    {
+        ValueCode.Float16 or ValueCode.Bfloat16 => 16,
+        ValueCode.Int8 => 8,
+        ValueCode.Int4 => 4,
+        ValueCode.Sign => 1,
+        _ => 32,
+    };
 
     /// <summary>Why this cannot be done, as a sentence; null where it can.</summary>
     public string? Flaw() =>
@@ -74,27 +83,4 @@ public enum ValueCode
 
     /// <summary>Its block's scale or the negative of it: one bit.</summary>
     Sign,
-}
-
-/// <summary>How values that stay floating-point numbers are written.</summary>
-internal static class ValueCodes
-{
-    /// <summary>The type of a file's elements; F32 for values that become levels, which have none of their own.</summary>
-    public static SafetensorsDtype Dtype(this ValueCode code) => code switch
-    {
-        ValueCode.Float16 => SafetensorsDtype.F16,
-        ValueCode.Bfloat16 => SafetensorsDtype.BF16,
-        _ => SafetensorsDtype.F32,
-    };
-
-    /// <summary>How many bytes a value takes that stays a floating-point number.</summary>
-    public static int Bytes(this ValueCode code) => code.Dtype().Bits() / 8;
-
-    /// <summary>The greatest relative change that rounding makes to a value.</summary>
-    public static double RoundingError(this ValueCode code) => code switch
-    {
-        ValueCode.Float16 => 1.0 / (1 << 11),
-        ValueCode.Bfloat16 => 1.0 / (1 << 8),
-        _ => 1.0 / (1 << 24),
-    };
 }

@@ -4,9 +4,12 @@ namespace FedActors.Core.Execution;
 /// Steps a run's <see cref="RunMachine"/> and performs its effects in order, whoever gives it its turns. What takes long is <see cref="RoundWork"/>, done
 /// elsewhere, one piece at a time; it comes back as an input, so that a large model never delays a heartbeat. Only folds of small models are done at once.
 /// </summary>
-internal sealed class RoundExecutor(RunMachine machine, RunOptions options, AggregatorPorts ports)
+internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggregation aggregation)
 {
-    private readonly RoundWork _work = new(options, ports);
+    // A float32 in the model, and 64 bits in the exact sum.
+    private const int BytesPerParameter = sizeof(float) + sizeof(long);
+
+    private readonly RoundWork _work = new(machine.Options, ports, aggregation);
     private readonly List<RoundEffect> _effects = [];
     private readonly Queue<RoundEffect> _waiting = new();
     private bool _isWorking;
@@ -69,8 +72,7 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
             case RoundEffect.SetTimer timer: host.StartTimer((int)timer.Timer, timer.Due, new RunInput.TimerDue(timer.Timer)); break;
             case RoundEffect.CancelTimer timer: host.CancelTimer((int)timer.Timer); break;
             case RoundEffect.Report report: Report(report.Event); break;
-            case RoundEffect.Announce announce: ports.Above!.Announce(announce.Examples, announce.Size); break;
-            case RoundEffect.DeclineTask decline: ports.Above!.Decline(decline.Task, decline.Reason); break;
+            case RoundEffect.Notice notice: aggregation.Notify(notice); break;
             case RoundEffect.StopRun stop:
                 _waiting.Clear();
                 ports.Ended?.Invoke(stop.End);
@@ -84,7 +86,7 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
     {
         if (happened is RunEvent.RoundCommitted committed)
         {
-            _work.GoOn(committed.Record);
+            aggregation.Advance(committed.Record);
         }
 
         ports.Observe?.Invoke(ports.Clock(), happened);
@@ -101,7 +103,7 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
                 case RoundEffect.OpenSum { Attempt: > 1 } when PlantedBugs.Selected == PlantedBug.SumOutlivesAttempt: break;
 #endif
                 case RoundEffect.OpenSum open: _work.Begin(open); break;
-                case RoundEffect.Fold { Order: var order } when _work.Dimension <= ports.FoldInTurnMax:
+                case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= ports.FoldInTurnMax:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
                     // Our trouble, not the update's fault: its sender is asked for it again.
@@ -110,8 +112,7 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
                 case RoundEffect.SumStep step: Run(host, () => _work.Perform(step), end => NotPerformed(step, Why(end))); break;
                 case RoundEffect.Close close: Run(host, () => new RoundInput.Closed(_work.Close(close.Plan)), end => NotClosed(close.Plan.Round, end)); break;
                 case RoundEffect.Commit commit: AskStore(host, commit.Record.Round, () => _work.Commit(commit), () => new RoundInput.Committed(CommitOutcome.Unknown)); break;
-                case RoundEffect.TakeModel take: Run(host, () => _work.TakeModel(take), end => new RoundInput.ModelTaken(take.Digest, Why(end))); break;
-                case RoundEffect.HandUp up: Run(host, () => _work.HandUp(up), end => NotClosed(up.Plan.Round, end)); break;
+                case RoundEffect.Job job: Run(host, () => _work.Perform(job), end => job.Failed(Why(end), MayPass(end))); break;
                 default: throw new InvariantBrokenException($"An aggregator has no way to perform {effect.GetType().Name}.");
             }
         }
@@ -169,9 +170,11 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
     }
 
     /// <summary>Ends the aggregator where the model is gone for good: without it no attempt at the round can be closed.</summary>
-    private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) => end.Error is MalformedInputException && !_work.HasModel
+    private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) => end.Error is MalformedInputException && !aggregation.CanClose
         ? throw end.Error
-        : new RoundInput.CloseFailed($"round {round} could not be closed: {Why(end)}", end.Error is IOException || end.Status == WorkStatus.Rejected);
+        : new RoundInput.CloseFailed($"round {round} could not be closed: {Why(end)}", MayPass(end));
+
+    private static bool MayPass(WorkOutcome<RoundInput> end) => end.Error is IOException || end.Status == WorkStatus.Rejected;
 
     private static string Why<TResult>(WorkOutcome<TResult> outcome) =>
         outcome.Error?.Message ?? (outcome.Status == WorkStatus.Rejected ? "the system gives this process no thread for it" : "cancelled");
@@ -190,7 +193,7 @@ internal sealed class RoundExecutor(RunMachine machine, RunOptions options, Aggr
     /// last committed round.
     /// </summary>
     private OutOfMemoryException NoMemory(OutOfMemoryException error) => new(
-        _work.Dimension == 0 ? "the memory of this process does not suffice to open the run's model"
-            : $"the memory of this process does not suffice: model and sum of {_work.Dimension} parameters take {RoundWork.BytesPerParameter * (long)_work.Dimension >> 20} MiB, and the rest of it more",
+        aggregation.Dimension == 0 ? "the memory of this process does not suffice to open the run's model"
+            : $"the memory of this process does not suffice: model and sum of {aggregation.Dimension} parameters take {BytesPerParameter * (long)aggregation.Dimension >> 20} MiB, and the rest of it more",
         error);
 }

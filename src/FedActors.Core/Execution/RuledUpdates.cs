@@ -1,12 +1,12 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>The updates of a round under a robust rule: kept, each for itself, until the round closes and the rule makes one vector of them.</summary>
-internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, AggregatorPorts ports)
+internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, AggregatorPorts ports) : ISumWork
 {
     private UpdateStack? _stack;
     private float _valueMax;
 
-    public IClosedSum Sum => _stack!;
+    public bool IsIntact => true;
 
     /// <summary>The model before the last committed one: a rule may learn from it where the last round went.</summary>
     public Sha256Digest? Before { get; set; }
@@ -21,14 +21,18 @@ internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, Aggrega
         }
     }
 
-    public void Open(int dimension, FixedPointScale scale)
+    public void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers)
     {
         _stack ??= new UpdateStack(dimension, Math.Max(options.SlotsMax, options.Versions?.BufferSize ?? 0), ports.StackDirectory);
         _stack.Reset();
-        _valueMax = scale.ValueMax;
+        _valueMax = attempt.Scale.ValueMax;
     }
 
-    public FoldOutcome Keep(FoldOrder order, IUpdateSource body) => _stack!.Fold(order.Key, body, order.Weight, _valueMax, ports.Ranges);
+    public string? Add(FoldOrder order, IUpdateSource body) =>
+        _stack!.Fold(order.Key, body, order.Weight, _valueMax, ports.Ranges).Refusal;
+
+    /// <summary>The rule's vector, once <see cref="Combine"/> has run.</summary>
+    public IClosedSum Total() => _stack!;
 
     /// <summary>Once an attempt: a close that is tried again finds the rule's vector there.</summary>
     public void Combine(RoundPlan plan, ModelVector model)

@@ -3,7 +3,7 @@ namespace FedActors.Core.Execution;
 /// <summary>Trains on a fixed number of threads, first asked first trained.</summary>
 internal sealed class TrainingPool : ITrainingService, IDisposable
 {
-    private readonly Func<ClientId, LocalCentre> _centreOf;
+    private readonly Func<ClientId, ISiteWork> _centreOf;
     private readonly WorkPool _pool;
     private readonly ConcurrentDictionary<TaskKey, Training> _open = new();
 
@@ -14,7 +14,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
     /// <param name="centreOf">What a centre brings, from any thread.</param>
     /// <param name="threads">How many train at the same time.</param>
     /// <param name="waitingMax">How many may wait: one for each client is enough.</param>
-    public TrainingPool(Func<ClientId, LocalCentre> centreOf, int threads, int waitingMax)
+    public TrainingPool(Func<ClientId, ISiteWork> centreOf, int threads, int waitingMax)
     {
         _centreOf = centreOf;
         _pool = new WorkPool(threads, waitingMax);
@@ -46,7 +46,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
         }
     }
 
-    public void Settle(ClientId client, RoundNumber round) => _centreOf(client).Memory.Settle(round);
+    public void Settle(ClientId client, RoundNumber round) => _centreOf(client).Settle(round);
 
     /// <summary>Stops all training and waits until the last thread has noticed, which it does at its next batch.</summary>
     public void Dispose()
@@ -96,7 +96,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
         {
             try
             {
-                LocalUpdate update = LocalRound.Run(pool._centreOf(task.Client), task with { Enough = _enough.Token }, model, _cancellation.Token);
+                LocalUpdate update = pool._centreOf(task.Client).Run(task with { Enough = _enough.Token }, model, _cancellation.Token);
                 GC.KeepAlive(model);
                 return update is LocalUpdate.Ready ready
                     ? new ClientInput.Trained(key, ready)

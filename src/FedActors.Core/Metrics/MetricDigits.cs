@@ -9,16 +9,16 @@ namespace FedActors.Core.Metrics;
 internal static class MetricDigits
 {
     /// <summary>Slots for the metrics of one evaluation and one training.</summary>
-    public const int SlotsMax = 2 * NamedMetrics.CountMax;
+    public const int SlotsMax = SecAggSetting.MetricSlotsMax;
 
     /// <summary>A total of fewer sites is not published: it would tell too much about each.</summary>
     public const int SitesMin = SecAggSetting.CohortMin;
 
     /// <summary>Elements of a slot: the digits of the total, then those of the count.</summary>
-    public const int SlotLength = 2 * Digits;
+    public const int SlotLength = SecAggSetting.MetricSlotLength;
 
     // Ten digits of 12 bits hold 2^-56 to 2^64. Their sums fit float32 for 4,096 sites, and a ring of 32 bits for any cohort.
-    private const int Digits = 10, DigitBits = 12, FractionBits = 56;
+    private const int Digits = SlotLength / 2, DigitBits = 12, FractionBits = 56;
 
     /// <summary>What a site sends in the clear beside its digits.</summary>
     public static IReadOnlyList<NamedMetric>? NamesOf(IReadOnlyList<NamedMetric>? metrics) =>

@@ -10,7 +10,7 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     /// How often a site reveals shares for one round: once, and once more for an aggregator that died between the sum and the commit. Each pair of sums
     /// over different survivors tells the difference between them.
     /// </summary>
-    public const int RevealsMax = 2;
+    public const int RevealsMax = RevealLimit.Max;
 
     /// <summary>Hash of that round's record, where the aggregator said it.</summary>
     public Sha256Digest? Record { get; init; }
@@ -27,10 +27,10 @@ public sealed record SeenRun(RoundNumber Committed, Sha256Digest? NextModel, Rou
     public string? Flaw { get; init; }
 
     /// <summary>How a site says that it opens no sum of that round any more, in the words by which the aggregator knows it.</summary>
-    public static string SpentWords(RoundNumber round) => $"secure aggregation: this centre has revealed shares for round {round} {RevealsMax} times, and does so no more";
+    public static string SpentWords(RoundNumber round) => RevealLimit.ReachedFor(round);
 
     /// <summary>How it says so where the sums that were opened start from the same model, whatever their runs were called.</summary>
-    public static string SpentModelWords { get; } = $"secure aggregation: this centre has revealed shares for {RevealsMax} sums that start from this model, and does so no more";
+    public static string SpentModelWords => RevealLimit.ReachedForModel;
 
     /// <summary>Whether shares may be revealed for that round once more; for one before the last, they may not.</summary>
     public bool MayReveal(RoundNumber round) => round.CompareTo(Revealed) > 0 || (round == Revealed && Reveals < RevealsMax);

@@ -32,7 +32,7 @@ public sealed record UpdateNote(
     public RegionShare? Region { get; init; }
 
     /// <summary>A script's metrics of its training and of the received model; null for none. Beside a masked update, only their names.</summary>
-    [MaxLength(MetricDigits.SlotsMax)]
+    [MaxLength(SecAggSetting.MetricSlotsMax)]
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
     /// <summary>Whether the evaluation failed or a metric was not a number. The reason stays at the site.</summary>

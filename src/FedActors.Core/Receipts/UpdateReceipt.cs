@@ -64,12 +64,3 @@ public sealed record CountersignedReceipt(
     internal static byte[] TextOf(RoundNumber round, int count, Sha256Digest root, Sha256Digest record) =>
         Encoding.UTF8.GetBytes($"fedactors-countersigned 2 round {round.Value} count {count} root {root} record {record}");
 }
-
-public enum ReceiptDemand
-{
-    Off,
-
-    /// <summary>Sites that can sign do; the receipts are kept. An update without one counts too.</summary>
-    Accepted,
-    Required,
-}

@@ -36,7 +36,7 @@ internal sealed class RegionBridge : ITrainingService
             _counted = task.Region!.LastCounted ?? _counted;
             RegionTask region = task.Region with { LastCounted = _counted, ExamplesMax = _size!.Examples };
             _question = new Question(key, region, replyTo);
-            _aggregator?.Tell(new RunInput.TaskAbove(region, model));
+            _aggregator?.Tell(new ParentTask(region, model));
         }
     }
 
@@ -68,7 +68,7 @@ internal sealed class RegionBridge : ITrainingService
             if (_question?.Key == key)
             {
                 _question = null;
-                _aggregator?.Tell(new RunInput.TaskAbove(null, null));
+                _aggregator?.Tell(new ParentTask(null, null));
             }
         }
     }
@@ -83,7 +83,7 @@ internal sealed class RegionBridge : ITrainingService
         {
             _question = null;
             _counted = counted ?? _counted;
-            _aggregator?.Tell(new RunInput.TaskAbove(new RegionTask(rounds.Next, digest, 0, new LocalTraining(), Order: null) { LastCounted = _counted, End = reason }, last));
+            _aggregator?.Tell(new ParentTask(new RegionTask(rounds.Next, digest, 0, new LocalTraining(), Order: null) { LastCounted = _counted, End = reason }, last));
         }
     }
 

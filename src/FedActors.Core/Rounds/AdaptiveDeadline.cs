@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>Learns from round to round how long updates take, and sets the next deadline accordingly.</summary>
-internal sealed class AdaptiveDeadline(RunOptions options)
+internal sealed class AdaptiveDeadline(RoundOptions options)
 {
     // Fewer say too little about the slow ones.
     private const int ObservedMin = 10;

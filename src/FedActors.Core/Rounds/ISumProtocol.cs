@@ -11,8 +11,11 @@ internal interface ISumProtocol
 
     /// <summary>Adds the protocol's terms to the plan of a plain round.</summary>
     /// <param name="clipNorm">The round's clip bound, if the protocol adapts it.</param>
-    /// <param name="members">What the clients support; null if they send no metrics in this round.</param>
-    RoundPlan Plan(RoundPlan plain, double clipNorm, RunMembers? members);
+    /// <param name="capabilitiesOf">What the clients support; null if they send no metrics in this round.</param>
+    RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf);
+
+    /// <summary>What the protocol allows from round to round, for a whole run.</summary>
+    SumLimits CreateLimits() => new();
 
     /// <summary>The pure part of one attempt, which the round's machine steps.</summary>
     ISumSteps CreateSteps(RoundMachine round);

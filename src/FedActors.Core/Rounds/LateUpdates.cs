@@ -4,15 +4,12 @@ namespace FedActors.Core.Rounds;
 /// Decides what becomes of an update whose round no longer takes it: the answer it had before, a refusal, a place in the open round, or a
 /// place among those that wait for the next one. Nothing counts twice, nothing goes without an answer.
 /// </summary>
-internal sealed class LateUpdates(RunOptions options)
+internal sealed class LateUpdates(RoundOptions options)
 {
     private const int FailedAttemptsKept = 8;
 
     private readonly PastRounds _past = new(options.LatenessMax > 0 ? options.LatenessMax + FailedAttemptsKept : 2);
     private readonly List<LateUpdate> _waiting = [];
-
-    /// <summary>Whether any wait for the next round, or for room in the open one.</summary>
-    public bool AnyWait => _waiting.Count > 0;
 
     /// <summary>Remembers an attempt that has ended; returns the one whose updates are too late from now on, if any.</summary>
     public PastAttempt? Remember(RoundMachine ended)
@@ -32,7 +29,7 @@ internal sealed class LateUpdates(RunOptions options)
     /// <summary>The final answer to a late update, or null where policy lets it count.</summary>
     /// <param name="open">The open round, or null between rounds.</param>
     /// <param name="announced">How many examples its centre announces now.</param>
-    public UpdateAnswer? Judge(LateUpdate late, RoundMachine? open, RoundNumber committed, long announced)
+    public UpdateAnswer? FinalAnswer(LateUpdate late, RoundMachine? open, RoundNumber committed, long announced)
     {
         PastTask task = IsOf(open, late.Key) ? OpenTask(open!, late) : _past.Find(late.Key, late.Client, late.Incarnation);
 
@@ -84,7 +81,7 @@ internal sealed class LateUpdates(RunOptions options)
     /// <summary>Gives out those that wait; first those that were counted before, so that no other takes their room in the sum.</summary>
     public IReadOnlyList<LateUpdate> TakeWaiting()
     {
-        LateUpdate[] waiting = [.. _waiting.OrderByDescending(late => late.WasCounted)];
+        LateUpdate[] waiting = _waiting.Count == 0 ? [] : [.. _waiting.OrderByDescending(late => late.WasCounted)];
         _waiting.Clear();
         return waiting;
     }

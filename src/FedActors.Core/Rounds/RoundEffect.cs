@@ -37,20 +37,6 @@ public abstract record RoundEffect
     /// <summary>Make, store and measure the next model; answered by <see cref="RoundInput.Closed"/> or <see cref="RoundInput.CloseFailed"/>.</summary>
     public sealed record Close(RoundPlan Plan) : RoundEffect;
 
-    /// <summary>Tell the run above what this region's centres are.</summary>
-    internal sealed record Announce(long Examples, RegionSize Size) : RoundEffect;
-
-    /// <summary>Store the model that the run above has given; answered by <see cref="RoundInput.ModelTaken"/>.</summary>
-    internal sealed record TakeModel(Sha256Digest Digest, ModelVector Model) : RoundEffect;
-
-    /// <summary>Give the region's sum to the run above; answered by <see cref="RoundInput.HandedUp"/>.</summary>
-    /// <param name="Note">What the centres said, but for digest, count and weight.</param>
-    /// <param name="Closed">What the round was, but for the digest of its sum and the next model: kept before.</param>
-    internal sealed record HandUp(RoundPlan Plan, UpdateNote Note, ClosedRound Closed) : RoundEffect;
-
-    /// <summary>Tell the run above that there will be no sum for that task.</summary>
-    internal sealed record DeclineTask(RegionTask Task, string Reason) : RoundEffect;
-
     /// <summary>Keep the receipts, then append the record to the journal; answered by <see cref="RoundInput.Committed"/>.</summary>
     /// <param name="Receipts">The receipts whose root it has; null for none.</param>
     public sealed record Commit(RoundRecord Record, RoundReceipts? Receipts = null) : RoundEffect;
@@ -90,5 +76,16 @@ public abstract record RoundEffect
     public sealed record ConfirmLead(RoundNumber Round, Epoch Epoch) : SumStep
     {
         internal override RoundNumber? StoreRound => Round;
+    }
+
+    /// <summary>A schedule's message for the run's aggregation, which gets it at once, on the actor's turn.</summary>
+    internal abstract record Notice : RoundEffect;
+
+    /// <summary>A schedule's work for the run's aggregation, which does it in order with folds and commits.</summary>
+    internal abstract record Job : RoundEffect
+    {
+        /// <summary>The input that answers the job if it could not be done.</summary>
+        /// <param name="mayPass">Whether the cause is temporary.</param>
+        public abstract RoundInput Failed(string reason, bool mayPass);
     }
 }

@@ -64,12 +64,15 @@ public abstract record RoundInput
     /// <param name="Trouble">Why it is not, as a sentence; null where it is.</param>
     public sealed record ModelTaken(Sha256Digest Model, string? Trouble) : RoundInput;
 
+    /// <summary>An input for the round's ending, if its schedule has set one. The round only passes it on.</summary>
+    public abstract record ForEnding : RoundInput;
+
     /// <summary>The region's sum is with the run above, unless the store did not take what the round was.</summary>
     /// <param name="Outcome">Whether it is durable.</param>
-    public sealed record HandedUp(CommitOutcome Outcome) : RoundInput;
+    public sealed record HandedUp(CommitOutcome Outcome) : ForEnding;
 
     /// <summary>The run above has gone on: this is what became of the region's round.</summary>
-    public sealed record NextGiven(Sha256Digest Model) : RoundInput;
+    public sealed record NextGiven(Sha256Digest Model) : ForEnding;
 
     /// <summary>Give the attempt up.</summary>
     public sealed record Abandon(string Reason) : RoundInput;

@@ -100,7 +100,7 @@ public sealed class RoundMachine
             case RoundInput.CarriedUpdate late: Carried.Admit(late, isVersion: _buffer is not null); break;
             case RoundInput.Invited invited: _buffer!.Invite(invited.Slots); break;
             case RoundInput.NobodyLeft: _buffer!.OnNobodyLeft(); break;
-            case RoundInput.HandedUp or RoundInput.NextGiven: HandUpSteps.Step(this, input); break;
+            case RoundInput.ForEnding ending: Plan.Ending?.Step(this, ending); break;
             default: throw new InvariantBrokenException($"A round has no step for {input.GetType().Name}.");
         }
     }
@@ -443,7 +443,7 @@ public sealed class RoundMachine
     internal void MakeModel()
     {
         Phase = RoundPhase.Closing;
-        Emit(HandUpSteps.IsDue(Plan) ? HandUpSteps.EffectOf(this) : new RoundEffect.Close(Plan));
+        Emit(Plan.Ending?.Close(this) ?? new RoundEffect.Close(Plan));
     }
 
     private void OnCloseFailed(RoundInput.CloseFailed failed)
@@ -471,7 +471,7 @@ public sealed class RoundMachine
 
     internal RoundRecord RecordOf(CloseResult result)
     {
-        if (Plan.Closed is { } byEarlierLeader)
+        if (Plan.Ending?.Closed is { } byEarlierLeader)
         {
             Receipts.Collected = byEarlierLeader.Receipts;
             return byEarlierLeader.Finish(_setting, result, Now);

@@ -42,14 +42,11 @@ public sealed record RoundPlan
     /// <summary>What secure aggregation asks; null where updates are sent in the clear.</summary>
     public MaskedTask? Masked { get; init; }
 
-    /// <summary>What the run above asks of this region; null where no other run does, or the region was not in that round.</summary>
-    internal RegionTask? TaskAbove { get; init; }
+    /// <summary>How the schedule ends this round; null if the aggregator makes the next model from the sum.</summary>
+    internal IRoundEnding? Ending { get; init; }
 
-    /// <summary>Digest of the model that the run above has made of its round; null where it has not yet, and where this run makes its own.</summary>
-    internal Sha256Digest? ModelAbove { get; init; }
-
-    /// <summary>What an aggregator before this one has made of the round, whose sum has counted above; null where there is nothing of it.</summary>
-    internal ClosedRound? Closed { get; init; }
+    /// <summary>The random seed of the tasks; null for the run's.</summary>
+    internal ulong? Seed { get; init; }
 
     /// <summary>How many updates in the sum were within the clip bound; known when the round closes, and only where the bound adapts.</summary>
     public int? UnclippedCount { get; init; }

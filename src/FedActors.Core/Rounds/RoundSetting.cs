@@ -1,12 +1,12 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>What a round takes from its run and does not decide itself.</summary>
-/// <param name="Strategy">How updates make the next model.</param>
+/// <param name="Strategy">What an update weighs.</param>
 /// <param name="Epoch">This aggregator's fencing token.</param>
 /// <param name="Previous">Hash of the last committed record.</param>
 public sealed record RoundSetting(
-    RunOptions Options,
-    Strategy Strategy,
+    RoundOptions Options,
+    IUpdateWeighting Strategy,
     Epoch Epoch,
     Sha256Digest Configuration,
     Sha256Digest Previous)
@@ -20,8 +20,11 @@ public sealed record RoundSetting(
     /// <summary>The best committed model; null where there is none yet, or the run keeps none.</summary>
     public BestModel? Best { get; init; }
 
-    /// <summary>C of this round, where privacy is promised.</summary>
-    public double ClipNorm { get; init; }
+    /// <summary>The bound on an update's norm in this round; the sum protocol may adapt it.</summary>
+    public double ClipNorm { get; init; } = Options.ClipNorm;
+
+    /// <summary>One instance for the whole run: it may learn from round to round.</summary>
+    internal RoundRules Rules { get; } = Options.CreateRules();
 
     /// <summary>What the next round takes once this record is committed.</summary>
     public RoundSetting After(RoundRecord committed) => this with
@@ -42,9 +45,6 @@ public sealed record RoundSetting(
     /// rounded down to an integer weight.
     /// </remarks>
     public long WeightOf(long examples, int staleness = 0) =>
-        Options.Versions?.WeightOf(staleness, Options.FullWeight) ?? Math.Max(1, (long)(WholeWeightOf(examples) / Math.Sqrt(1 + staleness)));
-
-    /// <summary>The strategy's weight; under privacy every update weighs the same, because the noise hides a centre of weight 1; under a robust rule too, because attackers would announce the most examples.</summary>
-    private long WholeWeightOf(long examples) => Options.Privacy is not null || Options.Rule is not null ? 1
-        : Strategy.WeightOf(Math.Min(examples, Options.Encryption is { } encryption ? Math.Min(encryption.WeightMax, Options.ExamplesMax) : Options.ExamplesMax));
+        Options.Versions?.WeightOf(staleness, Options.FullWeight)
+        ?? Math.Max(1, (long)(Options.WeightOf(Strategy, examples) / Math.Sqrt(1 + staleness)));
 }

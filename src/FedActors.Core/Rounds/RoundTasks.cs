@@ -8,7 +8,7 @@ internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
         PlannedSlot planned = plan.Slots[slot];
         TimeSpan? trainFor = planned.Budget is not { } budget ? null : budget.TrainUntil > now ? budget.TrainUntil - now : TimeSpan.Zero;
         return new ClientMessage.TrainTask(
-            plan.KeyOf(slot), plan.Model, plan.TaskAbove?.RunSeed ?? setting.Options.Seed, plan.LocalOf(slot), plan.Deadline - now,
+            plan.KeyOf(slot), plan.Model, plan.Seed ?? setting.Options.Seed, plan.LocalOf(slot), plan.Deadline - now,
             trainFor, plan.Masked, terms, planned.Deferred, LastCounted: planned.LastCounted)
         {
             After = setting.Link,

@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>Everything that can happen to a run.</summary>
 public abstract record RunInput
 {
-    private RunInput()
+    private protected RunInput()
     {
     }
 
@@ -22,7 +22,7 @@ public abstract record RunInput
         Epoch Epoch, Sha256Digest Model, RoundRecord? Last, Instant? Began = null, RunWish Wish = RunWish.Run, PrivacyStanding? Privacy = null,
         IReadOnlyList<RoundRecord>? Recent = null, ParticipationBook? Known = null) : RunInput
     {
-        /// <summary>What a region has handed up last, perhaps by an aggregator before this one; null for nothing.</summary>
+        /// <summary>The last round that was closed and stored before its commit, by whichever aggregator; null for none.</summary>
         internal ClosedRound? Closed { get; init; }
     }
 
@@ -40,11 +40,6 @@ public abstract record RunInput
 
     /// <summary>Work for the open round came back.</summary>
     public sealed record ForRound(RoundInput Input) : RunInput;
-
-    /// <summary>The run above asks this region for a round, or for nothing any more.</summary>
-    /// <param name="Task">What it asks; null for nothing.</param>
-    /// <param name="Model">The model to start from; null as above.</param>
-    internal sealed record TaskAbove(RegionTask? Task, ModelVector? Model) : RunInput;
 
     /// <summary>An operator wants something else of the run.</summary>
     public sealed record SetWish(RunWish Wish) : RunInput;

@@ -1,66 +1,33 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A whole run: members come and go, one round follows another, failed rounds are tried again, and the run stops when it should. Read it from
-/// <see cref="Step"/> downwards. Pure like <see cref="RoundMachine"/>, which it drives; hosted by the AggregatorActor.
+/// A whole run: members come and go, one round follows another, failed rounds are tried again, and the run stops when it should.
+/// Read it from <see cref="Step"/> downwards. It is pure, like the <see cref="RoundMachine"/> that it drives. When a round begins
+/// and whom it asks is up to the run's <see cref="Schedule"/>.
 /// </summary>
 public sealed class RunMachine
 {
-    private readonly ICohortSampler _sampler;
-    private readonly RunMembers _members;
-    private readonly Assignments _assignments;
+    private readonly Schedule _schedule;
+    private readonly SumLimits _limits;
     private readonly LateUpdates _late;
-    private readonly AdaptiveDeadline _deadline;
-    private readonly TaskSizer _sizer;
-    private readonly Trainees? _trainees;
-    private readonly RegionMachine? _region;
-    private List<RoundEffect> _effects = [];
-
-    private RunOptions _options;
-    private RoundSetting _setting;
-    private Sha256Digest _model;
     private Instant _startedAt;
-    private PrivacyStanding? _standing;
-
-    // What committed rounds tell of the centres, and whether all of them are in it.
-    // Empty unless RunOptions.KeepsBook, or there are regions: whoever takes over has to read the whole journal for it.
-    private ParticipationBook _known = new();
-    private bool _knowsAll;
-
-    // After a take-over: the first round, and the cohort that is waited for.
-    private RoundNumber _takenOver;
-    private Reconvening? _reconvene;
-    private bool _hasGathered;
-
-    private int _attempt;
-    private bool _waitsForRetry;
-    private bool _saidWaiting;
-    private bool _isPaused;
+    private RoundNumber _firstAfterTakeOver;
+    private bool _hasReportedWaiting;
     private string? _stopReason;
-    private (long Changes, bool IsPaused) _announced;
-
-    // Who opens no sum of the present round any more.
-    private readonly HashSet<ClientId> _spent = [];
-
-    // What was last found of a cohort's size: whether it is enough for secure aggregation.
-    private (int Cohort, bool IsPossible) _hiding;
 
     /// <summary>A run that has not started; <see cref="RunInput.Start"/> starts it.</summary>
-    /// <param name="options">Validated options.</param>
-    /// <param name="strategy">How updates make the next model.</param>
+    /// <param name="strategy">What an update weighs.</param>
     /// <param name="configuration">Digest of the effective configuration, written into every record.</param>
-    public RunMachine(RunOptions options, Strategy strategy, ICohortSampler sampler, Sha256Digest configuration)
+    public RunMachine(RoundOptions options, IUpdateWeighting strategy, ICohortSampler sampler, Sha256Digest configuration)
     {
-        _options = options.Validated();
-        _sampler = sampler;
-        _setting = new RoundSetting(options, strategy, default, configuration, default) { ClipNorm = options.Privacy?.ClipNorm ?? 0 };
-        _members = new RunMembers(options);
-        _assignments = new Assignments(Roster);
+        Setting = new RoundSetting(options.Validated(), strategy, default, configuration, default);
+        Members = new RunMembers(options, Setting.Rules);
+        Assignments = new Assignments(Roster);
+        Deadlines = new AdaptiveDeadline(options);
         _late = new LateUpdates(options);
-        _deadline = new AdaptiveDeadline(options);
-        _sizer = new TaskSizer(options);
-        _trainees = options is { Versions: { } versions, Encryption: not null } ? new Trainees(options, versions) : null;
-        _region = options.IsRegion ? new RegionMachine(options) : null;
+        _limits = options.Sum.CreateLimits();
+        Cohorts = new CohortSelector(sampler, Members, _limits);
+        _schedule = Schedule.For(this);
     }
 
     /// <summary>How the run ended, or null while it runs.</summary>
@@ -70,26 +37,79 @@ public sealed class RunMachine
     public RoundMachine? Round { get; private set; }
 
     /// <summary>Who is a member.</summary>
-    public Roster Roster => _members.Roster;
+    public Roster Roster => Members.Roster;
 
     /// <summary>The last committed round.</summary>
-    public RoundNumber Committed => _setting.Committed;
+    public RoundNumber Committed => Setting.Committed;
 
-    /// <summary>What that member says of its machine, or null where it said nothing that could be kept.</summary>
-    public Capabilities? CapabilitiesOf(ClientId client) => _members.CapabilitiesOf(client);
+    // The internal members are for the schedule.
 
-    /// <summary>Whether versions take the place of rounds, and updates are sent as soon as they are trained: whoever is free is asked at once.</summary>
-    private bool IsAsynchronous => _options.Versions is not null && _trainees is null;
+    internal RoundSetting Setting { get; private set; }
 
-    /// <summary>One thing that happened; what is to be done is added to <paramref name="effects"/>.</summary>
+    internal RoundOptions Options => Setting.Options;
+
+    internal RunMembers Members { get; }
+
+    internal Assignments Assignments { get; }
+
+    internal CohortSelector Cohorts { get; }
+
+    internal AdaptiveDeadline Deadlines { get; }
+
+    /// <summary>The effects of the present step.</summary>
+    internal List<RoundEffect> Effects { get; private set; } = [];
+
+    /// <summary>Digest of the model that the next round starts from.</summary>
+    internal Sha256Digest Model { get; set; }
+
+    /// <summary>How many attempts at the next round have begun.</summary>
+    internal int Attempt { get; private set; }
+
+    internal bool IsPaused { get; private set; }
+
+    internal bool WaitsForRetry { get; private set; }
+
+    /// <summary>Whether members may be given new tasks now.</summary>
+    internal bool MayAsk => IsRunning && !WaitsForRetry && !IsPaused && _stopReason is null;
+
+    private bool IsRunning => End is null && Setting.Epoch.Value != 0;
+
+    /// <summary>What that member says of its machine, or null if it said nothing that could be kept.</summary>
+    public Capabilities? CapabilitiesOf(ClientId client) => Members.CapabilitiesOf(client);
+
+    /// <summary>Takes one input, and adds what is to be done to <paramref name="effects"/>.</summary>
     public void Step(Instant now, RunInput input, List<RoundEffect> effects)
     {
-        _effects = effects;
+        Effects = effects;
         if (End is not null)
         {
             return;
         }
 
+        if (!_schedule.TryHandle(now, input))
+        {
+            Handle(now, input);
+        }
+
+        if (Round is { Phase: RoundPhase.Collecting } open)
+        {
+            _schedule.OnCollecting(now, open);
+        }
+
+        if (Round is { Phase: RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced } ended)
+        {
+            OnRoundEnded(now, ended);
+        }
+
+        _schedule.OnStepEnded(now);
+        if (IsRunning && Round is null)
+        {
+            StopOrStartRound(now);
+        }
+    }
+
+    private void Handle(Instant now, RunInput input)
+    {
         switch (input)
         {
             case RunInput.Start start: OnStart(now, start); break;
@@ -97,27 +117,12 @@ public sealed class RunMachine
             case RunInput.FromClient message: OnMessage(now, message); break;
             case RunInput.SessionLost lost: OnSessionLost(now, lost.Client, lost.Incarnation); break;
             case RunInput.TimerDue timer: OnTimer(now, timer.Timer); break;
-            case RunInput.ForRound { Input: RoundInput.ModelTaken taken }: StepRound(now, _region!.TakeModel(taken, Round, _effects)); break;
             case RunInput.ForRound round: StepRound(now, round.Input); break;
-            case RunInput.TaskAbove asked: OnTaskAbove(now, asked); break;
-            case RunInput.SetWish wish: OnWish(wish.Wish); break;
+            case RunInput.SetWish desired: OnDesiredState(desired.Wish); break;
             case RunInput.SetQuorum quorum: OnQuorum(quorum.Change); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(stop.Reason); break;
             default: throw new InvariantBrokenException($"A run has no step for {input.GetType().Name}.");
-        }
-
-        KeepAtWork(now);
-        if (Round is { Phase: RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced } ended)
-        {
-            OnRoundEnded(now, ended);
-        }
-
-        KeepTraining();
-        AnnounceRegion(now);
-        if (End is null && Round is null && _setting.Epoch.Value != 0)
-        {
-            StopOrStart(now);
         }
     }
 
@@ -132,16 +137,16 @@ public sealed class RunMachine
 
         if (!Roster.Hear(client, incarnation, now))
         {
-            OnStranger(client, incarnation, input.Message);
+            OnNonMember(client, incarnation, input.Message);
             return;
         }
 
-        if (input.Message is AggregatorMessage.TaskDeclined { Reason: var reason } && (reason == SeenRun.SpentWords(Committed.Next) || reason == SeenRun.SpentModelWords))
+        if (input.Message is AggregatorMessage.TaskDeclined { Reason: var reason })
         {
-            _spent.Add(client);
+            _limits.OnDeclined(client, Committed.Next, reason);
         }
 
-        if (_trainees?.Hear(client, incarnation, input.Message, _effects) == true)
+        if (_schedule.TryHandleMessage(input))
         {
             return;
         }
@@ -155,7 +160,7 @@ public sealed class RunMachine
                 StepRound(now, new RoundInput.Accepted(accepted.Key, client, incarnation));
                 break;
             case AggregatorMessage.TaskDeclined declined:
-                _assignments.Free(client, declined.Key);
+                Assignments.Free(client, declined.Key);
                 StepRound(now, new RoundInput.Declined(declined.Key, client, incarnation, declined.Reason));
                 break;
             case AggregatorMessage.Secured secured:
@@ -173,27 +178,25 @@ public sealed class RunMachine
         {
             case RunTimer.Deadline:
                 StepRound(now, new RoundInput.DeadlineDue());
-                AskOthers();
+                _schedule.OnDeadline();
                 break;
             case RunTimer.Resend: StepRound(now, new RoundInput.ResendDue()); break;
             case RunTimer.Masking: StepRound(now, new RoundInput.StageDue()); break;
             case RunTimer.Silence:
-                LoseAll(now, _members.Silent(now));
-                _members.WatchSilence(now, _effects);
+                LoseAll(now, Members.Silent(now));
+                Members.WatchSilence(now, Effects);
                 break;
             case RunTimer.Reconnect:
-                LoseAll(now, _members.Expired(now));
-                _members.WatchSessions(now, _effects);
+                LoseAll(now, Members.Expired(now));
+                Members.WatchSessions(now, Effects);
                 break;
-            case RunTimer.Training: _trainees!.AskUnheard(_effects); break;
-            case RunTimer.TaskAbove:
-                _region!.DeclineUnbegun(Round, _waitsForRetry, _isPaused ? "the region is paused"
-                    : $"{Roster.Available().Length} of the region's centres are free; {Math.Max(_options.UploadsMin, _options.MembersMin)} are needed", _effects);
+            case RunTimer.Retry when Round is { Phase: RoundPhase.Committing or RoundPhase.Closing or RoundPhase.Charging }:
+                StepRound(now, new RoundInput.AskAgain());
                 break;
-            // What it means is decided after every step: nothing new starts once the budget is spent.
+            case RunTimer.Retry: WaitsForRetry = false; break;
+
+            // These only cause a step: the time is checked at the end of every step.
             case RunTimer.Budget or RunTimer.Reconvene: break;
-            case RunTimer.Retry when Round is { Phase: RoundPhase.Committing or RoundPhase.Closing or RoundPhase.Charging }: StepRound(now, new RoundInput.AskAgain()); break;
-            case RunTimer.Retry: _waitsForRetry = false; break;
         }
     }
 
@@ -201,17 +204,16 @@ public sealed class RunMachine
 
     private void OnStart(Instant now, RunInput.Start start)
     {
-        _setting = _setting with { Epoch = start.Epoch };
-        (_model, _startedAt, _standing) = (start.Model, start.Began ?? now, start.Privacy);
-        (_known, _knowsAll) = (start.Known ?? _known, start.Last is null || start.Known is not null);
-        _region?.Recall(start.Closed);
-        if (_options.TimeBudget is { } budget)
+        (Setting, Model, _startedAt) = (Setting with { Epoch = start.Epoch }, start.Model, start.Began ?? now);
+        _limits.OnStart(start);
+        Cohorts.Recall(start);
+        if (Options.TimeBudget is { } budget)
         {
             TimeSpan left = _startedAt + budget - now;
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Budget, left > TimeSpan.Zero ? left : TimeSpan.Zero));
+            Effects.Add(new RoundEffect.SetTimer(RunTimer.Budget, left > TimeSpan.Zero ? left : TimeSpan.Zero));
         }
 
-        _members.WatchSilence(now, _effects);
+        Members.WatchSilence(now, Effects);
         if (start.Last is { } last)
         {
             TakeOver(now, last, start.Recent ?? []);
@@ -219,204 +221,112 @@ public sealed class RunMachine
 
         if (End is null && start.Wish != RunWish.Run)
         {
-            OnWish(start.Wish);
+            OnDesiredState(start.Wish);
         }
 
         if (End is null)
         {
-            _trainees?.Open(now, Committed.Next, _model, _setting.Link, _effects);
-            _trainees?.AskUnheard(_effects);
+            _schedule.OnStarted(now, start);
         }
     }
 
-    /// <summary>Others have led the run: what is on its way to them may count here, and what has counted does not again.</summary>
+    /// <summary>Updates that were meant for an earlier aggregator may count here; those that have counted do not count again.</summary>
     private void TakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
-        _setting = _setting.After(last);
-        _takenOver = last.Round.Next;
-        _sizer.Recall(last);
+        (Setting, _firstAfterTakeOver) = (Setting.After(last), last.Round.Next);
+        Setting.Rules.Recall(last);
         foreach (RoundRecord record in recent)
         {
             _late.Recall(record);
-            _trainees?.Recall(record);
         }
 
-        if (_options.ReconveneMax > TimeSpan.Zero && _options.Versions is null)
-        {
-            _reconvene = new Reconvening(last.Cohort, now + _options.ReconveneMax);
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Reconvene, _options.ReconveneMax));
-        }
+        _schedule.OnTakeOver(now, last, recent);
 
-        // An aggregator that died right after its last commit must not go on where it would have stopped.
-        StopIfReached(last);
+        // The earlier aggregator may have died between its last commit and stopping.
+        StopIfFinished(last);
     }
 
-    // A round starts once enough members are there.
+    // A round begins.
 
-    private void StopOrStart(Instant now)
+    private void StopOrStartRound(Instant now)
     {
         if (_stopReason is { } reason)
         {
             Stop(RunEndReason.Stopped, reason);
         }
-        else if (_options.TimeBudget is { } budget && now - _startedAt >= budget)
+        else if (Options.TimeBudget is { } budget && now - _startedAt >= budget)
         {
             Stop(RunEndReason.TimeSpent, $"the time budget of {budget.TotalSeconds:0.#} s is spent");
         }
-        else if (_waitsForRetry || _isPaused)
+        else if (MayAsk && _limits.Exhausted is { } exhausted)
         {
-            return;
+            Stop(RunEndReason.BudgetSpent, exhausted);
         }
-        else if (StoppingCriteria.SpentPrivacy(_options.Privacy, _standing) is { } spent)
+        else if (MayAsk)
         {
-            Stop(RunEndReason.BudgetSpent, spent);
-        }
-        else if (_region is { } region)
-        {
-            StartAsked(region, now);
-        }
-        else if (_options.Versions is not { } versions)
-        {
-            StartRound(now);
-        }
-        else if (_trainees is { } trainees)
-        {
-            StartMaskedVersion(versions, trainees, now);
-        }
-        else
-        {
-            StartVersion(versions, now);
+            _schedule.StartRound(now);
         }
     }
 
-    /// <summary>Select clients and set the round's bounds; the machine of the round does the rest.</summary>
-    private void StartRound(Instant now)
+    internal int NextAttempt() => ++Attempt;
+
+    /// <summary>Whether the sum protocol works with a cohort of this size.</summary>
+    internal bool CanSum(int cohort) => _limits.Allows(Setting, cohort);
+
+    /// <summary>Opens the planned round; its own machine does the rest.</summary>
+    internal void Begin(RoundPlan plan, Instant now)
     {
-        if (_reconvene?.Waits(Roster, now) == true)
-        {
-            return;
-        }
-
-        _reconvene = null;
-        ReadOnlySpan<int> available = Roster.Available();
-        int slots = SlotsFor(available.Length);
-        if (slots == 0)
-        {
-            SayWaiting(available.Length);
-            return;
-        }
-
-        if (_options.IsEvaluation && !_hasGathered && Roster.Count < _options.Population)
-        {
-            // The only round must not begin with the first sites alone. Nodes look for the next run every five seconds.
-            TimeSpan wait = TimeSpan.FromSeconds(10);
-            ClientId[] all = [.. Enumerable.Range(0, _options.Population).Select(number => new ClientId(number))];
-            (_hasGathered, _reconvene) = (true, new Reconvening(all, now + wait));
-            _effects.Add(new RoundEffect.SetTimer(RunTimer.Reconvene, wait));
-            return;
-        }
-
-        _attempt++;
-        RoundPlan plan = RoundPlanner.Plan(_setting, _members, Cohort(available, slots), _attempt, _model, now, _deadline.Next(), _sizer, LastCountedOf);
-        Begin(_region?.PlanOf(plan, _setting) ?? plan, now);
-    }
-
-    /// <summary>How many a round asks where so many are free; 0 where they are too few for one.</summary>
-    private int SlotsFor(int available)
-    {
-        int slots = Math.Min(_options.SlotsMax, available);
-        return Roster.Count >= _options.MembersMin && available >= _options.UploadsMin && CanHide(slots) ? slots : 0;
-    }
-
-    /// <summary>Whether so many are enough to hide each other's updates, where they are to be hidden.</summary>
-    private bool CanHide(int cohort)
-    {
-        if (_options.Encryption is not null && cohort != _hiding.Cohort)
-        {
-            string? flaw = _options.Sum.ValidateCohort(cohort, _setting.ClipNorm);
-            _hiding = (cohort, flaw is null);
-        }
-
-        return _options.Encryption is null || _hiding.IsPossible;
-    }
-
-    /// <summary>Who is asked. Centres that open no further sum of this round only fill up the cohort: they would decline, and an attempt of them fails.</summary>
-    private int[] Cohort(ReadOnlySpan<int> available, int slots)
-    {
-        if (_spent.Count == 0 || _options.Selection.Kind == SelectionKind.Poisson)
-        {
-            return _sampler.Sample(available, slots, Draw());
-        }
-
-        int[] all = [.. available], willing = [.. all.Where(client => !_spent.Contains(new ClientId(client)))];
-        int[] asked = _sampler.Sample(willing, Math.Min(slots, willing.Length), Draw());
-        return [.. asked, .. all.Except(willing).Take(slots - asked.Length)];
-    }
-
-    /// <summary>The draw for the attempt that begins, with all that is known of the members.</summary>
-    /// <param name="askedBefore">How many it has asked already: where versions take the place of rounds, it draws again and again.</param>
-    private CohortDraw Draw(int askedBefore = 0) => new(_options.Seed, Committed.Next, _attempt + askedBefore)
-    {
-        Known = _options.Selection.Learns ? _known : null,
-        ExamplesOf = Roster.ExamplesOf,
-        CapabilitiesOf = CapabilitiesOf,
-        LinkSecondsOf = node => _options.Demand is { } demand ? demand.DownloadSeconds(node) + demand.UploadSeconds(node, _options.Local.Compression) : 0,
-    };
-
-    /// <summary>A region is always told, because its own record of a round says whether that has its sum in it.</summary>
-    private RoundNumber? LastCountedOf(ClientId client) =>
-        _options.TellsLastCounted || (_knowsAll && _members.RegionOf(client) is not null) ? _known.Of(client.Value).LastCounted : null;
-
-    private void Begin(RoundPlan plan, Instant now)
-    {
-        _saidWaiting = false;
+        _hasReportedWaiting = false;
         foreach (PlannedSlot slot in plan.Slots)
         {
-            _assignments.Ask(slot.Client, plan.Round, plan.Attempt);
+            Assignments.Ask(slot.Client, plan.Round, plan.Attempt);
         }
 
-        Round = new RoundMachine(plan, _setting);
-        Round.Begin(now, _effects);
+        Round = new RoundMachine(plan, Setting);
+        Round.Begin(now, Effects);
         foreach (LateUpdate update in _late.TakeWaiting())
         {
             OnLate(update, now);
         }
     }
 
-    private void SayWaiting(int available)
+    /// <summary>Reports once that members are missing, so the number has to meet every requirement.</summary>
+    internal void ReportWaiting(int available)
     {
-        if (!_saidWaiting)
+        if (_hasReportedWaiting)
         {
-            _saidWaiting = true;
-            // Said once, so that it has to be all that is needed: with the members alone, the run would go on waiting without a word for its quorum.
-            int needed = Math.Max(_options.UploadsMin, _options.MembersMin);
-            while (needed < _options.CohortSize && !CanHide(needed))
-            {
-                needed++;
-            }
+            return;
+        }
 
-            _effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(Roster.Count < _options.MembersMin ? Roster.Count : available, needed)));
+        _hasReportedWaiting = true;
+        int needed = Math.Max(Options.UploadsMin, Options.MembersMin);
+        while (needed < Options.CohortSize && !CanSum(needed))
+        {
+            needed++;
+        }
+
+        int present = Roster.Count < Options.MembersMin ? Roster.Count : available;
+        Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
+    }
+
+    // The open round takes updates. One that it does not take is late: it waits for the next round, or is refused.
+
+    internal void StepRound(Instant now, RoundInput input)
+    {
+        _limits.OnRoundInput(input);
+        Round?.Step(now, input, Effects);
+        if (input is RoundInput.Folded { Answer.Kind: not AdmissionOutcome.BodyMissing, Order: var order })
+        {
+            Assignments.Free(order.Client, order.Key);
         }
     }
 
-    // The open round goes on. An update that it does not take is late: it waits for the next one, or is refused.
-
-    private void StepRound(Instant now, RoundInput? input)
+    /// <summary>Offers the updates that found no room to the open round again.</summary>
+    internal void OfferWaiting(Instant now)
     {
-        if (input is RoundInput.Charged charged)
+        foreach (LateUpdate waiting in _late.TakeWaiting())
         {
-            // Whatever becomes of the round: what is in the ledger is spent.
-            _standing = charged.Standing;
-        }
-
-        if (input is not null)
-        {
-            Round?.Step(now, input, _effects);
-        }
-
-        if (input is RoundInput.Folded { Answer.Kind: not AdmissionOutcome.BodyMissing, Order: var order })
-        {
-            _assignments.Free(order.Client, order.Key);
+            OnOffer(now, waiting);
         }
     }
 
@@ -425,7 +335,7 @@ public sealed class RunMachine
         if (Round is { } round && round.Takes(update.Key))
         {
             StepRound(now, new RoundInput.UpdateReady(update.Key, update.Client, update.Incarnation, update.Note));
-            Roster.SetBusy(update.Client, IsAsynchronous && round.IsFolding(update.Client));
+            Roster.SetBusy(update.Client, _schedule.IsBusyUntilAnswered && round.IsFolding(update.Client));
             return;
         }
 
@@ -434,31 +344,30 @@ public sealed class RunMachine
 
     private void OnLate(LateUpdate late, Instant now)
     {
-        // Whatever becomes of it, its sender has done its work: a round that waits for members must not wait for an answer that waits for
-        // the round.
-        if (!late.WasCounted && !IsAsynchronous)
+        // The sender has done its work. If it stayed busy, the next round could wait for it while its answer waits for that round.
+        if (!late.WasCounted && !_schedule.IsBusyUntilAnswered)
         {
             Roster.SetBusy(late.Client, Round?.Awaits(late.Client) == true);
         }
 
         if (Round?.IsFolding(late.Client, late.Note.Body) == true)
         {
-            // Its fold answers; until then the body stays.
+            // The fold will answer, and needs the body until then.
             return;
         }
 
-        if (_late.Judge(late, Round, Committed, Roster.ExamplesOf(late.Client)) is { } answer)
+        if (_late.FinalAnswer(late, Round, Committed, Roster.ExamplesOf(late.Client)) is { } answer)
         {
-            _assignments.Free(late.Client, late.Key);
+            Assignments.Free(late.Client, late.Key);
             Answer(late, answer, null);
             if (Round?.Holds(late.Client, late.Note.Body) != true)
             {
-                _effects.Add(new RoundEffect.DropBody(late.Client, late.Note.Body));
+                Effects.Add(new RoundEffect.DropBody(late.Client, late.Note.Body));
             }
 
             if (answer == UpdateAnswer.RefusedLate && _late.IsNews(late))
             {
-                _effects.Add(new RoundEffect.Report(new RunEvent.UpdateLate(late.Key, late.Client, Counted: false)));
+                Effects.Add(new RoundEffect.Report(new RunEvent.UpdateLate(late.Key, late.Client, Counted: false)));
             }
         }
         else if (LateUpdates.FitsInto(Round, late))
@@ -472,23 +381,25 @@ public sealed class RunMachine
     }
 
     private void Answer(LateUpdate late, UpdateAnswer outcome, string? detail) =>
-        _effects.Add(new RoundEffect.Send(late.Client, late.Incarnation, new ClientMessage.Answer(late.Key, outcome, detail)));
+        Effects.Add(new RoundEffect.Send(late.Client, late.Incarnation, new ClientMessage.Answer(late.Key, outcome, detail)));
 
-    // The round ends, and is tried again where it failed.
+    // The round ends, and is tried again if it failed.
 
     private void OnRoundEnded(Instant now, RoundMachine ended)
     {
-        Learn(ended);
+        LearnTimes(ended);
         Round = null;
         if (_late.Remember(ended) is { } over)
         {
-            _assignments.FreeAll(over);
+            Assignments.FreeAll(over);
         }
 
         switch (ended.Phase)
         {
             case RoundPhase.Fenced:
-                Stop(RunEndReason.SteppedDown, $"the store refused round {ended.Plan.Round}: a newer epoch than {_setting.Epoch} leads");
+                Stop(
+                    RunEndReason.SteppedDown,
+                    $"the store refused round {ended.Plan.Round}: a newer epoch than {Setting.Epoch} leads");
                 break;
             case RoundPhase.Failed:
                 foreach (LateUpdate left in ended.Carried.Left)
@@ -496,12 +407,7 @@ public sealed class RunMachine
                     _late.Wait(left);
                 }
 
-                _trainees?.TakeBack(ended, now);
-                if (_region?.StillAsks(ended.Plan) != false)
-                {
-                    TryAgainLater(ended.Plan.Round, ended.FailureReason);
-                }
-
+                _schedule.OnFailed(now, ended);
                 break;
             case RoundPhase.Committed:
                 OnCommitted(now, ended.Plan, ended.Record!);
@@ -511,59 +417,50 @@ public sealed class RunMachine
 
     private void OnCommitted(Instant now, RoundPlan plan, RoundRecord record)
     {
-        _setting = _setting.After(record);
-        _model = record.NextModel;
-        _attempt = 0;
-        _spent.Clear();
-        if (_options.KeepsBook || _members.HasRegions)
-        {
-            _known.Enter(record);
-        }
-
-        _trainees?.Settle(plan, record);
-        _trainees?.Open(now, Committed.Next, _model, _setting.Link, _effects);
-        StopIfReached(record);
+        (Setting, Model, Attempt) = (Setting.After(record), record.NextModel, 0);
+        _limits.OnCommitted();
+        Cohorts.Enter(Options, record);
+        _schedule.OnCommitted(now, plan, record);
+        StopIfFinished(record);
     }
 
     /// <summary>
-    /// How long tasks take. Not from a second attempt, nor from the round in which an aggregator before may have asked the same: finished
-    /// updates come at once there. What was not done in time tells something in any case.
+    /// Learns how long tasks take. In a second attempt and in the first round after a take-over, finished updates arrive at once;
+    /// there only the tasks that missed the deadline count.
     /// </summary>
-    private void Learn(RoundMachine ended)
+    private void LearnTimes(RoundMachine ended)
     {
-        if (!_options.AdaptiveDeadline.Enabled && !_options.TaskSizing.Enabled)
+        if (Options.AdaptiveDeadline.Enabled || Setting.Rules.LearnsTimes)
         {
-            return;
+            bool isFresh = ended.Plan.Attempt == 1 && ended.Plan.Round != _firstAfterTakeOver;
+            SlotTime[] times = [.. ended.Times.Where(time => isFresh || !time.IsCounted)];
+            Deadlines.Learn(times);
+            Setting.Rules.Learn(ended.Plan, times);
         }
-
-        bool isFresh = ended.Plan.Attempt == 1 && ended.Plan.Round != _takenOver;
-        SlotTime[] times = [.. ended.Times.Where(time => isFresh || !time.IsCounted)];
-        _deadline.Learn(times);
-        _sizer.Learn(ended.Plan, times);
     }
 
-    private void TryAgainLater(RoundNumber failed, string? reason)
+    internal void RetryOrFail(RoundNumber failed, string? reason)
     {
-        if (_attempt >= _options.AttemptsMax)
+        if (Attempt >= Options.AttemptsMax)
         {
-            if (_region is { } region)
-            {
-                region.Decline($"the region's round failed {_attempt} times; last: {reason}", _effects);
-                return;
-            }
-
-            // No further attempt at a masked round mends that its centres open no more sums of it.
-            string spent = _spent.Count == 0 ? ""
-                : $"centres that open no further sum of it, after {SeenRun.RevealsMax} from the same model: {_spent.Count} (others are needed, or a new run with another seed); ";
-            Stop(RunEndReason.Failed, $"round {failed} failed {_attempt} times in a row; {spent}last: {reason}");
+            Stop(RunEndReason.Failed, $"round {failed} failed {Attempt} times in a row; {_limits.FailureAdvice}last: {reason}");
             return;
         }
 
-        // The wait doubles with each failure, up to a round's deadline, so that a passing fault has time to pass.
-        double factor = Math.Pow(2, Math.Min(_attempt - 1, 30));
-        var wait = TimeSpan.FromSeconds(Math.Min(_options.RetryDelay.TotalSeconds * factor, Math.Max(_options.Deadline.TotalSeconds, _options.RetryDelay.TotalSeconds)));
-        _waitsForRetry = true;
-        _effects.Add(new RoundEffect.SetTimer(RunTimer.Retry, wait));
+        // The wait doubles with each failure, up to a round's deadline, so that a temporary fault has time to pass.
+        double delay = Options.RetryDelay.TotalSeconds, factor = Math.Pow(2, Math.Min(Attempt - 1, 30));
+        var wait = TimeSpan.FromSeconds(Math.Min(delay * factor, Math.Max(Options.Deadline.TotalSeconds, delay)));
+        WaitsForRetry = true;
+        Effects.Add(new RoundEffect.SetTimer(RunTimer.Retry, wait));
+    }
+
+    internal void CancelRetry()
+    {
+        if (WaitsForRetry)
+        {
+            WaitsForRetry = false;
+            Effects.Add(new RoundEffect.CancelTimer(RunTimer.Retry));
+        }
     }
 
     // Members come and go.
@@ -578,7 +475,7 @@ public sealed class RunMachine
 
     private void OnHello(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello)
     {
-        JoinOutcome outcome = _members.Greet(now, client, incarnation, hello, out bool wasAway, _effects);
+        JoinOutcome outcome = Members.Greet(now, client, incarnation, hello, out bool wasAway, Effects);
         if (outcome == JoinOutcome.Superseded)
         {
             return;
@@ -587,8 +484,8 @@ public sealed class RunMachine
         bool isNew = outcome != JoinOutcome.StillHere;
         StepRound(now, new RoundInput.Greeted(client, incarnation, hello.Examples, hello.Working, IsBack: isNew || wasAway));
 
-        // Whoever the round waits for is busy; whoever has nothing in hand is free, be it a straggler whose task got lost on the way.
-        bool isAwaited = Round?.Awaits(client) == true || IsAtLateWork(client, hello.Working);
+        // A member is busy if the round waits for it. One without a task is free, even a straggler whose task was lost.
+        bool isAwaited = Round?.Awaits(client) == true || HasLateTask(client, hello.Working);
         if (isAwaited || isNew || hello.Working is null)
         {
             Roster.SetBusy(client, isAwaited);
@@ -596,41 +493,43 @@ public sealed class RunMachine
 
         if (outcome == JoinOutcome.Restarted && !isAwaited && !Holds(client))
         {
-            // Nobody will ask for what its earlier life has put down.
-            _effects.Add(new RoundEffect.DropBodies(client));
+            // Nobody will ask for what its earlier incarnation uploaded.
+            Effects.Add(new RoundEffect.DropBodies(client));
         }
 
-        InviteBack(client, isNew ? hello.Working : null, now);
-        _trainees?.Greet(client, incarnation, hello.Working, Round?.Plan, _effects);
+        _schedule.OnGreeted(now, client, incarnation, hello.Working, isNew);
     }
 
-    /// <summary>Whether it is at something of an earlier round that will count, asked by this aggregator or by one before it: it is left at it.</summary>
-    private bool IsAtLateWork(ClientId client, TaskKey? working) =>
-        working is { } key && _late.Expects(key, client, Roster.IncarnationOf(client), Round, Committed) && _assignments.Resume(client, key);
+    /// <summary>Whether the member works on a task of an earlier round that can still count, whichever aggregator sent it.</summary>
+    private bool HasLateTask(ClientId client, TaskKey? working) =>
+        working is { } key && _late.Expects(key, client, Roster.IncarnationOf(client), Round, Committed)
+        && Assignments.Resume(client, key);
 
-    /// <summary>A message from someone who is not a member: an older incarnation, or one that was taken for lost and has not greeted again.</summary>
-    private void OnStranger(ClientId client, Incarnation incarnation, AggregatorMessage message)
+    /// <summary>The sender is an older incarnation, or was considered lost and has not greeted again.</summary>
+    private void OnNonMember(ClientId client, Incarnation incarnation, AggregatorMessage message)
     {
         if (Roster.IncarnationOf(client).Value > incarnation.Value)
         {
-            _effects.Add(new RoundEffect.Send(client, incarnation, new ClientMessage.Superseded(Roster.IncarnationOf(client))));
+            Effects.Add(new RoundEffect.Send(client, incarnation, new ClientMessage.Superseded(Roster.IncarnationOf(client))));
         }
         else if (message is AggregatorMessage.UpdateReady ready)
         {
-            Answer(new LateUpdate(ready.Key, client, incarnation, ready.Note), UpdateAnswer.RefusedUnknownTask, "this centre is not a member now; it joins with its next greeting");
-            _effects.Add(new RoundEffect.DropBody(client, ready.Note.Body));
+            Answer(
+                new LateUpdate(ready.Key, client, incarnation, ready.Note), UpdateAnswer.RefusedUnknownTask,
+                "this centre is not a member now; it joins with its next greeting");
+            Effects.Add(new RoundEffect.DropBody(client, ready.Note.Body));
         }
     }
 
     private void OnSessionLost(Instant now, ClientId client, Incarnation incarnation)
     {
-        if (_options.ReconnectGrace == TimeSpan.Zero)
+        if (Options.ReconnectGrace == TimeSpan.Zero)
         {
             Lose(now, new LostMember(client, incarnation, "its session ended"));
         }
         else if (Roster.IsMember(client, incarnation))
         {
-            _members.LoseSession(now, client, incarnation, _effects);
+            Members.LoseSession(now, client, incarnation, Effects);
         }
     }
 
@@ -642,237 +541,44 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>That life of the client is over: its slot is lost, and what it put down is thrown away unless it is being folded.</summary>
+    /// <summary>That incarnation is gone: its slot is lost, and its uploads are dropped unless they are still needed.</summary>
     private void Lose(Instant now, LostMember lost)
     {
-        if (!_members.Remove(lost, _effects))
+        if (!Members.Remove(lost, Effects))
         {
             return;
         }
 
-        _trainees?.Lose(lost.Client);
+        _schedule.OnMemberLost(lost.Client);
         StepRound(now, new RoundInput.MemberLost(lost.Client, lost.Incarnation));
         if (!Holds(lost.Client))
         {
-            _effects.Add(new RoundEffect.DropBodies(lost.Client));
+            Effects.Add(new RoundEffect.DropBodies(lost.Client));
         }
     }
 
-    /// <summary>Whether something that client has put down goes into the open round, or is to go into the next attempt although it is not offered again.</summary>
+    /// <summary>Whether an upload of that client goes into the open round, or into the next attempt without a new offer.</summary>
     private bool Holds(ClientId client) => Round?.Holds(client) == true || _late.Holds(client);
 
-    // Versions in the place of rounds: whoever is free is asked at once.
+    // Operators pause, resume and stop the run, or it ends by itself.
 
-    private void StartVersion(VersionOptions versions, Instant now)
+    private void OnDesiredState(RunWish desired)
     {
-        int free = Roster.Available().Length;
-        if (Roster.Count < _options.MembersMin || (free == 0 && Roster.Busy == 0))
-        {
-            SayWaiting(free);
-            return;
-        }
-
-        _attempt++;
-        Begin(RoundPlanner.PlanVersion(_options, versions, Committed.Next, _attempt, _model, now), now);
-        KeepAtWork(now);
-    }
-
-    /// <summary>After every step: what found the buffer full goes in as soon as there is room, and as many centres are at work as should be.</summary>
-    private void KeepAtWork(Instant now)
-    {
-        if (!IsAsynchronous || Round is not { Phase: RoundPhase.Collecting } round)
-        {
-            return;
-        }
-
-        if (_late.AnyWait && round.HasRoom)
-        {
-            foreach (LateUpdate waiting in _late.TakeWaiting())
-            {
-                OnOffer(now, waiting);
-            }
-        }
-
-        if (round.Phase != RoundPhase.Collecting)
-        {
-            return;
-        }
-
-        // Who could train from the newest version and has not yet.
-        int[] idle = Roster.Awaited < _options.CohortSize ? Array.FindAll(Roster.Available().ToArray(), client => round.MayInvite(new ClientId(client))) : [];
-        int wanted = Math.Min(_options.CohortSize - Roster.Awaited, idle.Length);
-        if (wanted > 0)
-        {
-            // A further draw of the same version is told from the others by how many were asked before.
-            Invite(round, _sampler.Sample(idle, wanted, Draw(round.Plan.Slots.Count)), now);
-        }
-        else if (Roster.Busy == 0)
-        {
-            StepRound(now, new RoundInput.NobodyLeft());
-        }
-    }
-
-    private void Invite(RoundMachine round, int[] clients, Instant now)
-    {
-        foreach (int client in clients)
-        {
-            _assignments.Ask(new ClientId(client), round.Plan.Round, round.Plan.Attempt);
-        }
-
-        StepRound(now, new RoundInput.Invited([.. clients.Select(client => RoundPlanner.SlotOf(Roster, new ClientId(client)))]));
-    }
-
-    /// <summary>
-    /// A centre that greets a new aggregator while it is at work on the version that is still open: asked for the same, it goes on where it is.
-    /// </summary>
-    private void InviteBack(ClientId client, TaskKey? working, Instant now)
-    {
-        if (IsAsynchronous && Round is { Phase: RoundPhase.Collecting } round && working?.Round == round.Plan.Round && round.MayInvite(client)
-            && Roster.Available().BinarySearch(client.Value) >= 0)
-        {
-            Invite(round, [client.Value], now);
-        }
-    }
-
-    /// <summary>
-    /// A whole deadline has passed and the buffer is below its quorum still: whoever is at work may be so for hours, or for ever, and no longer keeps
-    /// others from being asked.
-    /// </summary>
-    private void AskOthers()
-    {
-        if (IsAsynchronous && Round is { Phase: RoundPhase.Collecting })
-        {
-            Roster.SetOverdue();
-        }
-    }
-
-    // Versions whose updates are masked: centres train first, and those who are done make the cohort of a masked round.
-
-    /// <summary>After every step: as many centres train as should.</summary>
-    private void KeepTraining()
-    {
-        if (_trainees is not { } trainees || End is not null || _setting.Epoch.Value == 0 || _waitsForRetry || _isPaused || _stopReason is not null || Roster.Count < _options.MembersMin)
-        {
-            return;
-        }
-
-        int[] idle = trainees.Idle(Roster, out int wanted);
-        if (idle.Length > 0)
-        {
-            foreach (int client in _sampler.Sample(idle, Math.Min(wanted, idle.Length), Draw(trainees.Draws)))
-            {
-                trainees.Ask(new ClientId(client), Roster.IncarnationOf(new ClientId(client)), _effects);
-            }
-        }
-    }
-
-    private void StartMaskedVersion(VersionOptions versions, Trainees trainees, Instant now)
-    {
-        if (Roster.Count < _options.MembersMin)
-        {
-            SayWaiting(Roster.Count);
-        }
-        else if (trainees.IsEnough(now, CanHide))
-        {
-            _attempt++;
-            Begin(RoundPlanner.PlanMasked(_options, versions, trainees.Cohort(Roster), Committed.Next, _attempt, _model, now), now);
-        }
-        else if (trainees is { AreAllDone: true, AnyDeclined: true })
-        {
-            _attempt++;
-            trainees.ForgetDeclined();
-            string reason = $"{trainees.Done} centres have trained and the others decline; {versions.BufferSize} make a version";
-            _effects.Add(new RoundEffect.Report(new RunEvent.RoundFailed(Committed.Next, _attempt, reason)));
-            TryAgainLater(Committed.Next, reason);
-        }
-        else if (trainees.AreAllDone)
-        {
-            SayWaiting(trainees.Done);
-        }
-    }
-
-    // A region's rounds are those that the run above asks for.
-
-    /// <summary>After every step: the run above is told what the region's centres are when they are there, and whenever they have changed.</summary>
-    private void AnnounceRegion(Instant now)
-    {
-        if (_region is not { } region || End is not null || _announced == (_members.Changes, _isPaused) || (region.Size is null && _reconvene?.Waits(Roster, now) == true))
-        {
-            return;
-        }
-
-        if (region.Size is null && Roster.Count < _options.MembersMin)
-        {
-            SayWaiting(Roster.Count);
-            return;
-        }
-
-        _announced = (_members.Changes, _isPaused);
-        long[] examples = [.. Roster.Examples];
-        region.Announce(examples, _isPaused ? 0 : SlotsFor(examples.Length), _setting, _effects);
-    }
-
-    private void OnTaskAbove(Instant now, RunInput.TaskAbove asked)
-    {
-        if (_waitsForRetry)
-        {
-            // That was for what was asked before.
-            _waitsForRetry = false;
-            _effects.Add(new RoundEffect.CancelTimer(RunTimer.Retry));
-        }
-
-        StepRound(now, _region!.Take(now, asked, Round, _effects));
-    }
-
-    private void StartAsked(RegionMachine region, Instant now)
-    {
-        if (region.Next(Committed, ref _model) is not { } task)
-        {
-            return;
-        }
-
-        if (Committed.Next.CompareTo(task.Round) < 0)
-        {
-            _attempt++;
-            Begin(region.PlanMissed(Committed.Next, _attempt, _model, now), now);
-        }
-        else if (task.End is { } reason)
-        {
-            Stop(RunEndReason.RoundsDone, reason);
-        }
-        else if (region.Validate(Committed, _model, now) is { } flaw)
-        {
-            region.Decline(flaw, _effects);
-        }
-        else
-        {
-            StartRound(now);
-        }
-    }
-
-    // Operators wish, and the run ends.
-
-    private void OnWish(RunWish wish)
-    {
-        if (wish == RunWish.Stop)
+        if (desired == RunWish.Stop)
         {
             OnStop("an operator stopped the run");
         }
-        else if (_isPaused != (wish == RunWish.Pause))
+        else if (IsPaused != (desired == RunWish.Pause))
         {
-            (_isPaused, _saidWaiting) = (!_isPaused, false);
-            _effects.Add(new RoundEffect.Report(_isPaused ? new RunEvent.Paused() : new RunEvent.Resumed()));
+            (IsPaused, _hasReportedWaiting) = (!IsPaused, false);
+            Effects.Add(new RoundEffect.Report(IsPaused ? new RunEvent.Paused() : new RunEvent.Resumed()));
         }
     }
 
-    private void OnQuorum(QuorumChange change)
-    {
-        _options = change.ApplyTo(_options).Validated();
-        _setting = _setting with { Options = _options };
-        (_saidWaiting, _hiding, _announced) = (false, default, (-1, _isPaused));
-    }
+    private void OnQuorum(QuorumChange change) =>
+        (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(Options).Validated() }, false);
 
-    /// <summary>The open round is left as it is: the next aggregator asks the same, and what the clients have done for it is its answer.</summary>
+    /// <summary>The clients are told nothing: the next aggregator sends the same tasks, and their finished work answers them.</summary>
     private void OnStepDown(string reason)
     {
 #if FEDACTORS_PLANTED_BUG
@@ -882,12 +588,11 @@ public sealed class RunMachine
         Stop(RunEndReason.SteppedDown, reason);
     }
 
-    /// <summary>The open round is given up, unless its record is on the way to the store: then the end names what became of it.</summary>
     private void OnStop(string reason)
     {
         if (Round is { Phase: RoundPhase.Committing } && _stopReason is null)
         {
-            // The journal may have the record already: the end says what is committed, so it waits for the answer. Asked twice, it does not.
+            // The journal may have the record already, and the end says what is committed. Only a second request does not wait.
             _stopReason = reason;
             return;
         }
@@ -897,37 +602,38 @@ public sealed class RunMachine
         Stop(RunEndReason.Stopped, reason);
     }
 
-    private void StopIfReached(RoundRecord record)
+    private void StopIfFinished(RoundRecord record)
     {
-        if (StoppingCriteria.Met(_options, record) is (var reason, var detail))
+        if (Setting.Rules.EndAfter(record) is (var reason, var detail))
         {
             Stop(reason, detail);
         }
     }
 
-    private void Stop(RunEndReason reason, string detail)
+    internal void Stop(RunEndReason reason, string detail)
     {
-        End = new RunEnd(reason, Committed.Value, _model, detail);
+        End = new RunEnd(reason, Committed.Value, Model, detail);
+
+        // After a step-down a newer aggregator continues the run. Any other end is the end for everybody.
         if (reason != RunEndReason.SteppedDown)
         {
-            // A newer aggregator goes on with the run that this one gave up; any other end is the end for everybody.
             foreach (LateUpdate late in _late.TakeWaiting())
             {
                 Answer(late, UpdateAnswer.RefusedLate, "the run has ended");
             }
 
+            // A failed run may be resumed once its fault is fixed, so the clients keep their finished work.
             if (reason != RunEndReason.Failed)
             {
-                // A failed run may be taken up again when its fault is mended; what the clients have trained is kept for that.
-                _effects.Add(new RoundEffect.SendToAll(new ClientMessage.RunEnded(detail)));
+                Effects.Add(new RoundEffect.SendToAll(new ClientMessage.RunEnded(detail)));
             }
         }
 
         foreach (RunTimer timer in Enum.GetValues<RunTimer>())
         {
-            _effects.Add(new RoundEffect.CancelTimer(timer));
+            Effects.Add(new RoundEffect.CancelTimer(timer));
         }
 
-        _effects.Add(new RoundEffect.StopRun(End));
+        Effects.Add(new RoundEffect.StopRun(End));
     }
 }

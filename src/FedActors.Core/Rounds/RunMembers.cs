@@ -3,7 +3,7 @@ namespace FedActors.Core.Rounds;
 /// <summary>
 /// Who takes part in a run, and what each says of itself. A greeting makes a member; goodbye, a session that does not come back, and silence end it.
 /// </summary>
-internal sealed class RunMembers(RunOptions options)
+internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 {
     // Of the first so many members; of the others displays miss them, and task sizing their links.
     private const int CapabilitiesMax = 1 << 16;
@@ -82,7 +82,7 @@ internal sealed class RunMembers(RunOptions options)
         }
 
         effects.Add(new RoundEffect.Report(new RunEvent.MemberDescribed(client, incarnation, capabilities, flaw)));
-        string? missing = flaw is null ? options.Demand?.Missing(capabilities) : null;
+        string? missing = flaw is null ? rules.Missing(capabilities) : null;
         Roster.SetUnfit(client, missing is not null);
         if (missing is not null)
         {
@@ -98,7 +98,7 @@ internal sealed class RunMembers(RunOptions options)
             return;
         }
 
-        if ((region.Validate() ?? (options.IsRegion ? "a region has centres and no regions of its own" : null)) is { } flaw)
+        if ((region.Validate() ?? options.RegionRefusal) is { } flaw)
         {
             Roster.SetUnfit(client, true);
             if (isNew)
@@ -106,7 +106,7 @@ internal sealed class RunMembers(RunOptions options)
                 effects.Add(new RoundEffect.Report(new RunEvent.MemberUnfit(client, incarnation, flaw)));
             }
         }
-        else if (RegionOptions.ValidateSums(options) is null)
+        else if (options.TakesRegionSums)
         {
             // Elsewhere it answers as a centre does.
             _regions[client] = region;

@@ -1,18 +1,12 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>When a run has what it was begun for, or has spent what it may.</summary>
+/// <summary>When training has reached its target, or no longer improves.</summary>
 internal static class StoppingCriteria
 {
     /// <summary>Why the run ends with this committed round; null where it goes on.</summary>
     public static (RunEndReason Reason, string Detail)? Met(RunOptions options, RoundRecord record)
     {
         RoundMetrics metrics = record.Metrics;
-        if (options.IsRegion)
-        {
-            // The run above says when it is over.
-            return null;
-        }
-
         if (options.IsEvaluation)
         {
             return (RunEndReason.RoundsDone, "nothing was trained, the model is only evaluated");
@@ -40,12 +34,6 @@ internal static class StoppingCriteria
                 $"{best.Goal.Name} has not improved for {record.Round.Value - best.Round.Value} rounds: the model of round {best.Round} is the best, with {best.Value:0.####}{(metrics.EvaluatedLoss is null && metrics.Named.ValueOf(best.Goal.Name) is null ? " as the median of the sites" : "")}");
         }
 
-        return record.Round.Value < options.RoundsMax ? null
-            : (RunEndReason.RoundsDone, options.RoundsMax == 1 ? "the one round is committed" : $"all {options.RoundsMax} rounds are committed");
+        return null;
     }
-
-    /// <summary>Why no further round may begin: nobody trains for a model that could not be released. Null where there is budget left.</summary>
-    public static string? SpentPrivacy(ClientPrivacy? privacy, PrivacyStanding? standing) =>
-        privacy is null || standing is null || standing.EpsilonNext <= privacy.EpsilonMax ? null
-        : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {standing.Epsilon:0.####} at delta {privacy.Delta:0.##E+0}, one more round would make it {standing.EpsilonNext:0.####}, allowed are {privacy.EpsilonMax:0.####}";
 }

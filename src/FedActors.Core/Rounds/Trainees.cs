@@ -5,7 +5,7 @@ namespace FedActors.Core.Rounds;
 /// before they are trained: so a centre keeps what it has trained and says that it is done, and the first K that are make the cohort of a masked round. What
 /// a centre has trained counts once; after it was counted, or declined, the centre is asked for that of a later version only.
 /// </summary>
-internal sealed class Trainees(RunOptions options, VersionOptions versions)
+internal sealed class Trainees(RoundOptions options, VersionOptions versions)
 {
     /// <summary>The attempt that a task names which belongs to no cohort yet; those of cohorts are counted from 1.</summary>
     private const int Attempt = 0;
@@ -58,7 +58,7 @@ internal sealed class Trainees(RunOptions options, VersionOptions versions)
     /// <summary>Who could train now, and how many of them should: no more than mask now and could mask next.</summary>
     public int[] Idle(Roster roster, out int wanted)
     {
-        wanted = Math.Min(options.CohortSize - (_trainees.Count - Done), options.CohortSize + (2 * options.MaskedMax) - _trainees.Count);
+        wanted = Math.Min(options.CohortSize - (_trainees.Count - Done), options.CohortSize + (2 * versions.BufferSize) - _trainees.Count);
         return wanted <= 0 || _trainees.Count + _declined.Count >= roster.Count ? [] : Array.FindAll(roster.Available().ToArray(), client => MayAsk(new ClientId(client)));
     }
 

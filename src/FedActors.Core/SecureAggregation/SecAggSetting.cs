@@ -56,10 +56,16 @@ public sealed record SecAggSetting
     /// <summary>Whether an element before the update says if it was within the clip bound: only the noisy count is ever seen.</summary>
     public bool CountsClip { get; init; }
 
+    /// <summary>Slots for the named metrics of one evaluation and one training.</summary>
+    internal const int MetricSlotsMax = 2 * NamedMetrics.CountMax;
+
+    /// <summary>Elements of a slot: the digits of a metric's total, then those of its count.</summary>
+    internal const int MetricSlotLength = 20;
+
     /// <summary>How many named metrics have room before the update; 0 for none.</summary>
     public int MetricSlots { get; init; }
 
-    internal int MetricElements => MetricSlots * MetricDigits.SlotLength;
+    internal int MetricElements => MetricSlots * MetricSlotLength;
 
     public bool IsMasked => KeyBits == 0;
 
@@ -107,7 +113,7 @@ public sealed record SecAggSetting
         RunId.Length is 0 or > RunIdLengthMax || Round.Value < 1 || Attempt < 1
             ? Refused($"The run's name has {RunId.Length} characters (1 to {RunIdLengthMax}), round {Round}, attempt {Attempt} (1 or more).")
         : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are possible.")
-        : MetricSlots is < 0 or > MetricDigits.SlotsMax ? Refused($"There is room for {MetricSlots} metrics; 0 to {MetricDigits.SlotsMax} are possible.")
+        : MetricSlots is < 0 or > MetricSlotsMax ? Refused($"There is room for {MetricSlots} metrics; 0 to {MetricSlotsMax} are possible.")
         : Encoding.Validate(CohortMax) is { } ring ? ring
         : Dimension < 1 || Dimension > DimensionMax
             ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are possible.")

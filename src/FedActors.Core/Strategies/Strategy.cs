@@ -5,7 +5,7 @@ namespace FedActors.Core.Strategies;
 /// the centres send. An instance holds no state between rounds: what has to last is in <see cref="SharedVectors"/> (both sides see it),
 /// <see cref="ServerVectors"/> (the server's own) and <see cref="CentreWork.Memory"/> (a centre's own). Safe for many threads.
 /// </summary>
-public abstract class Strategy
+public abstract class Strategy : IUpdateWeighting
 {
     // Found once: it is asked for each training.
     private readonly bool _hasOwnTraining;

@@ -107,7 +107,7 @@ public readonly record struct FixedPointScale
     public double Factor(long weight) => Math.ScaleB((double)weight, Exponent);
 
     /// <summary>The greatest size of an element in a sum of so many updates of that weight.</summary>
-    internal long SizeMax(RegionShare share) => (long)Math.ScaleB(Math.BitIncrement((double)ValueMax * share.Weight), Exponent) + share.Centres;
+    internal long SizeMax(int count, long weight) => (long)Math.ScaleB(Math.BitIncrement((double)ValueMax * weight), Exponent) + count;
 
     private static float RoundUp(double value)
     {

@@ -8,7 +8,7 @@ namespace FedActors.Core.Vectors;
 /// </summary>
 internal static class Reductions
 {
-    private const int Lanes = 16;
+    private const int Lanes = 16, ChangeLanes = 8;
 
     /// <summary>
     /// The scalar product in float64: each product is exact; relative error below (d / 16 + 4) * 2^-53 of the sum of sizes; NaN
@@ -87,5 +87,37 @@ internal static class Reductions
         }
 
         return lanes[0];
+    }
+
+    /// <summary>The squared distance of two vectors, from eight running totals in a fixed order: the same bits on every machine.</summary>
+    public static double ChangeSquared(ReadOnlySpan<float> before, ReadOnlySpan<float> after)
+    {
+        Vector512<double> totals = Vector512<double>.Zero;
+        int i = 0;
+        for (; i <= before.Length - ChangeLanes; i += ChangeLanes)
+        {
+            Vector512<double> change = WidenLanes(after[i..]) - WidenLanes(before[i..]);
+            totals += change * change;
+        }
+
+        double total = 0;
+        for (int lane = 0; lane < ChangeLanes; lane++)
+        {
+            total += totals[lane];
+        }
+
+        for (; i < before.Length; i++)
+        {
+            double change = (double)after[i] - before[i];
+            total += change * change;
+        }
+
+        return total;
+    }
+
+    private static Vector512<double> WidenLanes(ReadOnlySpan<float> values)
+    {
+        (Vector256<double> low, Vector256<double> high) = Vector256.Widen(Vector256.Create(values[..ChangeLanes]));
+        return Vector512.Create(low, high);
     }
 }

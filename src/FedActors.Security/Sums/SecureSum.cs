@@ -15,7 +15,7 @@ internal sealed record SecureSum(
     public string? ValidateCohort(int cohort, double clipNorm) =>
         Encryption?.ValidateFor(cohort, Math.Min(UploadsMin, cohort), ClipNorm, Privacy?.ForRound(clipNorm, CohortSize));
 
-    public RoundPlan Plan(RoundPlan plain, double clipNorm, RunMembers? members)
+    public RoundPlan Plan(RoundPlan plain, double clipNorm, Func<ClientId, Capabilities?>? capabilitiesOf)
     {
         RoundPlan plan = Privacy is null ? plain : WithPrivacy(plain, Privacy.ForRound(clipNorm, CohortSize));
         int sites = plan.Slots.Sum(slot => slot.Region?.Centres ?? 1);
@@ -24,13 +24,16 @@ internal sealed record SecureSum(
             return plan;
         }
 
-        return plan with { Masked = plan.Local.WantsMetrics && members is not null ? WithMetrics(masked, plan, members) : masked };
+        bool hasMetrics = plan.Local.WantsMetrics && capabilitiesOf is not null;
+        return plan with { Masked = hasMetrics ? WithMetrics(masked, plan, capabilitiesOf!) : masked };
     }
 
     public ISumSteps CreateSteps(RoundMachine round) =>
         round.Plan.Masked is not null ? new MaskedSteps(round, Encryption!.StageTimeout, BudgetOf(round))
         : BudgetOf(round) is { } budget ? new CentralNoiseSteps(round, budget, CohortSize, UploadsMin)
         : PlainSum.Instance.CreateSteps(round);
+
+    public SumLimits CreateLimits() => new SecureSumLimits(Privacy);
 
     public ISumWork CreateWork(SumPorts ports) => new SecureSumWork(this, ports);
 
@@ -64,10 +67,10 @@ internal sealed record SecureSum(
     }
 
     /// <summary>Makes room for named metrics, unless a client would not know the longer vector.</summary>
-    private static MaskedTask WithMetrics(MaskedTask masked, RoundPlan plan, RunMembers members)
+    private static MaskedTask WithMetrics(MaskedTask masked, RoundPlan plan, Func<ClientId, Capabilities?> capabilitiesOf)
     {
         SecAggSetting setting = masked.Setting with { MetricSlots = masked.Setting.IsMasked ? MetricDigits.SlotsMax : PaillierMetricSlots };
-        bool isKnown = plan.Slots.All(slot => slot.Region is null && members.CapabilitiesOf(slot.Client) is not { MasksMetrics: false });
+        bool isKnown = plan.Slots.All(slot => slot.Region is null && capabilitiesOf(slot.Client) is not { MasksMetrics: false });
         return isKnown && setting.Validate() is null ? masked with { Setting = setting } : masked;
     }
 }

@@ -23,7 +23,8 @@ internal sealed class AggregatorProcess : IClientLinks
         RunOptions run = Run.DescribesMachines ? Run.Options with { Demand = Run.Task.Demand } : Run.Options;
         Bridge = run.IsRegion ? new RegionBridge() : null;
         Machine = new RunMachine(run, Run.Task.Strategy, CohortSamplers.For(run, _secrets), Run.Task.Configuration);
-        var executor = new RoundExecutor(Machine, Run.Options, Ports());
+        AggregatorPorts ports = Ports();
+        var executor = new RoundExecutor(Machine, ports, TrainingAggregation.For(run, ports));
         _process = new SimulatedProcess<RunInput>(Seed.Time, executor.Take, OnFatal) { InboxMax = InboxMax, WorkTime = cluster.Options.WorkTime };
         executor.Begin(_process);
         if (cluster.Options.OnDemand)

@@ -30,7 +30,7 @@ internal sealed record Kept
         RunSeed = update.RunSeed,
         Local = update.Local,
         Note = update.Update.Note,
-        Compressed = update.Update.Coded?.Plan.Parts,
+        Compressed = (update.Update.Coded as CodedUpdate)?.Plan.Parts,
     };
 }
 

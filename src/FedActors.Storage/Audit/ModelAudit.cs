@@ -106,7 +106,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
             int count = Math.Min(from.Length, length - at);
             before.Read(offset + at, from.AsSpan(0, count));
             after.Read(offset + at, to.AsSpan(0, count));
-            total += RoundClose.ChangeSquared(from.AsSpan(0, count), to.AsSpan(0, count));
+            total += Reductions.ChangeSquared(from.AsSpan(0, count), to.AsSpan(0, count));
         }
 
         return total;

@@ -88,7 +88,7 @@ internal sealed class RoundExecutorBench : IRoundJournal, IModelStore, IClientLi
             Ended = Ends.Add,
         };
         Kit = _executor is null ? Kit : NewKit();
-        _executor = new RoundExecutor(machine, Options, ports);
+        _executor = new RoundExecutor(machine, ports, TrainingAggregation.For(Options, ports));
         Kit.Turn(() => _executor.Begin(Kit));
         Kit.RunUntilIdle();
         return this;

@@ -46,7 +46,7 @@ public sealed class ClosedRoundTests : IDisposable
         var task = new RegionTask(new RoundNumber(4), Samples.Digest("above"), 7, new LocalTraining(), Order: null) { LastCounted = new RoundNumber(lastCounted) };
         RunDriver run = new RunDriver(RegionOptions.Of(Samples.Options))
             .Step(new RunInput.Start(new Epoch(5), last.NextModel, last) { Closed = new ClosedRound(left.Record with { NextModel = default }, left.Receipts) })
-            .Step(new RunInput.TaskAbove(task, new ModelVector(ModelShape.Flat(1))))
+            .Step(new ParentTask(task, new ModelVector(ModelShape.Flat(1))))
             .Step(new RunInput.ForRound(new RoundInput.ModelTaken(task.Model, null)));
         return Assert.Single(run.Closed().Effects.OfType<RoundEffect.Commit>());
     }

@@ -62,9 +62,9 @@ public sealed class BestModelTests
     {
         RoundPlan plan = Plan(5);
         SiteScore?[] said = [new(ModelMeasure.Auc, 1), new(ModelMeasure.Auc, 0.7), null, new(ModelMeasure.Auc, 0.6)];
-        BestModel? best = BestModel.Found(Options, plan, Samples.Close(), said, new RoundMetrics());
+        BestModel? best = BestModels.Found(Options, plan, Samples.Close(), said, new RoundMetrics());
         Assert.Equal(new BestModel(ModelMeasure.Auc, new RoundNumber(4), plan.Model, 0.7), best);
-        Assert.Equal(0.7, BestModel.Found(Options, plan, Samples.Close(), said[..2], new RoundMetrics())!.Value);
+        Assert.Equal(0.7, BestModels.Found(Options, plan, Samples.Close(), said[..2], new RoundMetrics())!.Value);
     }
 
     [Fact]
@@ -75,8 +75,8 @@ public sealed class BestModelTests
     }
 
     private static BestModel? Committed(BestModel? before, ModelMeasure by, int round, double? value) =>
-        BestModel.After(before, MetricGoal.Of(by),
-            BestModel.Found(Options with { BestBy = by }, Plan(round), Samples.Close($"model {round}") with { Measure = value }, [], new RoundMetrics()));
+        BestModels.After(before, MetricGoal.Of(by),
+            BestModels.Found(Options with { BestBy = by }, Plan(round), Samples.Close($"model {round}") with { Measure = value }, [], new RoundMetrics()));
 
     private static RoundPlan Plan(int round) => new RoundDriver(slots: 1).Begin().Machine.Plan with { Round = new RoundNumber(round) };
 }

@@ -1,53 +1,6 @@
 using System.Buffers.Binary;
-using System.Diagnostics.CodeAnalysis;
 
 namespace FedActors.Core.Selection;
-
-internal static class CohortSamplers
-{
-    /// <summary>The one that the run names; drawn in secret where client-level privacy counts on it, which is where the aggregator adds the noise.</summary>
-    public static ICohortSampler For(RunOptions options, ISecretRandomness secrets) => options.Privacy is { Mechanism: PrivacyMechanism.Central } privacy
-        ? new PoissonSampler(privacy.SamplingRate(options.CohortSize), secrets)
-        : options.Selection.Kind switch
-        {
-            SelectionKind.Poisson => new PoissonSampler(),
-            SelectionKind.PowerOfChoice => new PowerOfChoiceSampler(options.Selection.PowerOfChoiceCandidates),
-            SelectionKind.Oort => new OortSampler(options.Selection.Oort),
-            SelectionKind.Fedcs => new FedcsSampler(options.Selection.FedcsCandidates),
-            _ => new UniformSampler(),
-        };
-}
-
-/// <summary>Chooses who takes part in a round.</summary>
-public interface ICohortSampler
-{
-    /// <summary>Draws distinct clients; the result depends on nothing but the arguments.</summary>
-    /// <param name="available">The clients that can be asked, ascending.</param>
-    /// <returns>The drawn clients in slot order.</returns>
-    int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw);
-}
-
-/// <summary>What a sampler may go by when it draws a cohort.</summary>
-/// <param name="Attempt">Which try at the round; a retry draws a fresh cohort.</param>
-public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
-{
-    /// <summary>What committed rounds have told of each centre. Runs remember that for selections that <see cref="SelectionOptions.Learns"/> names; for others it is null, and asking fails.</summary>
-    [AllowNull]
-    public ParticipationBook Known
-    {
-        get => field ?? throw new InvariantBrokenException("This selection asks for committed rounds, which the run does not remember: name it in SelectionOptions.Learns.");
-        init;
-    } = new();
-
-    public Func<ClientId, long> ExamplesOf { get; init; } = _ => 1;
-
-    public Func<ClientId, Capabilities?> CapabilitiesOf { get; init; } = _ => null;
-
-    /// <summary>How long model and update are on the way for such a machine, in seconds; 0 where its link has not been measured.</summary>
-    public Func<Capabilities?, double> LinkSecondsOf { get; init; } = _ => 0;
-
-    public SeededRandom Stream() => new(Seed, Round.Value, Attempt, RandomPurpose.Selection);
-}
 
 /// <summary>Draws without replacement where some have better chances.</summary>
 /// <remarks>P. Efraimidis, P. Spirakis, "Weighted random sampling with a reservoir", Information Processing Letters 2006, algorithm A.</remarks>
@@ -60,24 +13,6 @@ internal static class WeightedDraw
         // An exponential time with rate w each: the order of arrival is that of drawing by weight.
         (double Time, int Client)[] arrivals = [.. clients.Select(client => (random.NextExponential(1) / Math.Max(weightOf(client), 1e-300), client))];
         return [.. arrivals.OrderBy(arrival => arrival.Time).Take(count).Select(arrival => arrival.Client)];
-    }
-}
-
-/// <summary>Draws a cohort uniformly without replacement.</summary>
-/// <remarks>B. McMahan et al., "Communication-efficient learning of deep networks from decentralized data", AISTATS 2017, Algorithm 1: S_t.</remarks>
-internal sealed class UniformSampler : ICohortSampler
-{
-    public int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw) => Draw(available, slots, draw.Stream());
-
-    internal static int[] Draw(ReadOnlySpan<int> available, int count, SeededRandom random)
-    {
-        int[] drawn = random.Sample(available.Length, count);
-        for (int slot = 0; slot < drawn.Length; slot++)
-        {
-            drawn[slot] = available[drawn[slot]];
-        }
-
-        return drawn;
     }
 }
 

@@ -1,0 +1,30 @@
+namespace FedActors.Core.Regions;
+
+/// <summary>What a <see cref="RegionSchedule"/> asks of its <see cref="RegionAggregation"/>.</summary>
+internal static class RegionEffect
+{
+    /// <summary>Tell the parent run this region's size.</summary>
+    public sealed record Announce(long Examples, RegionSize Size) : RoundEffect.Notice;
+
+    /// <summary>Tell the parent run that there will be no sum for that task.</summary>
+    public sealed record DeclineTask(RegionTask Task, string Reason) : RoundEffect.Notice;
+
+    /// <summary>Store the model that the parent run has sent; answered by <see cref="RoundInput.ModelTaken"/>.</summary>
+    public sealed record TakeModel(Sha256Digest Digest, ModelVector Model) : RoundEffect.Job
+    {
+        public override RoundInput Failed(string reason, bool mayPass) => new RoundInput.ModelTaken(Digest, reason);
+    }
+
+    /// <summary>Send the region's sum to the parent run; answered by <see cref="RoundInput.HandedUp"/>.</summary>
+    /// <param name="Note">What the sites reported, without digest, count and weight.</param>
+    /// <param name="Closed">The round's record without the digests of its sum and next model. It is stored first.</param>
+    public sealed record HandUp(RoundPlan Plan, UpdateNote Note, ClosedRound Closed) : RoundEffect.Job
+    {
+        public override RoundInput Failed(string reason, bool mayPass) =>
+            new RoundInput.CloseFailed($"round {Plan.Round} could not be closed: {reason}", mayPass);
+    }
+}
+
+/// <summary>The parent run asks this region for a round; with nulls, it withdraws its task.</summary>
+/// <param name="Model">The model to start from.</param>
+internal sealed record ParentTask(RegionTask? Task, ModelVector? Model) : RunInput;

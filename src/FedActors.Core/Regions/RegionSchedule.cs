@@ -1,0 +1,286 @@
+namespace FedActors.Core.Regions;
+
+/// <summary>
+/// The schedule of a region: its parent run asks for each round and makes the models. A round of the region hands its sum up, and
+/// ends with the model that the parent run sends next.
+/// </summary>
+internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : SynchronousSchedule(run)
+{
+    // The share of the parent round's remaining time that the region's round may take; the rest is for sending its sum.
+    private const double TimeShare = 0.8;
+
+    private RegionTask? _task;
+    private Instant _until;
+    private bool _isModelStored;
+    private ClosedRound? _closed;
+
+    // What the parent run was last told, and the state that it was computed from.
+    private RegionSize? _size;
+    private long _examples;
+    private (long Changes, bool IsPaused) _announcedFor;
+    private RoundOptions _announcedWith = run.Options;
+
+    /// <summary>The time within which a region begins a task, once its sites are back.</summary>
+    private TimeSpan BeginMax => Run.Options.ReconnectGrace + Run.Options.ReconveneMax + Run.Options.RetryDelay;
+
+    public override void OnStarted(Instant now, RunInput.Start start) => _closed = start.Closed;
+
+    public override bool TryHandle(Instant now, RunInput input)
+    {
+        switch (input)
+        {
+            case ParentTask asked: OnTask(now, asked); return true;
+            case RunInput.ForRound { Input: RoundInput.ModelTaken taken }: OnModelStored(now, taken); return true;
+            case RunInput.TimerDue { Timer: RunTimer.TaskAbove }: DeclineIfNotBegun(); return true;
+            default: return false;
+        }
+    }
+
+    // The parent run sends a task and its model.
+
+    private void OnTask(Instant now, ParentTask asked)
+    {
+        // A pending retry was for the task before.
+        Run.CancelRetry();
+        (_task, _isModelStored) = (asked.Task, false);
+        if (asked.Task is { } task)
+        {
+            _until = now + (task.TimeLeft * TimeShare);
+            Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.TaskAbove, BeginMax));
+            Run.Effects.Add(new RegionEffect.TakeModel(task.Model, asked.Model!));
+        }
+        else if (Run.Round is { } open && RegionRound.Of(open.Plan).NextModel is null)
+        {
+            Run.StepRound(now, new RoundInput.Abandon("the run above does not wait for it any longer"));
+        }
+    }
+
+    /// <summary>The task's model is the result of the open round, unless the parent run has continued without this region.</summary>
+    private void OnModelStored(Instant now, RoundInput.ModelTaken taken)
+    {
+        if (_task is not { } task || task.Model != taken.Model)
+        {
+            return;
+        }
+
+        if (taken.Trouble is { } failure)
+        {
+            Decline(failure);
+            return;
+        }
+
+        _isModelStored = true;
+        if (Run.Round is not { } open || RegionRound.Of(open.Plan) is not { Task: { } before, NextModel: null })
+        {
+            return;
+        }
+
+        bool isHandedUp = open.Phase == RoundPhase.Closing;
+        if (!before.AsksTheSameAs(task))
+        {
+            // A parent attempt that had counted the sum may have failed since; the same round is then asked again.
+            bool hasCounted = isHandedUp && task.Round != before.Round && task.LastCounted == before.Round;
+            Run.StepRound(now, hasCounted
+                ? new RoundInput.NextGiven(task.Model)
+                : new RoundInput.Abandon("the run above has gone on without it"));
+        }
+        else if (isHandedUp)
+        {
+            Run.StepRound(now, new RoundInput.AskAgain());
+        }
+    }
+
+    // Rounds have the numbers of the parent's rounds.
+
+    public override void StartRound(Instant now)
+    {
+        if (_task is not { } task || !_isModelStored)
+        {
+            return;
+        }
+
+        RoundNumber round = Run.Committed.Next;
+        if (Run.Committed == RoundNumber.Initial)
+        {
+            // A region's first model is the first one that it is sent.
+            Run.Model = HandedUpFor(round)?.Record.Model ?? task.Model;
+        }
+
+        if (round.CompareTo(task.Round) < 0)
+        {
+            Run.Begin(PlanMissed(round, task, now), now);
+        }
+        else if (task.End is { } reason)
+        {
+            Run.Stop(RunEndReason.RoundsDone, reason);
+        }
+        else if (Validate(task, now) is { } error)
+        {
+            Decline(error);
+        }
+        else if (PlanRound(now) is { } plan)
+        {
+            Run.Begin(AsAsked(plan, task), now);
+        }
+    }
+
+    /// <summary>Why there can be no round for the task, as a sentence; null if there can.</summary>
+    private string? Validate(RegionTask task, Instant now) =>
+        Run.Committed.Next != task.Round || Run.Model != task.Model
+            ? $"round {task.Round} is asked to start from model {task.Model.Short}, and this region has gone on from round "
+                + $"{Run.Committed} with {Run.Model.Short}; a run that was begun anew needs another name"
+        : task.Order is not null && (task.Masked is not null) != masksUpdates
+            ? $"the run above {(masksUpdates ? "takes sums in the clear" : "masks sums")}, and this region "
+                + $"{(masksUpdates ? "masks updates" : "does not mask updates")}; aggregation.encryption must be the same for both"
+        : now >= _until ? "there is no time left for a round of this region"
+        : null;
+
+    /// <summary>The region's round within the bounds that the parent run has set.</summary>
+    private RoundPlan AsAsked(RoundPlan plan, RegionTask task)
+    {
+        // Sites that have joined since the region announced its size have no room in the parent's sum.
+        long examplesMax = task.Order?.ExamplesMax ?? task.ExamplesMax, weightMax = task.Order?.WeightMax ?? long.MaxValue;
+        var slots = new List<PlannedSlot>(plan.Slots.Count);
+        foreach (PlannedSlot slot in plan.Slots)
+        {
+            long weight = Run.Setting.WeightOf(slot.ExamplesMax);
+            if (slot.ExamplesMax <= examplesMax && weight <= weightMax)
+            {
+                slots.Add(slot);
+                (examplesMax, weightMax) = (examplesMax - slot.ExamplesMax, weightMax - weight);
+            }
+        }
+
+        return plan with
+        {
+            Ending = new RegionRound(task),
+            Seed = task.RunSeed,
+            Slots = slots,
+            UploadsWanted = Math.Min(plan.UploadsWanted, slots.Count),
+            Deadline = _until,
+            Scale = task.Order?.Scale ?? plan.Scale,
+            Local = task.Local,
+
+            // The sums of masked updates are masked again and added up by the parent, all in one ring.
+            Masked = task is { Order: not null, Masked: { } parent } && plan.Masked is { } own
+                ? own with { Setting = own.Setting with { Encoding = parent.Setting.Encoding } }
+                : plan.Masked,
+        };
+    }
+
+    /// <summary>A parent round that this region missed, or whose sum an earlier aggregator handed up. Nobody is asked.</summary>
+    private RoundPlan PlanMissed(RoundNumber round, RegionTask next, Instant now) => new()
+    {
+        Round = round,
+        Attempt = Run.NextAttempt(),
+        Model = Run.Model,
+        Ending = new RegionRound(Task: null) { NextModel = next.Model, Closed = HandedUpFor(round) },
+        Slots = [],
+        UploadsWanted = 0,
+        UploadsMin = 0,
+        StartedAt = now,
+        Deadline = now + Run.Options.Deadline,
+        Scale = next.Order?.Scale ?? FixedPointScale.For(1, 1, 1),
+        Local = next.Local,
+    };
+
+    /// <summary>What an earlier aggregator handed up for that round, if the parent run has counted it.</summary>
+    private ClosedRound? HandedUpFor(RoundNumber round) =>
+        _closed?.Record.Round == round && _task!.LastCounted == round ? _closed : null;
+
+    // The region has no sum for a task.
+
+    public override void OnFailed(Instant now, RoundMachine failed)
+    {
+        if (RegionRound.Of(failed.Plan).Task is { } asked && _task?.AsksTheSameAs(asked) != true)
+        {
+            return;
+        }
+
+        if (Run.Attempt >= Run.Options.AttemptsMax)
+        {
+            Decline($"the region's round failed {Run.Attempt} times; last: {failed.FailureReason}");
+        }
+        else
+        {
+            base.OnFailed(now, failed);
+        }
+    }
+
+    /// <summary>The parent run does not wait for a region that has not begun; it continues with the others.</summary>
+    private void DeclineIfNotBegun()
+    {
+        if (_task is not { End: null } || (Run.Round is { } open && RegionRound.Of(open.Plan).Task is not null))
+        {
+            return;
+        }
+
+        if (Run.Round is not null || Run.WaitsForRetry)
+        {
+            // The region is catching up, or will try again.
+            Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.TaskAbove, BeginMax));
+            return;
+        }
+
+        int needed = Math.Max(Run.Options.UploadsMin, Run.Options.MembersMin);
+        Decline(Run.IsPaused ? "the region is paused"
+            : $"{Run.Roster.Available().Length} of the region's centres are free; {needed} are needed");
+    }
+
+    private void Decline(string reason)
+    {
+        if (_task is { } task)
+        {
+            _task = null;
+            Run.Effects.Add(new RegionEffect.DeclineTask(task, reason));
+        }
+    }
+
+    // The parent run is told the region's size once its sites are there, and whenever it changes.
+
+    public override void OnStepEnded(Instant now)
+    {
+        bool isAnnounced = _announcedFor == (Run.Members.Changes, Run.IsPaused) && ReferenceEquals(_announcedWith, Run.Options);
+        if (Run.End is not null || isAnnounced || (_size is null && IsReconvening(now)))
+        {
+            return;
+        }
+
+        if (_size is null && Run.Roster.Count < Run.Options.MembersMin)
+        {
+            Run.ReportWaiting(Run.Roster.Count);
+            return;
+        }
+
+        (_announcedFor, _announcedWith) = ((Run.Members.Changes, Run.IsPaused), Run.Options);
+        long[] examples = [.. Run.Roster.Examples];
+        Announce(examples, Run.IsPaused ? 0 : SlotsFor(examples.Length));
+    }
+
+    /// <param name="examples">Those of each site.</param>
+    /// <param name="asked">How many sites a round would ask; with 0 the parent run sends no task until a round can begin again.</param>
+    private void Announce(long[] examples, int asked)
+    {
+        RegionSize? size = _size;
+        long total = 0;
+        if (asked > 0)
+        {
+            long weightMax = Run.Setting.WeightOf(examples.Max());
+            size = new RegionSize(asked, weightMax, Math.Min(examples.Sum(each => Run.Setting.WeightOf(each)), asked * weightMax));
+            total = Math.Min(examples.Sum(), asked * examples.Max());
+        }
+
+        if (size is null || (size, total) == (_size, _examples))
+        {
+            return;
+        }
+
+        if (_size is null)
+        {
+            Run.Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForAbove(null)));
+        }
+
+        (_size, _examples) = (size, total);
+        Run.Effects.Add(new RegionEffect.Announce(total, size));
+    }
+}

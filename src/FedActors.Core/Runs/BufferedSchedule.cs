@@ -1,0 +1,83 @@
+namespace FedActors.Core.Runs;
+
+/// <summary>
+/// Versions instead of rounds: a version opens with nobody asked, members are invited as they become free, and it closes when its
+/// buffer is full.
+/// </summary>
+internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) : Schedule(run)
+{
+    public override bool IsBusyUntilAnswered => true;
+
+    private Roster Roster => Run.Roster;
+
+    public override void StartRound(Instant now)
+    {
+        int free = Roster.Available().Length;
+        if (Roster.Count < Run.Options.MembersMin || (free == 0 && Roster.Busy == 0))
+        {
+            Run.ReportWaiting(free);
+            return;
+        }
+
+        Run.Begin(RoundPlanner.PlanVersion(Run.Options, versions, Run.Committed.Next, Run.NextAttempt(), Run.Model, now), now);
+        if (Run.Round is { Phase: RoundPhase.Collecting } round)
+        {
+            OnCollecting(now, round);
+        }
+    }
+
+    /// <summary>Updates that found the buffer full go in once there is room, and the wanted number of members is kept at work.</summary>
+    public override void OnCollecting(Instant now, RoundMachine round)
+    {
+        if (round.HasRoom)
+        {
+            Run.OfferWaiting(now);
+        }
+
+        if (round.Phase != RoundPhase.Collecting)
+        {
+            return;
+        }
+
+        int missing = Run.Options.CohortSize - Roster.Awaited;
+        int[] idle = missing > 0 ? Array.FindAll(Roster.Available().ToArray(), client => round.MayInvite(new ClientId(client))) : [];
+        if (idle.Length > 0)
+        {
+            // The number of members asked so far tells the draws of one version apart.
+            Invite(round, Run.Cohorts.Draw(Run.Setting, idle, Math.Min(missing, idle.Length), Run.Attempt + round.Plan.Slots.Count), now);
+        }
+        else if (Roster.Busy == 0)
+        {
+            Run.StepRound(now, new RoundInput.NobodyLeft());
+        }
+    }
+
+    /// <summary>A member that greets a new aggregator while it works on the open version gets the same task, and continues.</summary>
+    public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
+    {
+        if (isNew && Run.Round is { Phase: RoundPhase.Collecting } round && working?.Round == round.Plan.Round
+            && round.MayInvite(client) && Roster.Available().BinarySearch(client.Value) >= 0)
+        {
+            Invite(round, [client.Value], now);
+        }
+    }
+
+    /// <summary>The buffer is still below its quorum. Busy members may never finish, so they no longer keep others out.</summary>
+    public override void OnDeadline()
+    {
+        if (Run.Round is { Phase: RoundPhase.Collecting })
+        {
+            Roster.SetOverdue();
+        }
+    }
+
+    private void Invite(RoundMachine round, int[] clients, Instant now)
+    {
+        foreach (int client in clients)
+        {
+            Run.Assignments.Ask(new ClientId(client), round.Plan.Round, round.Plan.Attempt);
+        }
+
+        Run.StepRound(now, new RoundInput.Invited([.. clients.Select(client => RoundPlanner.SlotOf(Roster, new ClientId(client)))]));
+    }
+}

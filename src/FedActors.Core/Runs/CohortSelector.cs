@@ -1,0 +1,68 @@
+namespace FedActors.Core.Runs;
+
+/// <summary>Draws the members that a round asks, with what the committed rounds have shown of them.</summary>
+internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members, SumLimits limits)
+{
+    // Empty unless RoundOptions.KeepsBook or some members are regions, because a new leader has to read the whole journal for it.
+    private ParticipationBook _book = new();
+    private bool _isBookComplete;
+
+    public void Recall(RunInput.Start start) =>
+        (_book, _isBookComplete) = (start.Known ?? _book, start.Last is null || start.Known is not null);
+
+    public void Enter(RoundOptions options, RoundRecord committed)
+    {
+        if (options.KeepsBook || members.HasRegions)
+        {
+            _book.Enter(committed);
+        }
+    }
+
+    /// <summary>The slots of a round that asks all its members at once.</summary>
+    public PlannedSlot[] Select(
+        RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt, Instant now, TimeSpan deadline)
+    {
+        int[] cohort = DrawWillingFirst(setting, available, count, attempt);
+        var slots = new PlannedSlot[cohort.Length];
+        for (int slot = 0; slot < slots.Length; slot++)
+        {
+            var client = new ClientId(cohort[slot]);
+            RegionSize? region = members.RegionOf(client);
+
+            // A region is always told, because its own record of a round says whether its sum has counted.
+            bool isTold = setting.Options.TellsLastCounted || (_isBookComplete && region is not null);
+            PlannedSlot planned = RoundPlanner.SlotOf(members.Roster, client) with
+            {
+                LastCounted = isTold ? _book.Of(client.Value).LastCounted : null,
+                Region = region,
+            };
+            slots[slot] = region is not null ? planned
+                : setting.Rules.Fit(planned, members.CapabilitiesOf(client), setting.Committed.Next, now, deadline);
+        }
+
+        return slots;
+    }
+
+    /// <param name="draw">Tells the draws of one round apart.</param>
+    public int[] Draw(RoundSetting setting, ReadOnlySpan<int> candidates, int count, int draw) =>
+        sampler.Sample(candidates, count, new CohortDraw(setting.Options.Seed, setting.Committed.Next, draw)
+        {
+            Known = setting.Options.Selection.Learns ? _book : null,
+            ExamplesOf = members.Roster.ExamplesOf,
+            CapabilitiesOf = members.CapabilitiesOf,
+            LinkSecondsOf = setting.Rules.LinkSeconds,
+        });
+
+    /// <summary>Members that would decline only fill up the cohort.</summary>
+    private int[] DrawWillingFirst(RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt)
+    {
+        if (limits.Unwilling.Count == 0 || setting.Options.Selection.Kind == SelectionKind.Poisson)
+        {
+            return Draw(setting, available, count, attempt);
+        }
+
+        int[] all = [.. available], willing = [.. all.Where(client => !limits.Unwilling.Contains(new ClientId(client)))];
+        int[] asked = Draw(setting, willing, Math.Min(count, willing.Length), attempt);
+        return [.. asked, .. all.Except(willing).Take(count - asked.Length)];
+    }
+}

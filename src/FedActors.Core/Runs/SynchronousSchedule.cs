@@ -1,0 +1,74 @@
+namespace FedActors.Core.Runs;
+
+/// <summary>One round after the other: once enough members are free, a cohort is drawn and asked at the same time.</summary>
+internal class SynchronousSchedule(RunMachine run) : Schedule(run)
+{
+    // Nodes look for the next run every five seconds.
+    private static readonly TimeSpan PopulationWait = TimeSpan.FromSeconds(10);
+
+    private Reconvening? _reconvening;
+    private bool _hasWaitedForPopulation;
+
+    public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
+    {
+        if (Run.Options.ReconveneMax > TimeSpan.Zero)
+        {
+            WaitFor(last.Cohort, now, Run.Options.ReconveneMax);
+        }
+    }
+
+    public override void StartRound(Instant now)
+    {
+        if (PlanRound(now) is { } plan)
+        {
+            Run.Begin(plan, now);
+        }
+    }
+
+    /// <summary>Draws the cohort of the next attempt and sets its bounds; null while the run waits for members.</summary>
+    protected RoundPlan? PlanRound(Instant now)
+    {
+        if (IsReconvening(now))
+        {
+            return null;
+        }
+
+        _reconvening = null;
+        RoundOptions options = Run.Options;
+        ReadOnlySpan<int> available = Run.Roster.Available();
+        int slots = SlotsFor(available.Length);
+        if (slots == 0)
+        {
+            Run.ReportWaiting(available.Length);
+            return null;
+        }
+
+        if (options.WaitsForPopulation && !_hasWaitedForPopulation && Run.Roster.Count < options.Population)
+        {
+            _hasWaitedForPopulation = true;
+            WaitFor([.. Enumerable.Range(0, options.Population).Select(number => new ClientId(number))], now, PopulationWait);
+            return null;
+        }
+
+        int attempt = Run.NextAttempt();
+        TimeSpan deadline = Run.Deadlines.Next();
+        PlannedSlot[] cohort = Run.Cohorts.Select(Run.Setting, available, slots, attempt, now, deadline);
+        return RoundPlanner.Plan(Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline);
+    }
+
+    /// <summary>How many members a round asks if so many are free; 0 if they are too few for a round.</summary>
+    protected int SlotsFor(int available)
+    {
+        RoundOptions options = Run.Options;
+        int slots = Math.Min(options.SlotsMax, available);
+        return Run.Roster.Count >= options.MembersMin && available >= options.UploadsMin && Run.CanSum(slots) ? slots : 0;
+    }
+
+    protected bool IsReconvening(Instant now) => _reconvening?.Waits(Run.Roster, now) == true;
+
+    private void WaitFor(IReadOnlyList<ClientId> clients, Instant now, TimeSpan wait)
+    {
+        _reconvening = new Reconvening(clients, now + wait);
+        Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Reconvene, wait));
+    }
+}

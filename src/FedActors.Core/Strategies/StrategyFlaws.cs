@@ -1,0 +1,15 @@
+namespace FedActors.Core.Strategies;
+
+/// <summary>What several strategies cannot do with.</summary>
+internal static class StrategyFlaws
+{
+    /// <summary>Refuses anything but SGD without momentum.</summary>
+    public static string? UnlessPlainSgd(LocalTraining local, string because) =>
+        UnlessSgd(local, because) is { } flaw ? flaw
+        : local.Momentum != 0 ? $"{because}: set training.momentum = 0"
+        : null;
+
+    /// <summary>Refuses anything but SGD, with or without momentum.</summary>
+    public static string? UnlessSgd(LocalTraining local, string because) =>
+        local.Optimizer != LocalOptimizer.Sgd ? $"{because}: set training.optimizer = sgd" : null;
+}

@@ -1,0 +1,145 @@
+namespace FedActors.Core.Training;
+
+/// <summary>
+/// Training as the aggregator's work: the sum is one of model updates, and the strategy's step makes the next model from their mean,
+/// or from what a robust rule makes of them.
+/// </summary>
+internal sealed class TrainingAggregation : IAggregation
+{
+    private readonly RunOptions _options;
+    private readonly AggregatorPorts _ports;
+    private readonly ServerMemory _memory;
+    private readonly RuledUpdates? _ruled;
+    private IReadOnlyList<TensorShape> _buffers = [];
+    private ModelVector? _model;
+    private ModelVector? _next;
+    private bool _isModelOverwritten;
+
+    private TrainingAggregation(RunOptions options, AggregatorPorts ports)
+    {
+        (_options, _ports, _memory) = (options, ports, new ServerMemory(ports));
+        _ruled = options.Rule is { } rule ? new RuledUpdates(rule, options, ports) : null;
+        Sum = _ruled ?? options.Sum.CreateWork(ports.ForSums);
+    }
+
+    public ISumWork Sum { get; }
+
+    public int Dimension { get; private set; }
+
+    public bool CanClose => _model is not null;
+
+    /// <summary>The aggregation of a training run. A region takes no step of its own: its parent run makes the models.</summary>
+    public static IAggregation For(RunOptions options, AggregatorPorts ports) => !options.IsRegion
+        ? new TrainingAggregation(options, ports)
+        : new RegionAggregation(
+            options.RunId, options.Sum.CreateWork(ports.ForSums), ports.ModelAfter, ports.Above!, ports.Models,
+            ports.Closed!, ports.Receipts);
+
+    public void Open(RoundRecord? last)
+    {
+        _model = _ports.ModelAfter(last);
+        if (last is not null)
+        {
+            _ruled?.Recall(last);
+            _ports.KeepModels(last);
+        }
+
+        (Dimension, _buffers) = (_model.Dimension, _model.Shape.Buffers);
+        _memory.Open(Dimension, last);
+    }
+
+    public Sha256Digest StoreModel() => _ports.Models.Put(_model!);
+
+    public void OpenSum(RoundEffect.OpenSum attempt) => Sum.Open(attempt, Dimension, _buffers);
+
+    /// <summary>Makes, measures and stores the next model.</summary>
+    public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
+    {
+        ModelVector model = PresentModel(plan);
+        IClosedSum sum = total();
+        _ruled?.Combine(plan, model);
+
+        // Before the digest: that of a sum without its noise would disclose the sum.
+        double? nextClip = Sum.Release(plan);
+
+        // A rounded step starts from the model before, and a round that closes in place overwrites that.
+        ModelVector? before = _options.Download.IsPlain ? null : _ports.ClosesInPlace ? model.Copy() : model;
+        ModelVector next = _ports.ClosesInPlace ? model
+            : new ModelVector(model.Shape, LargeVectors.AllocateUninitialized(model.Dimension));
+        _isModelOverwritten = _ports.ClosesInPlace;
+        double norm = RoundClose.Run(
+            _ports.Strategy, sum, model.Values, next.Values, plan.Denominator, _options.ServerRoundOf(plan.Round, sum.Count),
+            _memory.Begin(), plan.Local.SendsModel, model.Shape);
+        double rounded = norm;
+        CodedUpdate? step = before is null ? null
+            : ModelStep.Round(_options.Download, before, next, _options.Seed, plan.Round, out rounded);
+
+        (Evaluation? evaluation, double? measure) = Evaluate(next);
+        (Sha256Digest stored, Sha256Digest summed, Sha256Digest? kept) = Store(next, sum);
+        _next = next;
+        if (step is not null)
+        {
+            _ports.Stepped?.Invoke(plan.Model, stored, step);
+        }
+
+        return new CloseResult(stored, summed, step is null ? norm : rounded, evaluation, nextClip, kept, measure)
+        {
+            MetricSums = (sum as IOpenedSum)?.MetricSums,
+        };
+    }
+
+    public void Keep(RoundRecord committed)
+    {
+        _ports.KeepModels(committed);
+        if (committed.ServerVectors is { } vectors)
+        {
+            _ports.ServerVectors!.Keep(vectors);
+        }
+    }
+
+    public void Advance(RoundRecord committed)
+    {
+        (_model, _next, _isModelOverwritten) = (_next!, null, false);
+        _memory.Commit();
+        _ruled?.Before = committed.Model;
+    }
+
+    /// <summary>The model that the round started from; read again if an attempt that was not committed has overwritten it.</summary>
+    private ModelVector PresentModel(RoundPlan plan)
+    {
+        if (_isModelOverwritten)
+        {
+            // Released first, so that there is never a second array.
+            _model = _next = null;
+            _model = _ports.Models.Find(plan.Model) ?? throw new MalformedInputException(
+                $"run {_options.RunId}",
+                $"the model {plan.Model.Short} of round {plan.Round} is not in the store any more. "
+                    + "Restore the store from a copy that has it.");
+            _isModelOverwritten = false;
+        }
+
+        return _model!;
+    }
+
+    /// <summary>The model on the aggregator's test examples, and its value by the measure that chooses the best model.</summary>
+    private (Evaluation?, double?) Evaluate(ModelVector model)
+    {
+        Evaluation? evaluation = _ports.Strategy.HasGlobalModel ? _ports.Evaluator?.Evaluate(model.Memory) : null;
+        return (evaluation, evaluation is null || _options.Goal is not { } goal ? null
+            : evaluation.Metrics.ValueOf(goal.Name) ?? _options.BestBy?.Of(_ports.Evaluator!, model.Memory, evaluation));
+    }
+
+    /// <summary>In parallel: the sum is twice as long as the model, and hashing it takes about as long as storing the model.</summary>
+    private (Sha256Digest Model, Sha256Digest Sum, Sha256Digest? ServerVectors) Store(ModelVector model, IClosedSum sum)
+    {
+        Sha256Digest stored = default, summed = default;
+        Sha256Digest? kept = null;
+        (_ports.Ranges ?? InlineRangeRunner.Instance).Run(3, part => _ = part switch
+        {
+            0 => stored = _ports.Models.Put(model),
+            1 => summed = sum.Digest(),
+            _ => kept = _memory.Put(),
+        });
+        return (stored, summed, kept);
+    }
+}

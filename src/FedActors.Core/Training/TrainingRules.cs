@@ -1,0 +1,62 @@
+namespace FedActors.Core.Training;
+
+/// <summary>What training decides in a run's machines: the size of tasks, the metrics in a record, and when a target is reached.</summary>
+internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
+{
+    private readonly TaskSizer _sizer = new(options);
+
+    public override bool LearnsTimes => options.TaskSizing.Enabled;
+
+    public override string? Missing(Capabilities node) => options.Demand?.Missing(node);
+
+    public override double LinkSeconds(Capabilities? node) =>
+        options.Demand is { } demand ? demand.DownloadSeconds(node) + demand.UploadSeconds(node, options.Local.Compression) : 0;
+
+    public override PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline)
+    {
+        SlotBudget? budget = _sizer.BudgetOf(node, now, deadline);
+        LocalTraining? sized = _sizer.LocalOf(slot.Client, slot.ExamplesMax, round, deadline, budget?.LinkSeconds ?? 0);
+        return slot with { Local = sized, Budget = budget };
+    }
+
+    public override void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times) => _sizer.Learn(plan, times);
+
+    public override void Recall(RoundRecord last) => _sizer.Recall(last);
+
+    public override RoundRecord Describe(
+        RoundRecord record, RoundPlan plan, RoundSetting setting, IReadOnlyList<UpdateNote> notes, CloseResult result)
+    {
+        UpdateNote[] own = [.. notes.Where((_, index) => plan.Has(record.Accepted[index].Key))];
+
+        // What sites measured has no noise on it, so it stays out of the record of a private or masked round.
+        // A version is measured by all its updates, whichever version they started from.
+        IReadOnlyList<UpdateNote> measured = record.Privacy is not null || plan.Masked is not null ? []
+            : options.Versions is null ? own : notes;
+        RoundMetrics metrics = RoundNamedMetrics.AddTo(RoundMeans.Of(measured, result), plan, own, result);
+        BestModel? found = BestModels.Found(options, plan, result, measured.Select(note => note.Score), metrics);
+        metrics = metrics with { Measure = found?.Value };
+        string? missingGoal = RoundNamedMetrics.MissingGoal(options.Goal, plan, metrics, result);
+        return record with
+        {
+            Strategy = options.Rule is { } rule ? $"{record.Strategy}, {rule.Name}" : record.Strategy,
+            Sized = [.. SizedSlots(plan)],
+            Metrics = metrics with { Problem = NamedMetrics.Join(metrics.Problem, missingGoal) },
+            Best = BestModels.After(setting.Best, options.Goal, found),
+        };
+    }
+
+    /// <remarks>A region's run ends when its parent run does.</remarks>
+    public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) =>
+        options.IsRegion ? null : StoppingCriteria.Met(options, record) ?? base.EndAfter(record);
+
+    private static IEnumerable<SizedSlot> SizedSlots(RoundPlan plan)
+    {
+        for (int slot = 0; slot < plan.Slots.Count; slot++)
+        {
+            if (plan.Slots[slot].Local is { } local)
+            {
+                yield return new SizedSlot(slot, local.StepsMax, local.BatchSize == plan.Local.BatchSize ? null : local.BatchSize);
+            }
+        }
+    }
+}

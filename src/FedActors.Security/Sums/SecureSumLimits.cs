@@ -1,0 +1,61 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>The limits of protected sums: the privacy budget, the smallest cohort that can hide an update, and the reveal limit.</summary>
+internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
+{
+    private readonly HashSet<ClientId> _atRevealLimit = [];
+    private PrivacyStanding? _budget;
+
+    // The last answer of Allows, which takes long to compute.
+    private (RoundOptions? Options, int Cohort, bool IsAllowed) _checked;
+
+    /// <remarks>Nobody trains for a model that could not be released.</remarks>
+    public override string? Exhausted => privacy is null || _budget is null || _budget.EpsilonNext <= privacy.EpsilonMax ? null
+        : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {_budget.Epsilon:0.####} at delta "
+            + $"{privacy.Delta:0.##E+0}, one more round would make it {_budget.EpsilonNext:0.####}, "
+            + $"allowed are {privacy.EpsilonMax:0.####}";
+
+    public override IReadOnlySet<ClientId> Unwilling => _atRevealLimit;
+
+    public override string FailureAdvice => _atRevealLimit.Count == 0 ? ""
+        : $"centres that open no further sum of it, after {RevealLimit.Max} from the same model: {_atRevealLimit.Count} "
+            + "(others are needed, or a new run with another seed); ";
+
+    public override bool Allows(RoundSetting setting, int cohort)
+    {
+        RoundOptions options = setting.Options;
+        if (!ReferenceEquals(options, _checked.Options) || cohort != _checked.Cohort)
+        {
+            _checked = (options, cohort, options.Sum.ValidateCohort(cohort, setting.ClipNorm) is null);
+        }
+
+        return _checked.IsAllowed;
+    }
+
+    public override void OnStart(RunInput.Start start) => _budget = start.Privacy;
+
+    /// <remarks>What is in the ledger is spent, whatever becomes of the round.</remarks>
+    public override void OnRoundInput(RoundInput input) => _budget = (input as RoundInput.Charged)?.Standing ?? _budget;
+
+    public override void OnDeclined(ClientId client, RoundNumber round, string reason)
+    {
+        if (reason == RevealLimit.ReachedFor(round) || reason == RevealLimit.ReachedForModel)
+        {
+            _atRevealLimit.Add(client);
+        }
+    }
+
+    public override void OnCommitted() => _atRevealLimit.Clear();
+}
+
+/// <summary>How often a site helps to unmask sums with the same update, and the sentences by which the aggregator knows it has.</summary>
+internal static class RevealLimit
+{
+    public const int Max = 2;
+
+    public static string ReachedForModel { get; } =
+        $"secure aggregation: this centre has revealed shares for {Max} sums that start from this model, and does so no more";
+
+    public static string ReachedFor(RoundNumber round) =>
+        $"secure aggregation: this centre has revealed shares for round {round} {Max} times, and does so no more";
+}
