@@ -1,6 +1,7 @@
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace Contracts;

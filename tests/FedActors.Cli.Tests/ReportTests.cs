@@ -1,6 +1,7 @@
 using System.Xml.Linq;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
+using FedActors.Core.Runs;
 using FedActors.Reports.Pages;
 using FedActors.Reports.Summaries;
 

@@ -1,5 +1,6 @@
 using Contracts.Postgres;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tests.Tasks;
 using FedActors.Storage;

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
+using FedActors.Core.Payloads;
 using FedActors.Sites.Records;
 
 namespace FedActors.EndToEnd.Tests;

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 
 namespace FedActors.EndToEnd.Tests;
 

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Core.Receipts;
+using FedActors.Core.Records;
 using FedActors.Core.Rounds;
 using FedActors.Network.Identity;
 using FedActors.Storage;

@@ -3,6 +3,7 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
+using FedActors.Core.Payloads;
 using Microsoft.AspNetCore.Builder;
 
 namespace FedActors.Hosting.Tests;

@@ -7,6 +7,7 @@ using FedActors.Cluster.Messages;
 using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
+using FedActors.Core.Payloads;
 using FedActors.Sites.Records;
 using FedActors.Sites.Terms;
 using Microsoft.AspNetCore.Builder;

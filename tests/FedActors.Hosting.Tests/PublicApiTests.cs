@@ -9,7 +9,7 @@ public sealed class PublicApiTests
     [Fact]
     public void The_package_shows_what_its_list_says()
     {
-        using var reduced = ReducedAssemblies.Read([.. new[] { "Hosting", "Cluster", "Core" }.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
+        using var reduced = ReducedAssemblies.Read([.. new[] { "Hosting", "Cluster", "Core", "Kernel" }.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
         string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile), present = reduced.List();
         if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_API") == "1")
         {
@@ -27,7 +27,7 @@ public sealed class PublicApiTests
     [Fact]
     public void Whatever_it_shows_is_documented()
     {
-        Dictionary<string, XElement> written = new[] { "Hosting", "Cluster", "Core" }
+        Dictionary<string, XElement> written = new[] { "Hosting", "Cluster", "Core", "Kernel" }
             .SelectMany(name => XDocument.Load(Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.xml")).Descendants("member"))
             .GroupBy(member => member.Attribute("name")!.Value.Split('(', '`')[0][2..])
             .ToDictionary(members => members.Key, members => members.First());

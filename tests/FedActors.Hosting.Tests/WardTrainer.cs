@@ -1,5 +1,6 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
+using FedActors.Core.Payloads;
 
 namespace FedActors.Hosting.Tests;
 

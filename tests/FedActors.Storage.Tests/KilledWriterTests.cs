@@ -2,6 +2,7 @@ using System.Globalization;
 using Contracts;
 using Contracts.Postgres;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Storage.Audit;
 using FedActors.Storage.Tests.Postgres;
 

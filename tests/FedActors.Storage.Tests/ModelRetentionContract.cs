@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 
 namespace FedActors.Storage.Tests;
 

@@ -5,6 +5,7 @@ using FedActors.Core.Leadership;
 using FedActors.Core.Metrics;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Storage.Tests;

@@ -7,7 +7,9 @@ public static class ProjectArrows
 {
     public static readonly IReadOnlyDictionary<string, string[]> Allowed = new Dictionary<string, string[]>
     {
-        ["Core"] = [],
+        ["Kernel"] = [],
+        ["Security"] = ["Kernel"],
+        ["Core"] = ["Kernel", "Security"],
         ["Hocon"] = [],
         ["Data"] = ["Core"],
         ["Learning"] = ["Core", "Data"],

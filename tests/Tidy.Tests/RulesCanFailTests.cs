@@ -25,10 +25,10 @@ public sealed class RulesCanFailTests
         Dictionary<string, string[]> found = ProjectArrows.Allowed.ToDictionary(pair => pair.Key, pair => pair.Value);
         Assert.Empty(ProjectArrows.Check(found));
         Assert.Null(ProjectArrows.Cycle(found));
-        found["Core"] = ["Cli"];
+        found["Kernel"] = ["Cli"];
         Assert.Contains("Core -> Cli is not allowed", Assert.Single(ProjectArrows.Check(found)).Message, StringComparison.Ordinal);
         Assert.NotNull(ProjectArrows.Cycle(found));
-        found["Core"] = [];
+        found["Kernel"] = [];
         found["Storage"] = [];
         found["Extra"] = [];
         Assert.Equal(2, ProjectArrows.Check(found).Count());

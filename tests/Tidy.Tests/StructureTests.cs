@@ -8,14 +8,12 @@ public sealed class StructureTests
     [
         "Cli", "Export", "Hocon", "Storage",
 
-        "Core",
 
 
     ];
 
     private static readonly string[] StillLarge =
     [
-        "Core",
     ];
 
     [Fact]

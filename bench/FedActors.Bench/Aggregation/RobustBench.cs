@@ -5,6 +5,7 @@ using FedActors.Core.Aggregation;
 using FedActors.Core.Aggregation.Robust;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Robust;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Bench.Aggregation;

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Runtime.InteropServices;
 using FedActors.Bench.Harness;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Bench.Protocol;

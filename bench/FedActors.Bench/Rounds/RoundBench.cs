@@ -7,6 +7,7 @@ using FedActors.Configuration.Reading;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;

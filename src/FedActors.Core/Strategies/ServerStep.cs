@@ -1,6 +1,6 @@
 using System.Numerics.Tensors;
 
-namespace FedActors.Core.Aggregation;
+namespace FedActors.Core.Strategies;
 
 /// <summary>The step that most strategies share, in float64 and rounded once.</summary>
 internal static class ServerStep

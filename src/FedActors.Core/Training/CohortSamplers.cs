@@ -1,4 +1,4 @@
-namespace FedActors.Core.Selection;
+namespace FedActors.Core.Training;
 
 /// <summary>Which way of selecting a training run uses, and whether it may.</summary>
 internal static class CohortSamplers

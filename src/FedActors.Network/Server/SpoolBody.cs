@@ -131,7 +131,7 @@ internal sealed class SpoolBody(ClientId client, TaskKey key, Sha256Digest diges
                 $"The values have the digest {found.Short}; the address says {digest.Short}. What had come is thrown away; send it from the beginning.", Retryable: true, Offset: 0);
         }
 
-        Source = values is null ? source : new Core.Aggregation.UpdateVector(values);
+        Source = values is null ? source : new Core.Vectors.UpdateVector(values);
         return null;
     }
 

@@ -9,17 +9,19 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     // The last answer of Allows, which takes long to compute.
     private (RoundOptions? Options, int Cohort, bool IsAllowed) _checked;
 
-    /// <remarks>Nobody trains for a model that could not be released.</remarks>
-    public override string? Exhausted => privacy is null || _budget is null || _budget.EpsilonNext <= privacy.EpsilonMax ? null
-        : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {_budget.Epsilon:0.####} at delta "
-            + $"{privacy.Delta:0.##E+0}, one more round would make it {_budget.EpsilonNext:0.####}, "
-            + $"allowed are {privacy.EpsilonMax:0.####}";
+    public override string? Exhausted => privacy is null || _budget is null ? null : BudgetSpent(privacy, _budget);
 
     public override IReadOnlySet<ClientId> Unwilling => _atRevealLimit;
 
     public override string FailureAdvice => _atRevealLimit.Count == 0 ? ""
         : $"centres that open no further sum of it, after {RevealLimit.Max} from the same model: {_atRevealLimit.Count} "
             + "(others are needed, or a new run with another seed); ";
+
+    /// <summary>Why no further round may begin: nobody trains for a model that could not be released. Null if budget is left.</summary>
+    public static string? BudgetSpent(ClientPrivacy privacy, PrivacyStanding budget) => budget.EpsilonNext <= privacy.EpsilonMax ? null
+        : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {budget.Epsilon:0.####} at delta "
+            + $"{privacy.Delta:0.##E+0}, one more round would make it {budget.EpsilonNext:0.####}, "
+            + $"allowed are {privacy.EpsilonMax:0.####}";
 
     public override bool Allows(RoundSetting setting, int cohort)
     {

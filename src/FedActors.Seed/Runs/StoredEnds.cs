@@ -11,7 +11,7 @@ internal static class StoredEnds
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
         RoundRecord? last = store.LastEntry(known.RunId)?.Open(store.Name);
-        (RunEndReason, string)? end = last is null ? null : StoppingCriteria.Met(run, last);
+        (RunEndReason, string)? end = last is null ? null : run.CreateRules().EndAfter(last);
         end ??= known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : null;
         end ??= last is null ? null : SpentBudget(store, run, now);
         return end is var (reason, detail)
@@ -48,6 +48,6 @@ internal static class StoredEnds
         // Reading needs no lease.
         var ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId,
             store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population));
-        return StoppingCriteria.SpentPrivacy(privacy, ledger.Standing) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
+        return SecureSumLimits.BudgetSpent(privacy, ledger.Standing) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
     }
 }

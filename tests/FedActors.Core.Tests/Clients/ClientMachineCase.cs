@@ -1,5 +1,6 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Protocol;
 using FedActors.Core.Tests.Rounds;
 using FedActors.Core.Vectors;

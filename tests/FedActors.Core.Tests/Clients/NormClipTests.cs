@@ -1,5 +1,6 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Randomness;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Clients;

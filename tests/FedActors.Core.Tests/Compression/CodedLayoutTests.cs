@@ -3,6 +3,7 @@ using FedActors.Core.Compression;
 using FedActors.Core.Edges;
 using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
+using FedActors.Core.Safetensors;
 
 namespace FedActors.Core.Tests.Compression;
 

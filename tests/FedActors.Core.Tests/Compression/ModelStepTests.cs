@@ -1,5 +1,6 @@
 using FedActors.Core.Compression;
 using FedActors.Core.Identity;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Compression;

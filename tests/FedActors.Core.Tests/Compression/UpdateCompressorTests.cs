@@ -1,6 +1,7 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Compression;
 using FedActors.Core.Identity;
+using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Compression;
 

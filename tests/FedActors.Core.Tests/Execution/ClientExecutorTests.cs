@@ -2,6 +2,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Execution;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Protocol;
 using FedActors.Core.Vectors;
 

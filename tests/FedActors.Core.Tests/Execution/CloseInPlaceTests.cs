@@ -1,6 +1,7 @@
 using FedActors.Core;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 
 namespace FedActors.Core.Tests.Execution;
 

@@ -5,8 +5,10 @@ using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Selection;
 using FedActors.Core.Strategies;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Execution;

@@ -4,6 +4,7 @@ using FedActors.Core.Execution;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Execution;

@@ -1,6 +1,7 @@
 using FedActors.Core.Aggregation;
 using FedActors.Core.Execution;
 using FedActors.Core.Identity;
+using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Execution;
 

@@ -1,8 +1,10 @@
 using FedActors.Core.Metrics;
+using FedActors.Core.Payloads;
 using FedActors.Core.Policy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
 using FedActors.Core.Tests.Rounds;
+using FedActors.Security.Masks;
 
 namespace FedActors.Core.Tests.Metrics;
 

@@ -1,4 +1,5 @@
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 
 namespace FedActors.Core.Tests.Protocol;
 

@@ -1,5 +1,6 @@
 using FedActors.Core.Compression;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Protocol;

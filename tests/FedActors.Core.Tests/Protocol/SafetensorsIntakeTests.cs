@@ -1,4 +1,5 @@
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Protocol;

@@ -2,6 +2,7 @@ using System.Runtime.InteropServices;
 using System.Text;
 using FedActors.Core.Compression;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Protocol;

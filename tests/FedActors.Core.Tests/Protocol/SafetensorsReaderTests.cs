@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Tests.Golden;
 using FedActors.Core.Vectors;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Tests.Golden;
 using FedActors.Core.Vectors;
 

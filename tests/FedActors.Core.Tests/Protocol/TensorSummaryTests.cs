@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 
 namespace FedActors.Core.Tests.Protocol;
 

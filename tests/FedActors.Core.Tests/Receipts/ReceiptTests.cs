@@ -3,6 +3,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
 using FedActors.Core.Receipts;
+using FedActors.Core.Records;
 using FedActors.Core.SecureAggregation;
 using FedActors.Security.Keys;
 

@@ -8,6 +8,7 @@ using FedActors.Core.Regions;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Tests.Rounds;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Security.Keys;
 

@@ -1,4 +1,5 @@
 using FedActors.Core.Rounds;
+using FedActors.Core.Runs;
 
 namespace FedActors.Core.Tests.Rounds;
 

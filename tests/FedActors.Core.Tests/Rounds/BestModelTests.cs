@@ -1,6 +1,7 @@
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
+using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 

@@ -1,9 +1,11 @@
 using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Protocol;
 using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Selection;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;

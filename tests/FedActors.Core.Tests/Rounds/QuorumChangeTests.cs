@@ -1,5 +1,6 @@
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 

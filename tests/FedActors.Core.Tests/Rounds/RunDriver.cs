@@ -6,6 +6,7 @@ using FedActors.Core.Randomness;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
 using FedActors.Core.Strategies;
+using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 

@@ -2,6 +2,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Training;
 
 namespace FedActors.Core.Tests.Rounds;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using FedActors.Core.Aggregation;
 using FedActors.Core.Rounds;
+using FedActors.Core.Runs;
 using FedActors.Core.Strategies;
 using FedActors.Core.Tests.Golden;
 using FedActors.Core.Vectors;

@@ -1,4 +1,5 @@
 using FedActors.Core.SecureAggregation;
+using FedActors.Core.Training;
 using FedActors.Security.Keys;
 using static FedActors.Core.Tests.SecureAggregation.SecAggWorld;
 

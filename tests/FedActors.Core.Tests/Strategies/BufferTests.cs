@@ -4,7 +4,9 @@ using FedActors.Core.Compression;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
+using FedActors.Core.Payloads;
 using FedActors.Core.Strategies;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Strategies;

@@ -1,7 +1,9 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Strategies;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Strategies;

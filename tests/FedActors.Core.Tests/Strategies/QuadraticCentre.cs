@@ -1,6 +1,7 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Metrics;
+using FedActors.Core.Payloads;
 
 namespace FedActors.Core.Tests.Strategies;
 

@@ -2,8 +2,10 @@ using System.Text.Json;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Strategies;
 using FedActors.Core.Tests.Golden;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Core.Tests.Strategies;

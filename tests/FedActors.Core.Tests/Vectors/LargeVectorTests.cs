@@ -4,6 +4,7 @@ using FedActors.Core.Compression;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 

@@ -1,4 +1,5 @@
 using FedActors.Core.Metrics;
+using FedActors.Core.Payloads;
 using FedActors.Federation.Configuration;
 using Shared;
 

@@ -1,4 +1,5 @@
 using FedActors.Core.Aggregation.Robust;
+using FedActors.Core.Robust;
 using FedActors.Core.Rounds;
 using FedActors.Hocon;
 

@@ -3,6 +3,7 @@ using FedActors.Core;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Privacy.Accounting;
 using FedActors.Learning.Privacy;
 using FedActors.Security.Accounting;

@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Receipts;
+using FedActors.Core.Records;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;
 using FedActors.Security.Keys;

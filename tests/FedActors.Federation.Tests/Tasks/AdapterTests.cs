@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using FedActors.Configuration.Options;
 using FedActors.Core;
+using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;

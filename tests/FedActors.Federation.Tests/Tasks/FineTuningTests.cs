@@ -2,6 +2,7 @@ using System.Diagnostics;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
 

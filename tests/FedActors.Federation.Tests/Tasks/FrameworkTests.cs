@@ -3,6 +3,7 @@ using System.Globalization;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
 

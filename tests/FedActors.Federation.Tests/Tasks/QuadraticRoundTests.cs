@@ -2,7 +2,9 @@ using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Strategies;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 
 namespace FedActors.Federation.Tests.Tasks;

@@ -6,6 +6,7 @@ using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;

@@ -2,6 +2,7 @@ using FedActors.Configuration.Options;
 using FedActors.Configuration.Sections;
 using FedActors.Core;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Data.Schemas;
 using FedActors.Federation.Tasks;

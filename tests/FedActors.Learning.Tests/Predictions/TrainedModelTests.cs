@@ -1,5 +1,6 @@
 using FedActors.Core;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Data.Schemas;
 using FedActors.Learning.Models;

@@ -1,4 +1,5 @@
 using FedActors.Core.Clients;
+using FedActors.Core.Payloads;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Models;
 using FedActors.Learning.Privacy;

@@ -1,6 +1,7 @@
 using System.IO.Pipes;
 using System.Text.Json;
 using FedActors.Core.Clients;
+using FedActors.Core.Payloads;
 using FedActors.Learning.Processes;
 
 namespace FedActors.Learning.Tests.Processes;

@@ -4,6 +4,8 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
+using FedActors.Core.Stores;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Server;

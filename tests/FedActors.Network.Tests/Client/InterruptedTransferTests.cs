@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;

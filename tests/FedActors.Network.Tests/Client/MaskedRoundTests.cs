@@ -5,6 +5,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.SecureAggregation;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;

@@ -3,6 +3,8 @@ using FedActors.Core.Compression;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Identity;

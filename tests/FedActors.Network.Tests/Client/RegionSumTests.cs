@@ -1,10 +1,12 @@
 using System.Runtime.InteropServices;
+using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Regions;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Tests.Server;

@@ -2,6 +2,7 @@ using System.Text;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;

@@ -1,6 +1,7 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;

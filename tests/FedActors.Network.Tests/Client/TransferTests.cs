@@ -2,6 +2,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Compression;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Vectors;
 using FedActors.Network.Client;
 using FedActors.Network.Tests.Wire;

@@ -3,6 +3,7 @@ using System.Net.Security;
 using System.Text;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Core.Stores;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;
 

@@ -3,6 +3,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
 using FedActors.Core.Rounds;
 using FedActors.Core.Selection;
+using FedActors.Core.Training;
 using FedActors.Network.Admin;
 using FedActors.Network.Identity;
 using FedActors.Network.Server;

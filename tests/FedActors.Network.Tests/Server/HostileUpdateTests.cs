@@ -6,6 +6,8 @@ using System.Text;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
+using FedActors.Core.Safetensors;
+using FedActors.Core.Stores;
 using FedActors.Core.Vectors;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;

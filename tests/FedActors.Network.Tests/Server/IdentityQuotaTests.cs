@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.WebSockets;
 using FedActors.Core.Edges;
+using FedActors.Core.Stores;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;
 

@@ -1,6 +1,7 @@
 using System.Net.WebSockets;
 using System.Text;
 using FedActors.Core.Edges;
+using FedActors.Core.Stores;
 using FedActors.Network.Channels;
 using FedActors.Network.Server;
 

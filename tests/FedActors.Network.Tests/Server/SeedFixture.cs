@@ -7,6 +7,7 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Stores;
 using FedActors.Core.Vectors;
 using FedActors.Network.Identity;
 using FedActors.Network.Server;

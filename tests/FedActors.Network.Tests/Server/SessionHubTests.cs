@@ -5,6 +5,7 @@ using FedActors.Core.Execution;
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Stores;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;
 

@@ -1,6 +1,7 @@
 using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Receipts;
+using FedActors.Core.Records;
 using FedActors.Network.Client;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;

@@ -5,6 +5,7 @@ using System.Net.Sockets;
 using System.Security.Authentication;
 using System.Text;
 using FedActors.Core.Edges;
+using FedActors.Core.Stores;
 using FedActors.Network.Identity;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;

@@ -7,6 +7,7 @@ using FedActors.Core.Policy;
 using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
 using FedActors.Core.Receipts;
+using FedActors.Core.Records;
 using FedActors.Core.Regions;
 using FedActors.Core.Rounds;
 using FedActors.Core.SecureAggregation;

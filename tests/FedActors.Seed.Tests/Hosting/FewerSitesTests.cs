@@ -5,6 +5,7 @@ using FedActors.Configuration.Sections;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
+using FedActors.Core.Training;
 using FedActors.Daemon.Logging;
 using FedActors.Hocon;
 using FedActors.Network.Admin;

@@ -7,6 +7,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Protocol;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;

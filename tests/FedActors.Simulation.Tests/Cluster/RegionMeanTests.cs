@@ -1,5 +1,6 @@
 using FedActors.Core.Aggregation.Robust;
 using FedActors.Core.Privacy;
+using FedActors.Core.Robust;
 using FedActors.Core.Rounds;
 using FedActors.Simulation.Cluster;
 

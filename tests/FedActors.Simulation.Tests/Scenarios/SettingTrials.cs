@@ -12,6 +12,8 @@ using FedActors.Core.Identity;
 using FedActors.Core.Protocol;
 using FedActors.Core.Regions;
 using FedActors.Core.Rounds;
+using FedActors.Core.Safetensors;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Data.Sources;
 using FedActors.Federation.Configuration;

@@ -103,7 +103,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     [Fact]
     public void Charges_from_before_a_run_was_corrected_are_held_against_what_it_was_set_to_then()
     {
-        RegisteredRun run = new("run", Records.Digest("mistaken"), "9", Core.Protocol.ModelFile.Digest(TrainedRun.ModelOf(0)), RunWish.Run, default);
+        RegisteredRun run = new("run", Records.Digest("mistaken"), "9", Core.Safetensors.ModelFile.Digest(TrainedRun.ModelOf(0)), RunWish.Run, default);
         _ground.Store.Runs.Open(run);
         Epoch mistaken = _ground.Lead(SomeSeeds.A);
         var failed = new PrivacyDraw(Population, 1, "run", new RoundNumber(1), 1, mistaken, 9, 0.1);
@@ -210,7 +210,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         RoundRecord record = Records.Make(round, _run.Epoch, _last) with
         {
             Attempt = 1,
-            Model = Core.Protocol.ModelFile.Digest(TrainedRun.ModelOf(round - 1)),
+            Model = Core.Safetensors.ModelFile.Digest(TrainedRun.ModelOf(round - 1)),
             NextModel = _run.Models.Put(TrainedRun.ModelOf(round)),
             Metrics = new RoundMetrics(null, null, null, null, null, 2),
             Cohort = [new ClientId(0), new ClientId(1)],

@@ -5,6 +5,7 @@ using FedActors.Core.Aggregation;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Strategies;
+using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Hocon;
 using FedActors.Learning.Datasets;

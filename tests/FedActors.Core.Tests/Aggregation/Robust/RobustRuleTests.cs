@@ -2,6 +2,7 @@ using System.Text.Json;
 using FedActors.Core.Aggregation.Robust;
 using FedActors.Core.Identity;
 using FedActors.Core.Randomness;
+using FedActors.Core.Robust;
 using FedActors.Core.Tests.Golden;
 using FedActors.Core.Vectors;
 

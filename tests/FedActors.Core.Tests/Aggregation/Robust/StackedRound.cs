@@ -2,6 +2,7 @@ using FedActors.Core.Aggregation.Robust;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Randomness;
+using FedActors.Core.Robust;
 
 namespace FedActors.Core.Tests.Aggregation.Robust;
 

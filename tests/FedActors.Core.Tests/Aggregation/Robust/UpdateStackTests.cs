@@ -1,6 +1,7 @@
 using FedActors.Core.Aggregation;
 using FedActors.Core.Aggregation.Robust;
 using FedActors.Core.Identity;
+using FedActors.Core.Robust;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 

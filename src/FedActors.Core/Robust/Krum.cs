@@ -1,0 +1,102 @@
+namespace FedActors.Core.Robust;
+
+/// <summary>The one update that lies closest to its n - f - 2 nearest others.</summary>
+/// <remarks>
+/// P. Blanchard, E. M. El Mhamdi, R. Guerraoui, J. Stainer, "Machine learning with adversaries: Byzantine tolerant gradient descent", NeurIPS
+/// 2017, section 4. Of equal scores the lower slot is taken.
+/// </remarks>
+/// <param name="Attackers">f: how many updates may be an attacker's, one or more.</param>
+internal sealed record Krum(int Attackers) : IRobustRule
+{
+    public string Name => "krum";
+
+    public int UpdatesMin => UpdatesFor(Attackers);
+
+    public string UpdatesMinReason => $"2f + 3 for f = {Attackers}";
+
+    /// <summary>2f + 3: the fewest updates among which Krum can tell f attackers from the rest.</summary>
+    public static int UpdatesFor(int attackers) => (2 * attackers) + 3;
+
+    public void Combine(KeptUpdates updates, double[] aggregate)
+    {
+        int best = new KrumScores(updates.SquaredDistances(), Attackers).Best();
+        updates.Mean([best], aggregate);
+    }
+}
+
+/// <summary>The mean of the m updates with the best scores of Krum, which are computed once.</summary>
+/// <remarks>
+/// P. Blanchard, E. M. El Mhamdi, R. Guerraoui, J. Stainer, "Machine learning with adversaries: Byzantine tolerant gradient descent", NeurIPS
+/// 2017, section 6.
+/// </remarks>
+/// <param name="Attackers">f: how many updates may be an attacker's, one or more.</param>
+/// <param name="Chosen">m, from 1 to n - f - 2; null for n - f - 2, the most that are safe.</param>
+internal sealed record MultiKrum(int Attackers, int? Chosen = null) : IRobustRule
+{
+    public string Name => "multi-krum";
+
+    public int UpdatesMin => Math.Max(Krum.UpdatesFor(Attackers), (Chosen ?? 1) + Attackers + 2);
+
+    public string UpdatesMinReason => $"2f + 3 for f = {Attackers}{(Chosen is null ? "" : $", and f + 2 more than the {Chosen} chosen ones")}";
+
+    public void Combine(KeptUpdates updates, double[] aggregate)
+    {
+        var scores = new KrumScores(updates.SquaredDistances(), Attackers);
+        int[] ranking = [.. Enumerable.Range(0, updates.Count).OrderBy(scores.Of)];
+        updates.Mean(ranking[..(Chosen ?? (updates.Count - Attackers - 2))], aggregate);
+    }
+}
+
+/// <summary>Scores updates by how close their nearest others are; those that were taken out count no more.</summary>
+internal sealed class KrumScores
+{
+    private readonly double[,] _distances;
+    private readonly int[][] _nearest;
+    private readonly bool[] _isOut;
+    private readonly int _attackers;
+    private int _left;
+
+    /// <param name="distances">Squared distances between all updates.</param>
+    public KrumScores(double[,] distances, int attackers)
+    {
+        (_distances, _attackers, _left) = (distances, attackers, distances.GetLength(0));
+        _isOut = new bool[_left];
+        _nearest = new int[_left][];
+        for (int update = 0; update < _left; update++)
+        {
+            int from = update;
+            _nearest[update] = [.. Enumerable.Range(0, _left).Where(other => other != from).OrderBy(other => distances[from, other])];
+        }
+    }
+
+    /// <summary>The sum of the squared distances to the nearest n - f - 2 that are left, or to one where these would be none.</summary>
+    public double Of(int update)
+    {
+        int wanted = Math.Max(1, _left - _attackers - 2);
+        double score = 0;
+        foreach (int other in _nearest[update])
+        {
+            if (!_isOut[other])
+            {
+                score += _distances[update, other];
+                if (--wanted == 0)
+                {
+                    break;
+                }
+            }
+        }
+
+        return score;
+    }
+
+    /// <summary>The update with the least score of those that are left; of equals the first.</summary>
+    public int Best() => Enumerable.Range(0, _isOut.Length).Where(update => !_isOut[update]).MinBy(Of);
+
+    public int TakeBest()
+    {
+        int best = Best();
+        _isOut[best] = true;
+        _left--;
+        return best;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Text.Unicode;
+
+namespace FedActors.Core.Safetensors;
+
+/// <summary>
+/// A header that has been checked against the file: its tensors in the order of their bytes, without holes or overlaps.
+/// </summary>
+internal sealed class SafetensorsHeader
+{
+    /// <summary>The longest header, in bytes, as in the format's own library.</summary>
+    public const int LengthMax = 100_000_000;
+
+    /// <summary>The bytes before the header: its length as little-endian uint64.</summary>
+    public const int PrefixLength = sizeof(ulong);
+
+    private SafetensorsHeader(IReadOnlyList<SafetensorsEntry> entries, IReadOnlyDictionary<string, string> metadata, int length)
+    {
+        Entries = entries;
+        Metadata = metadata;
+        DataOffset = PrefixLength + length;
+    }
+
+    public IReadOnlyList<SafetensorsEntry> Entries { get; }
+
+    /// <summary>What the writer noted; empty where it noted nothing.</summary>
+    public IReadOnlyDictionary<string, string> Metadata { get; }
+
+    /// <summary>Where the first tensor's bytes begin in the file.</summary>
+    public long DataOffset { get; }
+
+    /// <summary>The header's length as the file states it, checked against the limit and the file.</summary>
+    /// <param name="prefix">The first bytes of the file: 8, or fewer where it has fewer.</param>
+    public static int ReadLength(ReadOnlySpan<byte> prefix, long fileLength)
+    {
+        SafetensorsFault.HeaderTooSmall.Require(
+            prefix.Length >= PrefixLength, $"the file has {prefix.Length} bytes; the header's length alone takes {PrefixLength}.");
+        ulong stated = System.Buffers.Binary.BinaryPrimitives.ReadUInt64LittleEndian(prefix);
+        SafetensorsFault.HeaderTooLarge.Require(stated <= LengthMax, $"at byte 0: the header claims {stated} bytes; at most {LengthMax} are allowed.");
+        SafetensorsFault.InvalidHeaderLength.Require(
+            (long)stated <= fileLength - PrefixLength, $"at byte 0: the header claims {stated} bytes; only {fileLength - PrefixLength} follow. The file may be cut off.");
+        return (int)stated;
+    }
+
+    /// <summary>Reads and checks the header.</summary>
+    public static SafetensorsHeader Read(ReadOnlySpan<byte> json, long dataLength)
+    {
+        SafetensorsFault.InvalidHeader.Require(Utf8.IsValid(json), $"the header is not UTF-8.");
+        SafetensorsHeaderJson.Read(json, out List<SafetensorsEntry> entries, out SortedDictionary<string, string> metadata);
+
+        // The end decides between an empty tensor and its neighbour that begin at the same byte; the name makes the order unique.
+        entries.Sort((a, b) => (a.Begin, a.End).CompareTo((b.Begin, b.End)) is not 0 and int order
+            ? order
+            : string.CompareOrdinal(a.Name, b.Name));
+        RequireLayout(entries, dataLength);
+        return new SafetensorsHeader(entries, metadata, json.Length);
+    }
+
+    private static void RequireLayout(List<SafetensorsEntry> entries, long dataLength)
+    {
+        ulong end = 0;
+        foreach (SafetensorsEntry entry in entries)
+        {
+            SafetensorsFault.InvalidOffset.Require(
+                entry.Begin == end && entry.End >= entry.Begin,
+                $"tensor '{entry.Name}' lies at [{entry.Begin}, {entry.End}); it must begin at {end}, where the one before it ends.");
+            RequireSize(entry);
+            end = entry.End;
+        }
+
+        if (end != (ulong)dataLength)
+        {
+            throw new SafetensorsException(
+                SafetensorsFault.MetadataIncompleteBuffer,
+                $"the tensors take {end} bytes; {dataLength} follow the header. The file is cut off or has something appended.", (long)((ulong)dataLength - end));
+        }
+    }
+
+    private static void RequireSize(SafetensorsEntry entry)
+    {
+        UInt128 bits = (UInt128)entry.Dtype.Bits();
+        foreach (ulong size in entry.Shape)
+        {
+            bits *= size;
+            SafetensorsFault.ValidationOverflow.Require(
+                bits <= ulong.MaxValue, $"tensor '{entry.Name}' has the shape [{string.Join(", ", entry.Shape)}]; its size in bits does not fit 64 bits.");
+        }
+
+        SafetensorsFault.MisalignedSlice.Require(bits % 8 == 0, $"tensor '{entry.Name}' takes {bits} bits, which is not a whole number of bytes.");
+        SafetensorsFault.TensorInvalidInfo.Require(
+            bits / 8 == entry.End - entry.Begin, $"tensor '{entry.Name}' takes {bits / 8} bytes by its shape and type, and {entry.End - entry.Begin} by its offsets.");
+    }
+}
+
+/// <summary>
+/// One tensor of a header: its type, its dimensions, and where its bytes lie, counted from the end of the header.
+/// </summary>
+internal sealed record SafetensorsEntry(string Name, SafetensorsDtype Dtype, IReadOnlyList<ulong> Shape, ulong Begin, ulong End);
+
+/// <summary>One tensor to be written: what the header says about it, but for the place, which the order decides.</summary>
+internal sealed record SafetensorsTensor(string Name, SafetensorsDtype Dtype, IReadOnlyList<ulong> Shape, ulong ByteLength);

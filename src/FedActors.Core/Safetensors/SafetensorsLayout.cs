@@ -1,0 +1,153 @@
+using System.Collections.Immutable;
+
+namespace FedActors.Core.Safetensors;
+
+/// <summary>
+/// Where the parameters of a model lie in a safetensors file that is not held in memory: read from the file's head alone, checked against
+/// the model, and then good for reading any stretch of the flat vector. Safe for many threads.
+/// </summary>
+internal sealed class SafetensorsLayout : UpdateLayout
+{
+    public const string RingTensor = "masked";
+
+    public const string SumTensor = "sum";
+
+    // 16 KiB of the stack are converted at a time where values take two bytes, and 64 KiB where they take eight.
+    private const int ConversionValues = 1 << 13;
+
+    private readonly ImmutableArray<Place> _places;
+
+    private SafetensorsLayout(ImmutableArray<Place> places, long dataOffset, int dimension)
+    {
+        _places = places;
+        (DataOffset, Dimension) = (dataOffset, dimension);
+        long expected = dataOffset;
+        bool isFlat = true;
+        foreach (Place place in places)
+        {
+            isFlat &= place.Dtype.Bits() == 32 && place.Position == expected;
+            expected = place.Position + ((long)place.Length * sizeof(float));
+        }
+
+        IsFlat = isFlat;
+    }
+
+    /// <summary>Reads a file's head: it must have exactly the model's tensors, each F32 or of the type in which updates travel.</summary>
+    /// <param name="head">As many bytes as <see cref="UpdateLayout.HeadLength"/> said.</param>
+    /// <param name="values">How values travel; where they become levels, F32 is all that is taken.</param>
+    public static SafetensorsLayout Read(ReadOnlySpan<byte> head, long fileLength, ModelShape expected, ValueCode values)
+    {
+        SafetensorsHeader header = ReadHeader(head, fileLength);
+        SafetensorsModelShape.Require(header, expected);
+        SafetensorsEntry? other = header.Entries.FirstOrDefault(entry => entry.Dtype != SafetensorsDtype.F32 && entry.Dtype != values.Dtype());
+        SafetensorsFault.TypeNotSupported.Require(
+            other is null,
+            $"tensor '{other!.Name}' is {other.Dtype.Text()}; this run takes {(values.Dtype() == SafetensorsDtype.F32 ? "" : $"{values.Dtype().Text()} or ")}F32.");
+        return Of(header, expected);
+    }
+
+    /// <summary>Where the tensors of a file lie that are exactly the model's.</summary>
+    internal static SafetensorsLayout Of(SafetensorsHeader header, ModelShape expected)
+    {
+        Dictionary<string, SafetensorsEntry> entries = header.Entries.ToDictionary(entry => entry.Name, StringComparer.Ordinal);
+        return new SafetensorsLayout(
+            [.. expected.Tensors.Select(tensor => PlaceOf(tensor, entries[tensor.Name], header.DataOffset))], header.DataOffset, expected.Dimension);
+    }
+
+    /// <summary>Reads the head of a hidden update: one tensor of so many elements, four bytes each, which are then read as if they were floats.</summary>
+    public static SafetensorsLayout ReadRing(ReadOnlySpan<byte> head, long fileLength, int least, int most)
+    {
+        SafetensorsHeader header = ReadHeader(head, fileLength);
+        if (header.Entries is not [{ Name: RingTensor, Dtype: SafetensorsDtype.U32 } only] || only.Shape is not [var elements] || elements < (ulong)least || elements > (ulong)most)
+        {
+            throw new SafetensorsException(SafetensorsFault.ShapeMismatch,
+                $"a masked update is one tensor '{RingTensor}' of {least} elements{(most > least ? " or more" : "")}, U32; this file has "
+                + (header.Entries is [{ } other] ? $"'{other.Name}' with the shape [{string.Join(", ", other.Shape)}], {other.Dtype.Text()}." : $"{header.Entries.Count} tensors."));
+        }
+
+        return new SafetensorsLayout([new Place(0, (int)elements, header.DataOffset + (long)only.Begin, SafetensorsDtype.U32)], header.DataOffset, (int)elements);
+    }
+
+    /// <summary>Reads the head of a region's sum: one tensor of int64, which is then read as a <see cref="RegionBody"/>.</summary>
+    public static SafetensorsLayout ReadSum(ReadOnlySpan<byte> head, long fileLength, int dimension)
+    {
+        SafetensorsHeader header = ReadHeader(head, fileLength);
+        long length = RegionBody.LengthFor(dimension);
+        if (header.Entries is not [{ Name: SumTensor, Dtype: SafetensorsDtype.I64, Shape: [var elements] } only] || elements != (ulong)length / RegionBody.PerElement || length > Array.MaxLength)
+        {
+            throw new SafetensorsException(
+                SafetensorsFault.ShapeMismatch, $"a region sends the model's tensors, or one tensor '{SumTensor}' of {length / RegionBody.PerElement} elements, I64; this file has neither.");
+        }
+
+        return new SafetensorsLayout([new Place(0, (int)length, header.DataOffset + (long)only.Begin, SafetensorsDtype.U32)], header.DataOffset, (int)length);
+    }
+
+    public override IUpdateSource Open(FileReader file) => new Source(this, file);
+
+    /// <summary>Reads a stretch of the flat vector.</summary>
+    /// <param name="destination">float32, filled completely; the range lies within the vector.</param>
+    /// <param name="file">The file that the head came from.</param>
+    public void Read(int offset, Span<float> destination, FileReader file)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(offset);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(destination.Length, Dimension - offset);
+        while (!destination.IsEmpty)
+        {
+            Place place = _places[IndexOf(offset)];
+            int skipped = offset - place.Offset;
+            Span<float> part = destination[..Math.Min(Math.Min(destination.Length, LargeVectors.PieceValues), place.Length - skipped)];
+            if (place.Dtype.Bits() == 32)
+            {
+                file(place.Position + ((long)skipped * sizeof(float)), MemoryMarshal.AsBytes(part));
+            }
+            else
+            {
+                Convert(place.Position + ((long)skipped * place.Dtype.Bits() / 8), place.Dtype, part, file);
+            }
+
+            offset += part.Length;
+            destination = destination[part.Length..];
+        }
+    }
+
+    private static void Convert(long position, SafetensorsDtype dtype, Span<float> destination, FileReader file)
+    {
+        int size = dtype.Bits() / 8;
+        Span<byte> bytes = stackalloc byte[Math.Min(destination.Length, ConversionValues) * size];
+        while (!destination.IsEmpty)
+        {
+            Span<float> piece = destination[..Math.Min(destination.Length, ConversionValues)];
+            Span<byte> source = bytes[..(piece.Length * size)];
+            file(position, source);
+            SafetensorsFloats.Read(source, dtype, piece);
+            position += source.Length;
+            destination = destination[piece.Length..];
+        }
+    }
+
+    /// <summary>The tensor in which that value lies; tensors are never empty.</summary>
+    private int IndexOf(int offset)
+    {
+        int low = 0, high = _places.Length - 1;
+        while (low < high)
+        {
+            int middle = (low + high + 1) / 2;
+            (low, high) = _places[middle].Offset <= offset ? (middle, high) : (low, middle - 1);
+        }
+
+        return low;
+    }
+
+    private static Place PlaceOf(TensorShape tensor, SafetensorsEntry entry, long dataOffset) =>
+        new(tensor.Offset, tensor.Length, dataOffset + (long)entry.Begin, entry.Dtype);
+
+    private readonly record struct Place(int Offset, int Length, long Position, SafetensorsDtype Dtype);
+
+    /// <summary>An update read as the flat vector that its tensors make.</summary>
+    private sealed class Source(SafetensorsLayout layout, FileReader file) : IUpdateSource
+    {
+        public int Length => layout.Dimension;
+
+        public void Read(int offset, Span<float> destination) => layout.Read(offset, destination, file);
+    }
+}

@@ -1,0 +1,125 @@
+namespace FedActors.Core.Safetensors;
+
+/// <summary>
+/// Reads models from safetensors files: F32 as it is, F16 and BF16 widened, F64 rounded to nearest. Whatever the bytes are, it
+/// ends with a model or a <see cref="MalformedInputException"/> whose text begins with the <see cref="SafetensorsFault"/>, and
+/// never allocates by a number that the file's length does not bear out.
+/// </summary>
+/// <remarks>
+/// The format: Hugging Face, safetensors, README and safetensors/src/tensor.rs. Values are not judged: NaN stays NaN.
+/// </remarks>
+internal static class SafetensorsReader
+{
+    /// <summary>Why a file would be refused as a safetensors file, or <see cref="SafetensorsFault.None"/>.</summary>
+    public static SafetensorsFault Check(byte[] file)
+    {
+        try
+        {
+            ReadHeader(new MemoryStream(file, writable: false));
+            return SafetensorsFault.None;
+        }
+        catch (SafetensorsException flaw)
+        {
+            return flaw.Fault;
+        }
+    }
+
+    /// <summary>Reads a model whose shape the file decides: its tensors in the order of their bytes.</summary>
+    public static ModelVector ReadModel(byte[] file, string sourceName)
+    {
+        using var stream = new MemoryStream(file, writable: false);
+        return ReadModel(stream, sourceName);
+    }
+
+    /// <summary>Reads a model of the expected shape; tensors are found by name, whatever their order in the file.</summary>
+    public static ModelVector ReadModel(byte[] file, ModelShape expected, string sourceName)
+    {
+        using var stream = new MemoryStream(file, writable: false);
+        return ReadModel(stream, expected, sourceName);
+    }
+
+    /// <summary>Reads a model whose shape the file decides: its tensors in the order of their bytes.</summary>
+    /// <param name="file">Seekable, because lengths are checked before anything is allocated; read from its beginning.</param>
+    public static ModelVector ReadModel(Stream file, string sourceName) => In(sourceName, () =>
+    {
+        SafetensorsHeader header = ReadHeader(file);
+        return Filled(new ModelVector(SafetensorsModelShape.Of(header)), header, file);
+    });
+
+    /// <summary>Reads a model of the expected shape; tensors are found by name, whatever their order in the file.</summary>
+    public static ModelVector ReadModel(Stream file, ModelShape expected, string sourceName) => In(sourceName, () =>
+    {
+        SafetensorsHeader header = ReadHeader(file);
+        SafetensorsModelShape.Require(header, expected);
+        return Filled(new ModelVector(expected), header, file);
+    });
+
+    /// <summary>What the writer noted in the file; empty where it noted nothing.</summary>
+    /// <param name="file">Seekable; read from its beginning, and only the header.</param>
+    public static IReadOnlyDictionary<string, string> ReadNotes(Stream file, string sourceName) => ReadHeader(file, sourceName).Metadata;
+
+    /// <summary>Looks at every tensor of a file, also at those that no model of ours can have, such as a counter of whole numbers.</summary>
+    /// <param name="file">Seekable; read from its beginning.</param>
+    public static IReadOnlyList<TensorSummary> Summarise(Stream file, string sourceName) => In(sourceName, () =>
+    {
+        SafetensorsHeader header = ReadHeader(file);
+        var summaries = new List<TensorSummary>(header.Entries.Count);
+        foreach (SafetensorsEntry entry in header.Entries)
+        {
+            file.Position = header.DataOffset + (long)entry.Begin;
+            summaries.Add(TensorSummary.Read(entry, file, ReadExactly));
+        }
+
+        return summaries;
+    });
+
+    internal static SafetensorsHeader ReadHeader(Stream file, string sourceName) => In(sourceName, () => ReadHeader(file));
+
+    internal static T In<T>(string sourceName, Func<T> read)
+    {
+        try
+        {
+            return read();
+        }
+        catch (SafetensorsException flaw)
+        {
+            throw flaw.In(sourceName);
+        }
+    }
+
+    private static SafetensorsHeader ReadHeader(Stream file)
+    {
+        if (!file.CanSeek)
+        {
+            throw new ArgumentException("A safetensors file is read from a stream that can seek; store a body before reading it.", nameof(file));
+        }
+
+        file.Position = 0;
+        Span<byte> prefix = stackalloc byte[SafetensorsHeader.PrefixLength];
+        int length = SafetensorsHeader.ReadLength(prefix[..file.ReadAtLeast(prefix, prefix.Length, throwOnEndOfStream: false)], file.Length);
+
+        // No longer than the file, as just checked.
+        var json = new byte[length];
+        ReadExactly(file, json);
+        return SafetensorsHeader.Read(json, file.Length - SafetensorsHeader.PrefixLength - length);
+    }
+
+    private static ModelVector Filled(ModelVector model, SafetensorsHeader header, Stream file)
+    {
+        Fill(model.Values, 0, SafetensorsLayout.Of(header, model.Shape), file);
+        return model;
+    }
+
+    internal static void Fill(Span<float> values, int offset, SafetensorsLayout layout, Stream file)
+    {
+        Invariant.Require(BitConverter.IsLittleEndian);
+        layout.Read(offset, values, (position, bytes) =>
+        {
+            file.Position = position;
+            ReadExactly(file, bytes);
+        });
+    }
+
+    private static void ReadExactly(Stream file, Span<byte> destination) => SafetensorsFault.MetadataIncompleteBuffer.Require(
+        file.ReadAtLeast(destination, destination.Length, throwOnEndOfStream: false) == destination.Length, $"the file became shorter while it was read.");
+}

@@ -1,0 +1,119 @@
+using System.Buffers.Binary;
+
+namespace FedActors.Core.Safetensors;
+
+/// <summary>
+/// Writes models as safetensors files, byte for byte as the format's own library would: one model and one set of notes have one
+/// file.
+/// </summary>
+/// <remarks>
+/// Where the library leaves the order of notes open, they are sorted. Tensors are written as they lie, without a second copy.
+/// </remarks>
+internal static class SafetensorsWriter
+{
+    // The same few shapes are written again and again, each by its own object.
+    private static readonly ConditionalWeakTable<ModelShape, Layout> Plain = [];
+
+    /// <summary>Writes a model.</summary>
+    /// <param name="model">float32[d], written as F32 tensors under their names.</param>
+    public static void Write(Stream destination, ModelVector model, IReadOnlyDictionary<string, string>? metadata = null) =>
+        Write(destination.Write, model, metadata);
+
+    /// <summary>The model's file in memory.</summary>
+    /// <param name="model">float32[d] of fewer than about 500 million elements, because an array has at most 2^31 bytes.</param>
+    public static byte[] ToArray(ModelVector model, IReadOnlyDictionary<string, string>? metadata = null)
+    {
+        var stream = new MemoryStream(checked((int)LengthOf(model, metadata)));
+        Write(stream, model, metadata);
+        return stream.GetBuffer();
+    }
+
+    /// <summary>The length of the model's file in bytes, without writing it.</summary>
+    public static long LengthOf(ModelVector model, IReadOnlyDictionary<string, string>? metadata = null) =>
+        LayoutOf(model.Shape, metadata).Head.Length + ((long)model.Dimension * sizeof(float));
+
+    internal static void Write(LargeVectors.Sink sink, ModelVector model, IReadOnlyDictionary<string, string>? metadata)
+    {
+        Invariant.Require(BitConverter.IsLittleEndian);
+        Layout layout = LayoutOf(model.Shape, metadata);
+        sink(layout.Head);
+        foreach (TensorShape tensor in layout.Tensors)
+        {
+            LargeVectors.Write(model[tensor], sink);
+        }
+    }
+
+    internal static Layout LayoutOf(ModelShape shape, IReadOnlyDictionary<string, string>? metadata) =>
+        metadata is null ? Plain.GetValue(shape, static shape => new Layout(shape, null)) : new Layout(shape, metadata);
+
+    /// <summary>Length and header as they begin a file, padded with spaces to a multiple of 8 bytes.</summary>
+    internal static byte[] Head(IReadOnlyList<SafetensorsTensor> tensors, IReadOnlyDictionary<string, string>? metadata)
+    {
+        List<byte> text = SafetensorsHeaderText.Of(tensors, metadata);
+        while (text.Count % sizeof(ulong) != 0)
+        {
+            text.Add((byte)' ');
+        }
+
+        if (text.Count > SafetensorsHeader.LengthMax)
+        {
+            throw new ArgumentException(
+                $"The header would have {text.Count} bytes; the format allows {SafetensorsHeader.LengthMax}. Use fewer or shorter names.",
+                nameof(tensors));
+        }
+
+        var head = new byte[SafetensorsHeader.PrefixLength + text.Count];
+        BinaryPrimitives.WriteUInt64LittleEndian(head, (ulong)text.Count);
+        text.CopyTo(head, SafetensorsHeader.PrefixLength);
+        return head;
+    }
+
+    internal static SafetensorsTensor Describe(TensorShape tensor, SafetensorsDtype dtype) =>
+        new(tensor.Name, dtype, [.. tensor.Dimensions.Select(size => (ulong)size)], (ulong)tensor.Length * (ulong)dtype.Bits() / 8);
+
+    /// <summary>How models of one shape are written.</summary>
+    internal sealed class Layout
+    {
+        public Layout(ModelShape shape, IReadOnlyDictionary<string, string>? metadata)
+        {
+            SafetensorsTensor[] tensors = [.. shape.Tensors.Select(tensor => Describe(tensor, SafetensorsDtype.F32))];
+            Dictionary<string, TensorShape> places = shape.Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
+            Head = SafetensorsWriter.Head(tensors, metadata);
+            Tensors = [.. SafetensorsHeaderText.InWriterOrder(tensors).Select(tensor => places[tensor.Name])];
+        }
+
+        /// <summary>The file up to the first value.</summary>
+        public byte[] Head { get; }
+
+        public TensorShape[] Tensors { get; }
+    }
+}
+
+/// <summary>Gives a safetensors file other notes. Its tensors stay as they are, and with them the model's digest.</summary>
+internal static class SafetensorsNotes
+{
+    private const int PieceBytes = 1 << 20;
+
+    /// <summary>Writes a file's tensors under other notes, a piece at a time: a model need not fit the memory.</summary>
+    /// <param name="file">Seekable; read from its beginning.</param>
+    /// <exception cref="MalformedInputException">It is no safetensors file.</exception>
+    public static void Rewrite(Stream file, Stream destination, IReadOnlyDictionary<string, string> notes, string sourceName)
+    {
+        SafetensorsHeader header = SafetensorsReader.ReadHeader(file, sourceName);
+        Dictionary<string, SafetensorsEntry> places = header.Entries.ToDictionary(entry => entry.Name, StringComparer.Ordinal);
+        SafetensorsTensor[] tensors = [.. header.Entries.Select(entry => new SafetensorsTensor(entry.Name, entry.Dtype, entry.Shape, entry.End - entry.Begin))];
+        destination.Write(SafetensorsWriter.Head(tensors, notes));
+        var piece = new byte[PieceBytes];
+        foreach (SafetensorsTensor tensor in SafetensorsHeaderText.InWriterOrder(tensors))
+        {
+            file.Position = header.DataOffset + (long)places[tensor.Name].Begin;
+            for (long rest = (long)tensor.ByteLength; rest > 0;)
+            {
+                Span<byte> next = piece.AsSpan(0, (int)Math.Min(rest, piece.Length));
+                file.ReadExactly(next);
+                destination.Write(next);
+                rest -= next.Length;
+            }
+        }
+    }
+}

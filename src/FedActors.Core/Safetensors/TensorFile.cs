@@ -1,0 +1,105 @@
+namespace FedActors.Core.Safetensors;
+
+/// <summary>A tensor whose values stay where they are until it is written. Floating-point values come as float32.</summary>
+/// <param name="Write">Passes on its bytes in pieces.</param>
+internal sealed record StoredTensor(SafetensorsTensor Form, Action<LargeVectors.Sink> Write)
+{
+    public string Name => Form.Name;
+
+    public bool IsFloat => Form.Dtype == SafetensorsDtype.F32;
+
+    public int[] Dimensions => [.. Form.Shape.Select(size => (int)Math.Min(size, int.MaxValue))];
+
+    public StoredTensor Named(string name) => this with { Form = Form with { Name = name } };
+
+    public void CopyTo(Memory<float> values) => Write(bytes =>
+    {
+        ReadOnlySpan<float> piece = MemoryMarshal.Cast<byte, float>(bytes);
+        piece.CopyTo(values.Span);
+        values = values[piece.Length..];
+    });
+}
+
+/// <summary>
+/// A safetensors file put together from tensors of vectors and of other files, none of which is copied in memory.
+/// </summary>
+internal sealed record TensorFile(IReadOnlyList<StoredTensor> Tensors, IReadOnlyDictionary<string, string>? Notes = null)
+{
+    public long Length => SafetensorsWriter.Head([.. Tensors.Select(tensor => tensor.Form)], Notes).Length
+        + Tensors.Sum(tensor => (long)tensor.Form.ByteLength);
+
+    public static TensorFile Of(ModelVector model) => new([.. model.Shape.Tensors.Select(tensor => new StoredTensor(
+        SafetensorsWriter.Describe(tensor, SafetensorsDtype.F32), sink => LargeVectors.Write(model[tensor], sink)))]);
+
+    /// <summary>Reads a file's header. The file is opened again for each piece.</summary>
+    /// <exception cref="MalformedInputException">It is no safetensors file.</exception>
+    public static TensorFile Open(string path)
+    {
+        using FileStream file = File.OpenRead(path);
+        return Of(SafetensorsReader.ReadHeader(file, path), (position, bytes) =>
+        {
+            using FileStream again = File.OpenRead(path);
+            again.Position = position;
+            again.ReadExactly(bytes);
+        });
+    }
+
+    /// <summary>The tensors of a file in the order of their bytes, without empty ones.</summary>
+    public static TensorFile Of(SafetensorsHeader header, UpdateLayout.FileReader read) => new(
+        [.. header.Entries.Where(entry => entry.End > entry.Begin).Select(entry => Stored(entry, header.DataOffset, read))],
+        header.Metadata);
+
+    public void Write(LargeVectors.Sink sink)
+    {
+        Dictionary<string, StoredTensor> named = Tensors.ToDictionary(tensor => tensor.Name, StringComparer.Ordinal);
+        SafetensorsTensor[] forms = [.. Tensors.Select(tensor => tensor.Form)];
+        sink(SafetensorsWriter.Head(forms, Notes));
+        foreach (SafetensorsTensor form in SafetensorsHeaderText.InWriterOrder(forms))
+        {
+            named[form.Name].Write(sink);
+        }
+    }
+
+    /// <summary>Writes the file completely or not at all.</summary>
+    public void Save(string path) => DurableFile.Replace(path, stream => Write(stream.Write), isDurable: false);
+
+    /// <summary>
+    /// SHA-256 of the file. Without notes it is the <see cref="ModelFile.Digest"/> of a model with these tensors.
+    /// </summary>
+    public Sha256Digest Digest()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        Write(hash.AppendData);
+        return new Sha256Digest(hash.GetHashAndReset());
+    }
+
+    private static StoredTensor Stored(SafetensorsEntry entry, long dataOffset, UpdateLayout.FileReader read)
+    {
+        long length = (long)(entry.End - entry.Begin), size = entry.Dtype.Bits() / 8;
+        bool converts = SafetensorsModelShape.IsParameter(entry.Dtype) && entry.Dtype != SafetensorsDtype.F32;
+        var form = new SafetensorsTensor(entry.Name, entry.Dtype, entry.Shape, (ulong)length);
+        form = converts ? form with { Dtype = SafetensorsDtype.F32, ByteLength = (ulong)(length / size * sizeof(float)) } : form;
+        return new StoredTensor(form, sink =>
+        {
+            const int PieceBytes = 1 << 20;
+            byte[] bytes = ArrayPool<byte>.Shared.Rent(PieceBytes);
+            float[] values = ArrayPool<float>.Shared.Rent(PieceBytes / sizeof(ushort));
+            for (long done = 0; done < length; done += PieceBytes)
+            {
+                Span<byte> piece = bytes.AsSpan(0, (int)Math.Min(PieceBytes, length - done));
+                read(dataOffset + (long)entry.Begin + done, piece);
+                if (converts)
+                {
+                    Span<float> widened = values.AsSpan(0, piece.Length / (int)size);
+                    SafetensorsFloats.Read(piece, entry.Dtype, widened);
+                    piece = MemoryMarshal.AsBytes(widened);
+                }
+
+                sink(piece);
+            }
+
+            ArrayPool<byte>.Shared.Return(bytes);
+            ArrayPool<float>.Shared.Return(values);
+        });
+    }
+}

@@ -1,0 +1,30 @@
+namespace FedActors.Core.Training;
+
+/// <summary>The features that take fewer values than <see cref="ModelShape.DimensionMax"/>.</summary>
+internal static class ModelLimits
+{
+    /// <summary>A region sends each element of its sum in the place of two values.</summary>
+    public const int RegionValuesMax = (ModelShape.DimensionMax - RegionBody.HeadLength) / RegionBody.PerElement;
+
+    /// <summary>The places of a sparse update, four bytes each, are one array of bytes.</summary>
+    public const int SparseValuesMax = ModelShape.DimensionMax / sizeof(int);
+
+    /// <exception cref="MalformedInputException">The message names the feature and its limit.</exception>
+    public static void Require(RunOptions run, int dimension)
+    {
+        if (run.IsRegion && dimension > RegionValuesMax)
+        {
+            throw new MalformedInputException(
+                $"run {run.RunId}",
+                $"the model has {dimension} values, and a region can sum {RegionValuesMax}. Connect its sites to the parent run's seeds.");
+        }
+
+        double share = run.Local.Compression.TopShare;
+        if (share < 1 && share * dimension > SparseValuesMax)
+        {
+            throw new MalformedInputException(
+                "compression.top-k",
+                $"an update would keep {share * dimension:0} of {dimension} values, and the limit is {SparseValuesMax}. Set a lower share.");
+        }
+    }
+}

@@ -1,0 +1,58 @@
+namespace FedActors.Core.Training;
+
+/// <summary>Puts the named metrics of a closed round into its record, with the reason if some are missing.</summary>
+internal static class RoundNamedMetrics
+{
+    private const int ProblemLengthMax = 1000;
+
+    /// <param name="notes">The notes of the round's own counted updates, in slot order.</param>
+    public static RoundMetrics AddTo(RoundMetrics metrics, RoundPlan plan, IReadOnlyList<UpdateNote> notes, CloseResult result)
+    {
+        string? problem = null;
+        IReadOnlyList<NamedMetric>? named = plan.Privacy is not null ? null
+            : plan.Masked is null ? NamedMetrics.Pool(notes.Select(note => note.Metrics), out problem)
+            : result.MetricSums is { } sums ? MetricDigits.Read(sums, notes.Select(note => note.Metrics), out problem)
+            : null;
+        if (plan is { Local.WantsMetrics: true, Masked.Setting.MetricSlots: 0 } && result.Evaluation is null)
+        {
+            problem = "Named metrics are not added up: a region or a node of an earlier release is in the masked round, "
+                + "or a Paillier sum has no room for them. Upgrade the nodes, or use aggregation.encryption = secagg-plus.";
+        }
+
+        if (notes.Any(note => note.HasMetricProblem))
+        {
+            problem = "A site could not compute all of its metrics; that node's own log says why.";
+        }
+
+        problem = NamedMetrics.Join(problem, NamedMetrics.Partial(notes.Select(note => note.Metrics)));
+        if (result.Evaluation is { } evaluation)
+        {
+            named = evaluation.FurtherMetrics.Concat(named.Trained()).OrNull();
+            problem = evaluation.Problem ?? problem;
+        }
+
+        return metrics with
+        {
+            Named = named,
+            TestedSites = result.Evaluation is null && named.Tested().Any() ? notes.Count(note => note.Metrics.Tested().Any()) : null,
+            Problem = problem?.Length > ProblemLengthMax ? new string([.. problem.Take(ProblemLengthMax).Where(each => !char.IsSurrogate(each))]) : problem,
+        };
+    }
+
+    /// <summary>Why <c>run.best-by</c> has nothing to compare in a round; null if it has, or the round evaluates only the first model.</summary>
+    public static string? MissingGoal(MetricGoal? goal, RoundPlan plan, RoundMetrics metrics, CloseResult result)
+    {
+        bool isMissing = goal is not null && metrics.Measure is null && (plan.Local.WantsMetrics || result.Evaluation?.Metrics is not null)
+            && (result.Evaluation is not null || (plan.Round.Value > 1 && metrics.Named.ValueOf(goal.Name) is null));
+        if (!isMissing)
+        {
+            return null;
+        }
+
+        string[] names = [.. (result.Evaluation?.Metrics ?? metrics.Named).Tested().Select(metric => metric.Name)];
+        string cause = metrics.Named.Trained().Any(metric => metric.Name == goal!.Name) ? "only task.report gives it, for local training"
+            : names.Length > 0 ? $"the evaluation gives {string.Join(", ", names)}" : "no evaluation gives any metric";
+        return $"run.best-by = {goal!.Name} has nothing to compare: {cause}. Return it from the script's evaluate= on test data"
+            + $"{(result.Evaluation is null ? " and allow it in each site's node.policy.metrics" : "")}, or correct the name.";
+    }
+}

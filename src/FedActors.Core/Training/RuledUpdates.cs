@@ -1,0 +1,55 @@
+namespace FedActors.Core.Training;
+
+/// <summary>The updates of a round under a robust rule: kept, each for itself, until the round closes and the rule makes one vector of them.</summary>
+internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, AggregatorPorts ports) : ISumWork
+{
+    private UpdateStack? _stack;
+    private float _valueMax;
+
+    public bool IsIntact => true;
+
+    /// <summary>The model before the last committed one: a rule may learn from it where the last round went.</summary>
+    public Sha256Digest? Before { get; set; }
+
+    /// <summary>Another aggregator has committed that round; the model before it must not make room for others.</summary>
+    public void Recall(RoundRecord last)
+    {
+        Before = last.Model;
+        if (rule.StartsFromLastChange)
+        {
+            ports.Models.Keep(last.Model);
+        }
+    }
+
+    public void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers)
+    {
+        _stack ??= new UpdateStack(dimension, Math.Max(options.SlotsMax, options.Versions?.BufferSize ?? 0), ports.StackDirectory);
+        _stack.Reset();
+        _valueMax = attempt.Scale.ValueMax;
+    }
+
+    public string? Add(FoldOrder order, IUpdateSource body) =>
+        _stack!.Fold(order.Key, body, order.Weight, _valueMax, ports.Ranges).Refusal;
+
+    /// <summary>The rule's vector, once <see cref="Combine"/> has run.</summary>
+    public IClosedSum Total() => _stack!;
+
+    /// <summary>Once an attempt: a close that is tried again finds the rule's vector there.</summary>
+    public void Combine(RoundPlan plan, ModelVector model)
+    {
+        if (_stack is not { IsCombined: false } stack)
+        {
+            return;
+        }
+
+        if (!rule.StartsFromLastChange || Before is not { } digest)
+        {
+            stack.Combine(rule, options.Seed, plan.Round, ports.Ranges);
+            return;
+        }
+
+        ModelVector before = ports.Models.Find(digest) ?? throw new MalformedInputException(
+            $"run {options.RunId}", $"aggregation.rule = {rule.Name} starts from the model's last change, and the model {digest.Short} from before it is not in the store any more. Restore the store from a copy that has it.");
+        stack.Combine(rule, options.Seed, plan.Round, ports.Ranges, model.Values, before.Values);
+    }
+}

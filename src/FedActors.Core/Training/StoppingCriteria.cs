@@ -1,0 +1,39 @@
+namespace FedActors.Core.Training;
+
+/// <summary>When training has reached its target, or no longer improves.</summary>
+internal static class StoppingCriteria
+{
+    /// <summary>Why the run ends with this committed round; null where it goes on.</summary>
+    public static (RunEndReason Reason, string Detail)? Met(RunOptions options, RoundRecord record)
+    {
+        RoundMetrics metrics = record.Metrics;
+        if (options.IsEvaluation)
+        {
+            return (RunEndReason.RoundsDone, "nothing was trained, the model is only evaluated");
+        }
+
+        if (options.TargetAccuracy is { } accuracy && metrics.EvaluatedAccuracy >= accuracy)
+        {
+            return (RunEndReason.TargetReached, $"accuracy {metrics.EvaluatedAccuracy:0.####} reached the target {accuracy:0.####}");
+        }
+
+        // What centres say of the loss is a claim: one of them alone must not end the run, so that their median counts and not their mean.
+        if (options.TargetLoss is { } loss && (metrics.EvaluatedLoss ?? metrics.LocalLossMedian) is { } reached && reached <= loss)
+        {
+            return (RunEndReason.TargetReached, $"loss {reached:0.####} reached the target {loss:0.####}");
+        }
+
+        if (options.Target is { } target && record.Best is { } leader && !leader.Goal.IsBetter(target, leader.Value))
+        {
+            return (RunEndReason.TargetReached, $"{leader.Goal.Name} {leader.Value:0.####} of round {leader.Round} reached the target {target:0.####}");
+        }
+
+        if (options.Patience > 0 && record.Best is { } best && best.Goal == options.Goal && record.Round.Value - best.Round.Value >= options.Patience)
+        {
+            return (RunEndReason.NoImprovement,
+                $"{best.Goal.Name} has not improved for {record.Round.Value - best.Round.Value} rounds: the model of round {best.Round} is the best, with {best.Value:0.####}{(metrics.EvaluatedLoss is null && metrics.Named.ValueOf(best.Goal.Name) is null ? " as the median of the sites" : "")}");
+        }
+
+        return null;
+    }
+}

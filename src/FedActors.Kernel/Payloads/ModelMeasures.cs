@@ -1,0 +1,24 @@
+namespace FedActors.Core.Payloads;
+
+internal static class ModelMeasures
+{
+    /// <summary>Their names in settings, messages and records, in the order of their numbers.</summary>
+    public static IReadOnlyList<string> Names { get; } = ["loss", "accuracy", "auc", "precision", "recall", "f1", "mean-absolute-error", "r2"];
+
+    public static bool IsMoreBetter(this ModelMeasure measure) => measure is not (ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError);
+
+    public static bool IsBetter(this ModelMeasure measure, double value, double than) => measure.IsMoreBetter() ? value > than : value < than;
+
+    /// <summary>Whether it is a measure of models that tell classes; null where it is one of any model.</summary>
+    public static bool? IsOfClasses(this ModelMeasure measure) => measure switch
+    {
+        ModelMeasure.Loss or ModelMeasure.Named => null,
+        ModelMeasure.MeanAbsoluteError or ModelMeasure.R2 => false,
+        _ => true,
+    };
+
+    /// <summary>The built-in measure of that name; <see cref="ModelMeasure.Named"/> for any other.</summary>
+    public static ModelMeasure Parse(string name) => Names.ToList().IndexOf(name) is >= 0 and var index ? (ModelMeasure)index : ModelMeasure.Named;
+
+    public static string Name(this ModelMeasure measure) => measure == ModelMeasure.Named ? "named" : Names[(int)measure];
+}

@@ -1,0 +1,86 @@
+namespace FedActors.Core.Payloads;
+
+/// <summary>Lists of named metrics. Null stands for an empty list, so that JSON leaves it out.</summary>
+internal static class NamedMetrics
+{
+    /// <summary>The most metrics of an evaluation, and of a training.</summary>
+    public const int CountMax = 32;
+
+    /// <summary>Why a site's list cannot be admitted, as a clause; null if it can.</summary>
+    public static string? Validate(IReadOnlyList<NamedMetric>? metrics) => metrics is null ? null
+        : metrics.Any(metric => metric is not { IsValid: true })
+            ? $"a named metric needs a name of 1 to {NamedMetric.NameBytesMax} bytes, a finite total and a count of 0 or more"
+        : metrics.CountBy(metric => metric.IsOfTraining).Any(group => group.Value > CountMax)
+            ? $"there are more than {CountMax} named metrics"
+        : metrics.DistinctBy(metric => (metric.IsOfTraining, metric.Name)).Count() < metrics.Count ? "a metric is named twice"
+        : null;
+
+    /// <summary>Adds up the metrics of sites in the given order. A metric without a finite value is left out.</summary>
+    /// <param name="problem">Names a metric that is left out although sites have counted something; null if there is none.</param>
+    public static IReadOnlyList<NamedMetric>? Pool(IEnumerable<IEnumerable<NamedMetric>?> sites, out string? problem)
+    {
+        problem = null;
+        List<NamedMetric> pooled = [];
+        foreach (var same in sites.SelectMany(site => site ?? []).GroupBy(metric => (metric.IsOfTraining, metric.Name)))
+        {
+            NamedMetric sum = same.First() with { Total = same.Sum(each => each.Total), Count = same.Sum(each => each.Count) };
+            if (same.Any(each => each.Kind != sum.Kind))
+            {
+                problem = $"Sites report \"{sum.Name}\" as different kinds of metric. Use the same kind in every site's script.";
+            }
+            else if (double.IsFinite(sum.Value))
+            {
+                pooled.Add(sum);
+            }
+            else
+            {
+                problem ??= $"The metric \"{sum.Name}\" has {(sum.Count == 0 ? "a count of 0" : "no finite value")} over all sites. "
+                    + "Check the test data and the count that the script gives.";
+            }
+        }
+
+        // Sites that do not keep to the limit together must not make records and tables grow with their number.
+        return pooled.Take(2 * CountMax).OrNull();
+    }
+
+    /// <summary>Names the metrics of evaluation that only some of the evaluating sites give; null if there are none.</summary>
+    public static string? Partial(IEnumerable<IEnumerable<NamedMetric>?> sites)
+    {
+        NamedMetric[][] tested = [.. sites.Select(site => site.Tested().ToArray()).Where(site => site.Length > 0)];
+        string[] partial = [.. tested.SelectMany(site => site).CountBy(metric => metric.Name).Where(name => name.Value < tested.Length)
+            .Take(3).Select(name => $"\"{name.Key}\" is from {name.Value} of {tested.Length} sites")];
+        return partial.Length == 0 ? null
+            : $"The metric {string.Join(", ", partial)}. Return it from every site's evaluate, and allow it in node.policy.";
+    }
+
+    /// <summary>The first few distinct problems as one text; null if there are none.</summary>
+    public static string? Join(params IEnumerable<string?> problems) => problems.OfType<string>().Distinct().Take(4).ToArray() switch
+    {
+        [] => null,
+        [var one] => one,
+        var some => string.Join(" ", some.Select(problem => $"{problem.TrimEnd('.')}.")),
+    };
+
+    public static IReadOnlyList<NamedMetric>? OrNull(this IEnumerable<NamedMetric>? metrics) =>
+        metrics?.ToArray() is { Length: > 0 } some ? some : null;
+
+    /// <summary>The metrics of evaluation.</summary>
+    public static IEnumerable<NamedMetric> Tested(this IEnumerable<NamedMetric>? metrics) =>
+        metrics?.Where(metric => !metric.IsOfTraining) ?? [];
+
+    /// <summary>The metrics of training.</summary>
+    public static IEnumerable<NamedMetric> Trained(this IEnumerable<NamedMetric>? metrics) =>
+        metrics?.Where(metric => metric.IsOfTraining) ?? [];
+
+    /// <summary>The value of a metric of evaluation; null if there is none.</summary>
+    public static double? ValueOf(this IEnumerable<NamedMetric>? metrics, string name) =>
+        metrics.Tested().FirstOrDefault(metric => metric.Name == name && double.IsFinite(metric.Value))?.Value;
+
+    /// <summary>Values by label, for JSON; null if there are none.</summary>
+    public static IReadOnlyDictionary<string, double>? ByLabel(this IEnumerable<NamedMetric>? metrics) => metrics
+        ?.Where(metric => double.IsFinite(metric.Value)).DistinctBy(metric => metric.Label).OrNull()
+        ?.ToDictionary(metric => metric.Label, metric => metric.Value);
+
+    public static IReadOnlyDictionary<string, double>? CountsByLabel(this IEnumerable<NamedMetric>? metrics) =>
+        metrics?.DistinctBy(metric => metric.Label).OrNull()?.ToDictionary(metric => metric.Label, metric => metric.Count);
+}

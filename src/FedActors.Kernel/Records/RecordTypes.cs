@@ -1,0 +1,26 @@
+namespace FedActors.Core.Records;
+
+/// <summary>How records and receipts become JSON that is hashed and kept.</summary>
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
+    DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
+    IgnoreReadOnlyProperties = true,
+    NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+    RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true,
+    Converters =
+    [
+        typeof(RecordConverters.OfRound), typeof(RecordConverters.OfClient), typeof(RecordConverters.OfIncarnation), typeof(RecordConverters.OfEpoch), typeof(RecordConverters.OfInstant), typeof(RecordConverters.OfTimeSpan),
+        typeof(RecordConverters.OfDigest), typeof(RecordConverters.OfMeasure), typeof(RecordConverters.OfGuid), typeof(RecordConverters.OfUpdate),
+        typeof(RecordConverters.Word<PrivacyMechanism>), typeof(RecordConverters.Word<AccountantKind>), typeof(RecordConverters.Word<ModelMeasure>),
+    ])]
+[JsonSerializable(typeof(RoundRecord))]
+[JsonSerializable(typeof(FlatUpdate))]
+[JsonSerializable(typeof(CountersignedText))]
+[JsonSerializable(typeof(RoundText<Sha256Digest>))]
+[JsonSerializable(typeof(RoundText<byte[]>))]
+internal sealed partial class RecordTypes : JsonSerializerContext
+{
+    /// <summary>Whether an error says that the text is another than was wanted.</summary>
+    public static bool IsOfInput(Exception error) => error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or OverflowException;
+}

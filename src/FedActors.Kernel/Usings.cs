@@ -1,0 +1,26 @@
+// These need no using here and in projects that refer to this one.
+global using FedActors.Core;
+global using FedActors.Core.Aggregation;
+global using FedActors.Core.Clients;
+global using FedActors.Core.Compression;
+global using FedActors.Core.Edges;
+global using FedActors.Core.Execution;
+global using FedActors.Core.Files;
+global using FedActors.Core.Identity;
+global using FedActors.Core.Leadership;
+global using FedActors.Core.Membership;
+global using FedActors.Core.Metrics;
+global using FedActors.Core.Payloads;
+global using FedActors.Core.Policy;
+global using FedActors.Core.Privacy;
+global using FedActors.Core.Protocol;
+global using FedActors.Core.Randomness;
+global using FedActors.Core.Receipts;
+global using FedActors.Core.Records;
+global using FedActors.Core.Regions;
+global using FedActors.Core.Rounds;
+global using FedActors.Core.Runs;
+global using FedActors.Core.SecureAggregation;
+global using FedActors.Core.Selection;
+global using FedActors.Core.Strategies;
+global using FedActors.Core.Vectors;

@@ -1,0 +1,102 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// Versions whose updates are masked. Masks belong to one cohort, so members train first and keep their updates, and the first
+/// to finish become the cohort of a masked round.
+/// </summary>
+internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versions) : Schedule(run)
+{
+    private readonly Trainees _trainees = new(run.Options, versions);
+
+    public override void StartRound(Instant now)
+    {
+        RoundNumber round = Run.Committed.Next;
+        if (Run.Roster.Count < Run.Options.MembersMin)
+        {
+            Run.ReportWaiting(Run.Roster.Count);
+        }
+        else if (_trainees.IsEnough(now, Run.CanSum))
+        {
+            PlannedSlot[] cohort = _trainees.Cohort(Run.Roster);
+            RoundPlan plain = RoundPlanner.PlanVersion(Run.Options, versions, round, Run.NextAttempt(), Run.Model, now) with
+            {
+                Slots = cohort,
+                UploadsWanted = cohort.Length,
+                UploadsMin = Math.Min(Run.Options.UploadsMin, cohort.Length),
+            };
+            Run.Begin(Run.Options.Sum.Plan(plain, Run.Setting.ClipNorm, capabilitiesOf: null), now);
+        }
+        else if (_trainees is { AreAllDone: true, AnyDeclined: true })
+        {
+            _trainees.ForgetDeclined();
+            string reason = $"{_trainees.Done} centres have trained and the others decline; {versions.BufferSize} make a version";
+            Run.Effects.Add(new RoundEffect.Report(new RunEvent.RoundFailed(round, Run.NextAttempt(), reason)));
+            Run.RetryOrFail(round, reason);
+        }
+        else if (_trainees.AreAllDone)
+        {
+            Run.ReportWaiting(_trainees.Done);
+        }
+    }
+
+    /// <summary>Keeps the wanted number of members training, also while a masked round is open.</summary>
+    public override void OnStepEnded(Instant now)
+    {
+        if (!Run.MayAsk || Run.Roster.Count < Run.Options.MembersMin || _trainees.Idle(Run.Roster, out int wanted) is not [_, ..] idle)
+        {
+            return;
+        }
+
+        foreach (int client in Run.Cohorts.Draw(Run.Setting, idle, Math.Min(wanted, idle.Length), Run.Attempt + _trainees.Draws))
+        {
+            _trainees.Ask(new ClientId(client), Run.Roster.IncarnationOf(new ClientId(client)), Run.Effects);
+        }
+    }
+
+    public override void OnTakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
+    {
+        foreach (RoundRecord record in recent)
+        {
+            _trainees.Recall(record);
+        }
+    }
+
+    public override void OnStarted(Instant now, RunInput.Start start)
+    {
+        OpenVersion(now);
+        _trainees.AskUnheard(Run.Effects);
+    }
+
+    public override bool TryHandle(Instant now, RunInput input)
+    {
+        if (input is not RunInput.TimerDue { Timer: RunTimer.Training })
+        {
+            return false;
+        }
+
+        _trainees.AskUnheard(Run.Effects);
+        return true;
+    }
+
+    public override bool TryHandleMessage(RunInput.FromClient input) =>
+        _trainees.Hear(input.Client, input.Incarnation, input.Message, Run.Effects);
+
+    public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew) =>
+        _trainees.Greet(client, incarnation, working, Run.Round?.Plan, Run.Effects);
+
+    public override void OnMemberLost(ClientId client) => _trainees.Lose(client);
+
+    public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record)
+    {
+        _trainees.Settle(plan, record);
+        OpenVersion(now);
+    }
+
+    public override void OnFailed(Instant now, RoundMachine failed)
+    {
+        _trainees.TakeBack(failed, now);
+        base.OnFailed(now, failed);
+    }
+
+    private void OpenVersion(Instant now) => _trainees.Open(now, Run.Committed.Next, Run.Model, Run.Setting.Link, Run.Effects);
+}
