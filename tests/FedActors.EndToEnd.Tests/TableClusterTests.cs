@@ -69,7 +69,8 @@ public sealed class TableClusterTests
         seed.Terminate();
         seed.End();
         Site again = cluster.Seed();
-        again.Until("run-ended", _ => again.Said("run-ended").Length == 2);
+        again.Until("run-ended");
+        Assert.False(again.HasSaid("resumed"));
         Assert.Equal("run-4", OperatorCommand.Ask("status", "--kit", kit).GetProperty("run").GetProperty("runId").GetString());
     }
 
