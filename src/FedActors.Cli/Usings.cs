@@ -1,4 +1,6 @@
 // These need no using here and in projects that refer to this one.
+global using FedActors.Cli;
+global using FedActors.Cli.Arguments;
 global using FedActors.Cli.Cluster;
 global using FedActors.Cli.Commands;
 global using FedActors.Cli.Demo;

@@ -75,7 +75,7 @@ internal sealed partial class ConfigSection
     public HoconOrigin OriginOf(string path)
     {
         var at = this;
-        var names = KeyPath.Parse(path).Names;
+        var names = KeyPathParser.Parse(path).Names;
         for (var i = 0; ; i++)
         {
             if (!at._object.Fields.TryGetValue(names[i], out var field))
@@ -90,7 +90,7 @@ internal sealed partial class ConfigSection
     /// Builds the error for a setting whose value is readable but not allowed, placed where the setting stands.
     /// </summary>
     public HoconException Error(string path, string problem) =>
-        new(OriginOf(path), KeyPath.Show([.. _path, .. KeyPath.Parse(path).Names]), problem);
+        new(OriginOf(path), KeyPath.Show([.. _path, .. KeyPathParser.Parse(path).Names]), problem);
 
     /// <summary>
     /// Throws for the first setting, in file order, that nothing has asked for, in this section and those inside it.
@@ -119,7 +119,7 @@ internal sealed partial class ConfigSection
     private ConfigSection At(string name, out string last)
     {
         var at = this;
-        var names = KeyPath.Parse(name).Names;
+        var names = KeyPathParser.Parse(name).Names;
         for (var i = 0; i < names.Count - 1; i++)
             at = at.SectionOf(names[i]);
         last = names[^1];

@@ -3,3 +3,4 @@ global using FedActors.Hocon;
 global using FedActors.Hocon.Reading;
 global using FedActors.Hocon.Resolution;
 global using FedActors.Hocon.Syntax;
+global using FedActors.Hocon.Values;

@@ -1,5 +1,6 @@
 // These need no using here and in projects that refer to this one.
 global using FedActors.Hocon;
+global using FedActors.Hocon.Values;
 global using FedActors.Seed.Hosting;
 global using FedActors.Seed.Lanes;
 global using FedActors.Seed.Leadership;

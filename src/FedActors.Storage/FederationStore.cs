@@ -32,17 +32,7 @@ internal abstract class FederationStore : IDisposable
 
     public IReceiptStore Receipts => field ??= new SqlReceipts(Database);
 
-    public ICentreReports Reports => field ??= new SqlCentreReports(Database);
-
-    /// <summary>Opens a store and makes what is missing in it.</summary>
-    /// <exception cref="MalformedInputException">It is another process's, another federation's, newer than this program, damaged, or not
-    /// permitted.</exception>
-    public static FederationStore Open(StoreAddress address, StoreOptions? options = null) => address switch
-    {
-        StoreAddress.Sqlite sqlite => new SqliteStore(sqlite, options ?? new StoreOptions()),
-        StoreAddress.Postgres postgres => new PostgresStore(postgres, options ?? new StoreOptions()),
-        _ => throw new ArgumentException($"There is no store for the address {address}.", nameof(address)),
-    };
+    public ICentreReports Reports => field ??= new SqlSiteReports(Database);
 
     /// <summary>The committed rounds; appends are those of that holder.</summary>
     public IRoundJournal OpenJournal(SeedIncarnation holder) => new SqlJournal(Database, _memory, holder);

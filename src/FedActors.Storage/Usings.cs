@@ -2,6 +2,8 @@
 global using FedActors.Storage;
 global using FedActors.Storage.Audit;
 global using FedActors.Storage.Blobs;
+global using FedActors.Storage.Failures;
+global using FedActors.Storage.Opening;
 global using FedActors.Storage.Postgres;
 global using FedActors.Storage.Sql;
 global using FedActors.Storage.Sqlite;

@@ -43,10 +43,10 @@ public sealed class CommandLineTests
     [Fact]
     public void A_run_is_stopped_only_after_a_question_that_says_what_it_means()
     {
-        string question = WishCommands.StopQuestion("trial", 41);
+        string question = RunControlCommands.StopQuestion("trial", 41);
         Assert.All((string[])["run trial", "for good", "41 rounds are committed", "open round is given up", "never resumed", "[y/N]"], part => Assert.Contains(part, question, StringComparison.Ordinal));
-        Assert.Contains("1 round is committed", WishCommands.StopQuestion("trial", 1), StringComparison.Ordinal);
-        Assert.Equal([true, true, true, false, false, false], ((string?[])["y", "YES", " y ", "", "n", null]).Select(WishCommands.IsYes));
+        Assert.Contains("1 round is committed", RunControlCommands.StopQuestion("trial", 1), StringComparison.Ordinal);
+        Assert.Equal([true, true, true, false, false, false], ((string?[])["y", "YES", " y ", "", "n", null]).Select(RunControlCommands.IsYes));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using FedActors.Cli.Arguments;
 using FedActors.Cli.Commands;
 
 namespace FedActors.Cli.Tests;

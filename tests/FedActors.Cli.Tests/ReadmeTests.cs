@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using FedActors.Cli.Arguments;
 using FedActors.Cli.Commands;
 
 namespace FedActors.Cli.Tests;

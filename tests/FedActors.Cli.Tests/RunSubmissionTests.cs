@@ -4,6 +4,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Core;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Network.Admin;
 using FedActors.Network.Client;
 using FedActors.Network.Wire;

@@ -1,4 +1,5 @@
 using FedActors.Cli.Running;
+using FedActors.Cli.Screens;
 using FedActors.Configuration.Options;
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;

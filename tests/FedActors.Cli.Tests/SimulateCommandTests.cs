@@ -100,5 +100,5 @@ public sealed class SimulateCommandTests : IDisposable
         return JsonDocument.Parse(run.Output).RootElement;
     }
 
-    private static string Scenario(string name) => Commands.ConfigurationFile.Require($"hocon/scenarios/{name}.conf");
+    private static string Scenario(string name) => Arguments.ConfigurationFile.Require($"hocon/scenarios/{name}.conf");
 }

@@ -30,10 +30,10 @@ public sealed class StatusCommandTests
     {
         SeedStatus status = Leading with { Cluster = [new("seed-1", "seed", "up"), new("seed-2", "seed", "up"), new("lyon", "centre", "up"), new("wien", "centre", "away")] };
         Assert.Contains("cluster: 2 seeds up, 1 centre up, 1 centre away; the aggregator is at seed-1", StatusCommand.Lines(status, Now));
-        Assert.Equal("seeds: seed-1 up, leads and has the aggregator; seed-2 up", ClusterWords.Seeds(status));
-        Assert.Null(ClusterWords.Seeds(Leading));
-        Assert.Equal("in no run yet: wien away", ClusterWords.Newcomers(status, ["lyon"]));
-        Assert.Null(ClusterWords.Newcomers(status, ["lyon", "wien"]));
+        Assert.Equal("seeds: seed-1 up, leads and has the aggregator; seed-2 up", ClusterText.Seeds(status));
+        Assert.Null(ClusterText.Seeds(Leading));
+        Assert.Equal("in no run yet: wien away", ClusterText.Newcomers(status, ["lyon"]));
+        Assert.Null(ClusterText.Newcomers(status, ["lyon", "wien"]));
     }
 
     [Fact]

@@ -115,5 +115,5 @@ public sealed class SweepCommandTests : IDisposable
 
     private JsonElement[] Runs(string[] command) => [.. JsonDocument.Parse(CliProcess.Run(_directory.Path, [.. command, "--json"]).Output).RootElement.GetProperty("runs").EnumerateArray()];
 
-    private static string ScenarioFile(string name) => Commands.ConfigurationFile.Require($"hocon/scenarios/{name}.conf");
+    private static string ScenarioFile(string name) => Arguments.ConfigurationFile.Require($"hocon/scenarios/{name}.conf");
 }

@@ -11,6 +11,7 @@ using FedActors.Hocon;
 using FedActors.Network.Identity;
 using FedActors.Reports.Summaries;
 using FedActors.Storage;
+using FedActors.Storage.Opening;
 using Shared;
 
 namespace FedActors.EndToEnd.Tests;
@@ -104,7 +105,7 @@ internal sealed class Cluster : IDisposable
 
     /// <summary>The store, to look at.</summary>
     public FederationStore OpenStore(bool isReadOnly = true) =>
-        FederationStore.Open(StoreAddress.Parse(_shape.Store ?? $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}"), new StoreOptions { ReadOnly = isReadOnly });
+        StoreFactory.Open(StoreAddress.Parse(_shape.Store ?? $"sqlite:{Path.Combine(KitOf("seed-1"), "store")}"), new StoreOptions { ReadOnly = isReadOnly });
 
     /// <summary>What the same configuration gives within one process.</summary>
     /// <param name="rounds">How many rounds; null for as many as the run says.</param>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json;
+using FedActors.Cli;
 using FedActors.Cli.Commands;
 
 namespace FedActors.EndToEnd.Tests;

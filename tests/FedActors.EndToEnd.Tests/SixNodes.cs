@@ -1,6 +1,7 @@
 using Contracts.Postgres;
 using FedActors.Core.Rounds;
 using FedActors.Storage;
+using FedActors.Storage.Opening;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -114,7 +115,7 @@ internal sealed class SixNodes : IDisposable
     public (int Rounds, string Model) Finish(Site? except = null)
     {
         int mark = Log.Count;
-        using (FederationStore store = FederationStore.Open(StoreAddress.Parse(Store)))
+        using (FederationStore store = StoreFactory.Open(StoreAddress.Parse(Store)))
         {
             Log.Note("test: the run is to stop");
             Assert.True(store.Runs.SetWish(RunId, RunWish.Stop));

@@ -1,5 +1,6 @@
 using FedActors.Core.Identity;
 using FedActors.Core.Metrics;
+using FedActors.Export.Receivers;
 
 namespace FedActors.Export.Tests;
 

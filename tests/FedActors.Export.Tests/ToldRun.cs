@@ -4,6 +4,7 @@ using FedActors.Core.Clients;
 using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Core.Vectors;
+using FedActors.Export.Receivers;
 
 namespace FedActors.Export.Tests;
 

@@ -1,3 +1,5 @@
+using FedActors.Hocon.Values;
+
 namespace FedActors.Hocon.Tests;
 
 public sealed class ConfigSectionTests

@@ -1,3 +1,6 @@
+using FedActors.Hocon.Syntax;
+using FedActors.Hocon.Values;
+
 namespace FedActors.Hocon.Tests;
 
 public sealed class ConformanceTests

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.RegularExpressions;
+using FedActors.Hocon.Syntax;
 
 namespace FedActors.Hocon.Tests;
 

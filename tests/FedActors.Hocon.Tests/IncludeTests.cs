@@ -1,4 +1,6 @@
 using System.Text;
+using FedActors.Hocon.Syntax;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Hocon.Tests;
 

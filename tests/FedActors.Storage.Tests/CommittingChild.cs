@@ -3,6 +3,8 @@ using System.Globalization;
 using System.Runtime.CompilerServices;
 using Contracts;
 using FedActors.Core.Leadership;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests;
 
@@ -83,7 +85,7 @@ internal sealed class CommittingChild : IDisposable
         {
             try
             {
-                return FederationStore.Open(
+                return StoreFactory.Open(
                     StoreAddress.Parse(address), new StoreOptions { CacheDirectory = Environment.GetEnvironmentVariable(CacheVariable) });
             }
             catch (StoreException error) when (attempt < 10)

@@ -4,6 +4,8 @@ using Contracts.Postgres;
 using FedActors.Core.Protocol;
 using FedActors.Core.Safetensors;
 using FedActors.Storage.Audit;
+using FedActors.Storage.Opening;
+using FedActors.Storage.Sql;
 using FedActors.Storage.Tests.Postgres;
 
 namespace FedActors.Storage.Tests;
@@ -42,7 +44,7 @@ public sealed class KilledWriterTests
                 acknowledged = last;
             }
 
-            using FederationStore store = FederationStore.Open(StoreAddress.Parse(address));
+            using FederationStore store = StoreFactory.Open(StoreAddress.Parse(address));
             JournalEntry found = store.LastEntry(Records.Run)!;
             Assert.InRange(found.Round.Value, acknowledged, acknowledged + 1);
             Assert.Equal(ModelFile.Digest(TrainedRun.ModelOf(found.Round.Value)), found.Open(store.Name).NextModel);

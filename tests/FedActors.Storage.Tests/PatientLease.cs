@@ -1,6 +1,7 @@
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
+using FedActors.Storage.Failures;
 
 namespace FedActors.Storage.Tests;
 

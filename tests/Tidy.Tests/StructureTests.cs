@@ -6,8 +6,6 @@ public sealed class StructureTests
     // Temporary: these projects are being restructured. Remove a name as soon as its project passes.
     private static readonly string[] StillCyclic =
     [
-        "Cli", "Export", "Hocon", "Storage",
-
 
 
     ];

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using FedActors.Bench.Harness;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Bench.Configuration;
 

@@ -51,10 +51,10 @@ internal static class HeartBench
             return;
         }
 
-        (CentreSets stages, Schema schema) = HeartTables.Read(directory);
+        (SiteSets stages, Schema schema) = HeartTables.Read(directory);
         report.Peer("trained on all hospitals' rows in one place, as published by FLamby", 79.5, "%", Listed([78.3, 76.4, 75.0, 64.4]));
         report.Ours("files as downloaded: which of all stages, all test rows", Accuracy(stages.PooledTest, Train(stages, "")), "%", note: $"{schema.Label.Classes.Count} classes, {schema.FeatureCount} features");
-        (CentreSets sick, _) = HeartTables.Read(directory, [.. new[] { "2", "3", "4" }.Select(stage => new Spelling(stage, "1") { Column = "c14" })]);
+        (SiteSets sick, _) = HeartTables.Read(directory, [.. new[] { "2", "3", "4" }.Select(stage => new Spelling(stage, "1") { Column = "c14" })]);
         ReadOnlyMemory<float>[] models = Train(sick, "");
         report.Ours("with one line that calls all stages sick", Accuracy(sick.PooledTest, models), "%", note: ByHospital(sick, models));
     }
@@ -72,9 +72,9 @@ internal static class HeartBench
         report.Ours($"{name}, all test rows, each in its hospital's scale", Accuracy(hospitals.Sets.PooledTest, models), "%");
     }
 
-    private static ReadOnlyMemory<float>[] Train(CentreSets sets, string settings) => [.. Seeds.Select(seed => Train(sets, seed, settings))];
+    private static ReadOnlyMemory<float>[] Train(SiteSets sets, string settings) => [.. Seeds.Select(seed => Train(sets, seed, settings))];
 
-    private static ReadOnlyMemory<float> Train(CentreSets sets, int seed, string settings)
+    private static ReadOnlyMemory<float> Train(SiteSets sets, int seed, string settings)
     {
         FederationOptions options = FederationReader.ReadAlone(new ConfigSection(HoconDocument.ParseText($$"""
             name = heart, seed = {{seed}}
@@ -87,7 +87,7 @@ internal static class HeartBench
         return models.Find(end.Model)!.Memory;
     }
 
-    private static string ByHospital(CentreSets sets, ReadOnlyMemory<float>[] models) => Listed([.. sets.Test.Select(rows => Accuracy(rows, models))]);
+    private static string ByHospital(SiteSets sets, ReadOnlyMemory<float>[] models) => Listed([.. sets.Test.Select(rows => Accuracy(rows, models))]);
 
     private static string Listed(double[] byHospital) =>
         string.Join(", ", HeartHospitals.Names.Zip(byHospital, (name, accuracy) => string.Create(CultureInfo.InvariantCulture, $"{name} {accuracy:0.0}")));

@@ -35,12 +35,12 @@ internal sealed class HeartHospitals
         HashSet<(string, long)> test = TestLines(directory);
         (ExampleSet Train, ExampleSet Test)[] written = [.. Names.Select(name => Read(directory, name, test))];
         Scale[] own = [.. written.Select(sets => Scale.Of(sets.Train))];
-        Sets = new CentreSets([.. written.Zip(own, (sets, scale) => scale.Apply(sets.Train))], [.. written.Zip(own, (sets, scale) => scale.Apply(sets.Test))]);
-        TestInOneScale = Scale.Of(CentreSets.Pool([.. written.Select(sets => sets.Train)])).Apply(CentreSets.Pool([.. written.Select(sets => sets.Test)]));
+        Sets = new SiteSets([.. written.Zip(own, (sets, scale) => scale.Apply(sets.Train))], [.. written.Zip(own, (sets, scale) => scale.Apply(sets.Test))]);
+        TestInOneScale = Scale.Of(SiteSets.Pool([.. written.Select(sets => sets.Train)])).Apply(SiteSets.Pool([.. written.Select(sets => sets.Test)]));
     }
 
     /// <summary>What each hospital trains on and is tested on, in its own scale.</summary>
-    public CentreSets Sets { get; }
+    public SiteSets Sets { get; }
 
     /// <summary>All test rows, scaled by the train rows of all hospitals: so they were when the published figures over all of them were taken.</summary>
     public ExampleSet TestInOneScale { get; }

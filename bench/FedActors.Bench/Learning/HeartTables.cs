@@ -21,7 +21,7 @@ internal static class HeartTables
 
     /// <summary>What each hospital trains on and is tested on, and how that was read.</summary>
     /// <param name="spellings">What the files call otherwise than the run.</param>
-    public static (CentreSets Sets, Schema Schema) Read(string directory, params Spelling[] spellings)
+    public static (SiteSets Sets, Schema Schema) Read(string directory, params Spelling[] spellings)
     {
         var options = new TableOptions { Label = Label, Spellings = spellings };
         HashSet<(string, long)> test = HeartHospitals.TestLines(directory);
@@ -35,7 +35,7 @@ internal static class HeartTables
                 TableRows all = Table.Open(HeartHospitals.FileOf(directory, name), options).Read(schema);
                 return all.Examples.Subset([.. Enumerable.Range(0, all.Lines.Count).Where(row => test.Contains((name, all.Lines[row])))]);
             })];
-            return (new CentreSets([.. tables.Select(table => table.Read(schema).Examples)], kept), schema);
+            return (new SiteSets([.. tables.Select(table => table.Read(schema).Examples)], kept), schema);
         }
         finally
         {

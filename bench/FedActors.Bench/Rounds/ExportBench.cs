@@ -8,6 +8,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Export;
 using FedActors.Export.OpenTelemetry;
+using FedActors.Export.Receivers;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.InProcess;
 using FedActors.Federation.Tasks;

@@ -79,7 +79,7 @@ internal sealed class ClusterConnection : IDisposable
         }
 
         SeedStatus status = LeaderStatus();
-        if (RunWords.OthersUnderWay(status) is { } others)
+        if (RunText.OthersUnderWay(status) is { } others)
         {
             ErrorLine.Warn([others]);
         }

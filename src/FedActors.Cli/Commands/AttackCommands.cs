@@ -16,7 +16,7 @@ internal static class AttackCommands
         BuildOne("inversion", "Compute training pictures from gradients, and from the models of a run.", 1, Inversion),
     };
 
-    private static DocumentedCommand BuildOne(string name, string description, int sets, Action<AttackPictures[], ulong, ParseResult, AttackPage> run)
+    private static DocumentedCommand BuildOne(string name, string description, int sets, Action<AttackImages[], ulong, ParseResult, AttackPage> run)
     {
         Option<ulong?> seed = Options.Seed("The seed of pictures, models and noise; 1 unless given.");
         Option<string?> data = Options.Text("--data", "DIR", "Fashion-MNIST's directory; looked for, and else pictures are drawn.");
@@ -30,8 +30,8 @@ internal static class AttackCommands
             }
 
             ulong number = parsed.GetValue(seed) ?? 1;
-            Func<ulong, AttackPictures> source = (parsed.GetValue(data) ?? DatasetLocation.Find("fashion-mnist")) is { } found ? AttackPictures.Load(found) : AttackPictures.Draw;
-            AttackPictures[] pictures = [.. Enumerable.Range(0, sets).Select(set => source(number + (ulong)set))];
+            Func<ulong, AttackImages> source = (parsed.GetValue(data) ?? DatasetLocation.Find("fashion-mnist")) is { } found ? AttackImages.Load(found) : AttackImages.Draw;
+            AttackImages[] pictures = [.. Enumerable.Range(0, sets).Select(set => source(number + (ulong)set))];
             var page = new AttackPage(name, pictures[0].Source);
             run(pictures, number, parsed, page);
             if (directory is not null)
@@ -41,7 +41,7 @@ internal static class AttackCommands
         });
     }
 
-    private static void Membership(AttackPictures[] pictures, ulong seed, ParseResult parsed, AttackPage page)
+    private static void Membership(AttackImages[] pictures, ulong seed, ParseResult parsed, AttackPage page)
     {
         IReadOnlyList<MembershipRow> examples = new AttackDemonstration(pictures, seed).Membership(), centres = new RunAttackDemonstration(pictures, seed).Membership();
         page.AddCurves("Which examples a model was trained on, by likelihood ratio", examples);
@@ -72,7 +72,7 @@ internal static class AttackCommands
 
     private static string Verdict(bool? succeeds) => succeeds switch { true => "succeeds", false => "fails", null => "uncertain" };
 
-    private static void Inversion(AttackPictures[] pictures, ulong seed, ParseResult parsed, AttackPage page)
+    private static void Inversion(AttackImages[] pictures, ulong seed, ParseResult parsed, AttackPage page)
     {
         IReadOnlyList<InversionRow> rows = [.. new AttackDemonstration(pictures, seed).Inversion(), .. new RunAttackDemonstration(pictures, seed).Inversion()];
         foreach (InversionRow row in rows)

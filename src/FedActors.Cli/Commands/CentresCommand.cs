@@ -27,7 +27,7 @@ internal static class CentresCommand
             var table = new FittedTable([("site", 0), ("accuracy", 1), ("loss", 3), .. named.Heads, ("AUC", 1), ("test rows", 1), ("own accuracy", 0), ("own loss", 3), ("of round", 4), ("asked", 2), ("counted", 1), ("late", 5), ("vanished", 5), ("refused", 6)]);
             foreach (CentreRow row in centres.Rows.OrderBy(row => row.PersonalAccuracy ?? row.Accuracy ?? 2))
             {
-                table.Add([row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), .. named.Cells(row.NamedMetrics), MetricWords.Auc(row.Metrics),
+                table.Add([row.Name ?? $"{row.Centre}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), .. named.Cells(row.NamedMetrics), MetricText.Auc(row.Metrics),
                     (row.TestRows ?? row.Metrics?.Examples) is { } rows ? $"{rows}" : "-", Figures.Percent(row.PersonalAccuracy), Figures.Loss(row.PersonalLoss),
                     row.Round is { } round ? $"{round}" : "-", $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}"]);
             }
@@ -35,15 +35,15 @@ internal static class CentresCommand
             table.Write(Screen.For(wantsJson: false).Out);
         }
 
-        Console.Out.WriteLine(Screen.Printable($"run {run}: {CentreWords.Line(centres)}"));
+        Console.Out.WriteLine(Screen.Printable($"run {run}: {SiteScoreText.Line(centres)}"));
         if (centres.Metrics is { } all)
         {
             string accuracy = all.Accuracy is { } share ? $"accuracy {Figures.Percent(share)} " : "";
-            string worst = MetricWords.Worst(centres.WorstFrom, all.MeanAbsoluteError is null);
-            Console.Out.WriteLine(Screen.Printable($"{accuracy}on {CentreWords.JudgedOn(centres, all)}; {MetricWords.Line(all)}{worst}"));
+            string worst = MetricText.Worst(centres.WorstFrom, all.MeanAbsoluteError is null);
+            Console.Out.WriteLine(Screen.Printable($"{accuracy}on {SiteScoreText.JudgedOn(centres, all)}; {MetricText.Line(all)}{worst}"));
         }
 
-        if (MetricWords.Named(centres) is { } pooled)
+        if (MetricText.Named(centres) is { } pooled)
         {
             Console.Out.WriteLine(Screen.Printable(pooled));
         }

@@ -11,7 +11,7 @@ internal static class ClusterTables
         string? run = parsed.GetValue(Options.Run);
         if (run is not null)
         {
-            RunWords.RequireKnown(connection.LeaderStatus(), run);
+            RunText.RequireKnown(connection.LeaderStatus(), run);
         }
 
         IReadOnlyList<MemberRow> members = connection.Ask(client => client.MembersOfAsync(run));
@@ -34,7 +34,7 @@ internal static class ClusterTables
         table.WriteOr("no site has taken part in a run yet");
         SeedStatus status = connection.Status();
         IEnumerable<string> refused = members.Where(member => member.RefusedFor is not null).Select(member => $"{member.Name} was refused last: {member.RefusedFor}");
-        foreach (string words in ((string?[])[.. refused, ClusterWords.Newcomers(status, members.Select(member => member.Name)), ClusterWords.Seeds(status)]).OfType<string>())
+        foreach (string words in ((string?[])[.. refused, ClusterText.Newcomers(status, members.Select(member => member.Name)), ClusterText.Seeds(status)]).OfType<string>())
         {
             Console.Out.WriteLine(Screen.Printable(words));
         }

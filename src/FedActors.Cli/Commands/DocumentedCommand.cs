@@ -28,7 +28,7 @@ internal sealed class DocumentedCommand(string name, string description, params 
 
     public DocumentedCommand Asks(Action<ClusterConnection, ParseResult> answer)
     {
-        Add([Commands.Options.Json, .. ClusterConnection.Chosen]);
+        Add([Cli.Arguments.Options.Json, .. ClusterConnection.Chosen]);
         return Does(parsed =>
         {
             using ClusterConnection connection = ClusterConnection.Open(parsed);

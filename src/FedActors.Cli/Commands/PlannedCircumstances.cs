@@ -35,12 +35,12 @@ internal static class PlannedCircumstances
         where T : struct => parsed.GetValue(option) ?? throw new UsageException($"{option.Name} is missing: {option.Description}");
 
     public static PlanText For(ParseResult parsed, double epsilon) => IsOfExamples(parsed)
-        ? PrivacyPlanWords.Of(ExamplePlan.For(Local(parsed, noise: 1), Require(parsed, Examples), Require(parsed, Rounds), parsed.GetValue(Dimension), epsilon))
-        : PrivacyPlanWords.Of(PrivacyPlan.For(Run(parsed, epsilon, noise: 0), DimensionOf(parsed)));
+        ? PrivacyPlanText.Of(ExamplePlan.For(Local(parsed, noise: 1), Require(parsed, Examples), Require(parsed, Rounds), parsed.GetValue(Dimension), epsilon))
+        : PrivacyPlanText.Of(PrivacyPlan.For(Run(parsed, epsilon, noise: 0), DimensionOf(parsed)));
 
     public static PlanText Of(ParseResult parsed, double noise) => IsOfExamples(parsed)
-        ? PrivacyPlanWords.Of(ExamplePlan.Of(Local(parsed, noise), Require(parsed, Examples), Require(parsed, Rounds), parsed.GetValue(Dimension)))
-        : PrivacyPlanWords.Of(PrivacyPlan.Of(Run(parsed, double.MaxValue, noise), DimensionOf(parsed)));
+        ? PrivacyPlanText.Of(ExamplePlan.Of(Local(parsed, noise), Require(parsed, Examples), Require(parsed, Rounds), parsed.GetValue(Dimension)))
+        : PrivacyPlanText.Of(PrivacyPlan.Of(Run(parsed, double.MaxValue, noise), DimensionOf(parsed)));
 
     private static string MechanismOf(ParseResult parsed) => parsed.GetValue(Mechanism) ?? Central;
 

@@ -52,7 +52,7 @@ internal static class PredictCommand
         using Scorer? own = run is null && card.Architecture?.IsDense == true ? new Scorer(open()) : null;
         using NetworkScorer? network = own is not null ? null
             : NetworkScorer.Open(path, card.Architecture, schema, run is null ? null : FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(run), [])));
-        return answers.Write(new PicturePredictor(schema, answers.Data, (pixels, scores) =>
+        return answers.Write(new ImagePredictor(schema, answers.Data, (pixels, scores) =>
         {
             own?.Score(pixels, scores);
             network?.Score(pixels, scores);

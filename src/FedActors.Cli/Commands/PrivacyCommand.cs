@@ -109,7 +109,7 @@ internal static class PlannedFile
 
         if (run.Privacy is not null && !parsed.GetValue(Examples))
         {
-            return PrivacyPlanWords.Of(PrivacyPlan.Of(run, FederatedTaskFactory.CreateForSeed(options).Shape.Dimension));
+            return PrivacyPlanText.Of(PrivacyPlan.Of(run, FederatedTaskFactory.CreateForSeed(options).Shape.Dimension));
         }
 
         if (options.Data.Source == DataSource.Declared)
@@ -119,6 +119,6 @@ internal static class PlannedFile
 
         FederatedTask task = FederatedTaskFactory.Create(options);
         IEnumerable<long> examples = Enumerable.Range(0, task.Centres).Select(centre => task.ExamplesOf(new ClientId(centre)));
-        return PrivacyPlanWords.Of(ExamplePlan.OfCostliest(run.Local, examples, run.RoundsMax, task.Shape.Dimension));
+        return PrivacyPlanText.Of(ExamplePlan.OfCostliest(run.Local, examples, run.RoundsMax, task.Shape.Dimension));
     }
 }

@@ -11,7 +11,7 @@ internal static class StatusCommand
         SeedStatus status = named is null && ClusterConnection.NamesSeeds(parsed) ? connection.Status() : connection.LeaderStatus();
         if (named is not null && status.Run?.RunId != named)
         {
-            RunWords.RequireKnown(status, named);
+            RunText.RequireKnown(status, named);
             RunStatus run = status.Concurrent.FirstOrDefault(each => each.RunId == named) ?? connection.Ask(client => client.StatusOfAsync(named));
             status = status with { Run = run, Members = run.Members };
         }
@@ -74,19 +74,19 @@ internal static class StatusCommand
     /// <summary>The scripts' metrics: of the exported model, of a later one, and of the last round's training.</summary>
     private static IEnumerable<string> NamedLines(RunStatus run, CentresSummary? centres)
     {
-        if (MetricWords.Named(centres) is { } exported)
+        if (MetricText.Named(centres) is { } exported)
         {
             yield return $"metrics: {exported}";
         }
 
         if (PooledMetrics.Of(run.Committed, run.Measured) is { } latest && !(centres?.NamedMetricsRound >= latest.Round))
         {
-            yield return $"latest metrics: {MetricWords.Named(latest.Metrics.ByLabel(), latest.Round, latest.Sites)}";
+            yield return $"latest metrics: {MetricText.Named(latest.Metrics.ByLabel(), latest.Round, latest.Sites)}";
         }
 
         if ((run.Measured?.Named).Trained().ByLabel() is { } trained)
         {
-            yield return $"training in round {run.Committed}: {MetricWords.Named(trained)}";
+            yield return $"training in round {run.Committed}: {MetricText.Named(trained)}";
         }
 
         if (run.Measured?.Problem is { } problem)
@@ -97,7 +97,7 @@ internal static class StatusCommand
 
     private static IEnumerable<string> RunLines(RunStatus run, CentresSummary? centres, RoundRow? best)
     {
-        string model = CentreWords.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
+        string model = SiteScoreText.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
         yield return $"run {run.RunId}: {run.Phase}, {run.Committed} of {run.RoundsMax} rounds committed{model}{(run.IsConcurrent ? "; concurrent" : "")}";
         if (run.Detail is { } detail)
         {
@@ -111,7 +111,7 @@ internal static class StatusCommand
 
         if (centres?.MeasuredOn is not null)
         {
-            yield return $"centres: {CentreWords.Line(centres)}";
+            yield return $"centres: {SiteScoreText.Line(centres)}";
         }
 
         if (centres?.Leak is { } leak)
@@ -170,7 +170,7 @@ internal static class StatusCommand
         string members = status.Run is { Phase: not "ended" } && status.Members is { } count
             ? $"; {(status.Concurrent.Any() ? $"run {status.Run.RunId}" : "the run")} has {Figures.Count(count, "member")}" : "";
         lines.Add($"{Figures.Count(status.Sessions, "node")} connected{members}");
-        if (ClusterWords.Summary(status) is { } summary)
+        if (ClusterText.Summary(status) is { } summary)
         {
             lines.Add(summary);
         }

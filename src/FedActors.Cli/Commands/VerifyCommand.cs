@@ -15,7 +15,7 @@ internal static class VerifyCommand
         }.Does(parsed =>
         {
             ReceiptChecks? checks = ReceiptCommand.ChecksOf(parsed);
-            using FederationStore opened = FederationStore.Open(Options.Store(parsed.GetValue(store)!), new StoreOptions { ReadOnly = true });
+            using FederationStore opened = StoreFactory.Open(Options.Store(parsed.GetValue(store)!), new StoreOptions { ReadOnly = true });
             AuditReport report = StoreAudit.Check(opened, parsed.GetValue(run), SettingsOf, signerFlaw: checks is null ? null : checks.SignerFlaw);
             Print(opened.Name, report, parsed.WantsJson);
             return report.IsSound ? ExitCode.Done : ExitCode.BadInput;

@@ -92,7 +92,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         if (predictor.Metrics is { } metrics)
         {
             string accuracy = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, " : "";
-            Line($"on {Figures.Count(metrics.Examples, each)} whose answer is known: {accuracy}{MetricWords.Line(metrics)}");
+            Line($"on {Figures.Count(metrics.Examples, each)} whose answer is known: {accuracy}{MetricText.Line(metrics)}");
         }
     }
 }

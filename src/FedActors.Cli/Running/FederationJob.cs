@@ -85,7 +85,7 @@ internal static class FederationJob
         }
     }
 
-    private static string TableOf(FederationOptions options, FederationRequest request) => options.Data.Source == DataSource.Sql ? "FILE" : options.Data.Source == DataSource.Pictures ? PictureLoader.DirectoryOf(options.Data, request.Changes.DataDirectory) : options.Data.Csv.PathIn(request.Changes.DataDirectory);
+    private static string TableOf(FederationOptions options, FederationRequest request) => options.Data.Source == DataSource.Sql ? "FILE" : options.Data.Source == DataSource.Pictures ? ImageLoader.DirectoryOf(options.Data, request.Changes.DataDirectory) : options.Data.Csv.PathIn(request.Changes.DataDirectory);
 
     private static string Command(FederationRequest request, RunDirectory directory, string[] more)
     {

@@ -105,20 +105,20 @@ internal sealed class RunDirectory
 
     private static int RoundsIn(StoreAddress.Sqlite address, string name)
     {
-        using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
         return store.LastEntry(name)?.Round.Value ?? 0;
     }
 
     private static ConfigSection? SettingsIn(StoreAddress.Sqlite address, string name)
     {
-        using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
         return store.Runs.All().FirstOrDefault(run => run.RunId == name) is { } run
             ? new ConfigSection(HoconDocument.ParseText(run.Settings, $"settings of run {name}")) : null;
     }
 
     private static ModelShape? LayoutIn(StoreAddress.Sqlite address, string name)
     {
-        using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
         return store.Runs.All().FirstOrDefault(run => run.RunId == name) is { } run && store.Blobs.Find(run.InitialModel) is { } first
             ? ModelShape.Of([.. TensorFile.Open(first).Tensors.Where(tensor => !tensor.Name.StartsWith(SharedLayout.Prefix, StringComparison.Ordinal))
                 .Select(tensor => (tensor.Name, tensor.Dimensions))])
@@ -176,7 +176,7 @@ internal static class RunFolder
             return null;
         }
 
-        using FederationStore store = FederationStore.Open(address, new StoreOptions { ReadOnly = true });
+        using FederationStore store = StoreFactory.Open(address, new StoreOptions { ReadOnly = true });
         return store.JournalRuns();
     }
 }

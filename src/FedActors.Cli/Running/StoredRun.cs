@@ -18,7 +18,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
     public StoredRun(StoreAddress.Sqlite address, FederationOptions options, ModelShape shape, string centres)
     {
         (_options, _centres) = (options, centres);
-        _store = FederationStore.Open(address, new StoreOptions { Trouble = Console.Error.WriteLine });
+        _store = StoreFactory.Open(address, new StoreOptions { Trouble = Console.Error.WriteLine });
         _epoch = _store.Lease.Claim(new LeaseClaim(_self, "https://localhost", LeaseTime)).Epoch;
         _journal = _store.OpenJournal(_self);
         Ledger = _store.OpenLedger(_self);

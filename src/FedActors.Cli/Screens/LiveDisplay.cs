@@ -72,7 +72,7 @@ internal sealed class LiveDisplay
         ];
         if (now.Last?.NamedMetrics is { } named)
         {
-            lines.Insert(3, new Text(Screen.Printable(MetricWords.Named(named, "   "))));
+            lines.Insert(3, new Text(Screen.Printable(MetricText.Named(named, "   "))));
         }
 
         if (_note is { Length: > 0 } note)

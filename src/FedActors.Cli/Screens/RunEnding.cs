@@ -18,11 +18,11 @@ internal static class RunEnding
         void Say(string text) => console.Profile.Out.Writer.WriteLine(Screen.Printable(text));
         string detail = summary.EndDetail.Length == 0 ? "the run ended" : summary.EndDetail.TrimEnd('.');
         Say($"{summary.Scenario}: {detail} ({summary.EndReason}; {summary.CommittedRounds} of {summary.Rounds} rounds)");
-        Say(CentreWords.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricWords.Basis(summary)));
+        Say(SiteScoreText.Headline(summary.Accuracy, summary.Loss, summary.IsOfCentres, MetricText.Basis(summary)));
         PrintMetrics(console, summary.Metrics, Say);
         if (summary.Named.Tested().ByLabel() is { } named)
         {
-            Say($"{MetricWords.Named(named)} on test data, {MetricWords.Model(summary.Best?.Round ?? summary.CommittedRounds)}");
+            Say($"{MetricText.Named(named)} on test data, {MetricText.Model(summary.Best?.Round ?? summary.CommittedRounds)}");
         }
 
         if (summary.EvaluationProblem is { } problem && !log.ShownProblems.Contains(problem))
@@ -44,7 +44,7 @@ internal static class RunEnding
             $"{Figures.Count(summary.Joins, "join")}, {Figures.Count(summary.LateUpdates, "late update")}, {summary.Refused} refused, {Figures.Count(summary.FailedAttempts, "failed attempt")}");
         if (summary.Centres is { } centres)
         {
-            Say(CentreWords.Line(centres));
+            Say(SiteScoreText.Line(centres));
             ContributionsTable(centres)?.Write(console);
             if (centres.RoundsMissed is > 0 and { } missed)
             {
@@ -97,7 +97,7 @@ internal static class RunEnding
             return;
         }
 
-        say(MetricWords.Line(metrics));
+        say(MetricText.Line(metrics));
         if (metrics.Classes is not { } classes)
         {
             return;
@@ -106,7 +106,7 @@ internal static class RunEnding
         var table = new FittedTable(("class", 0), ("rows", 0), ("found", 0), ("recall", 1), ("precision", 2), ("F1", 3), ("taken for it", 4));
         foreach (ClassMetrics one in classes.Where(one => one.Examples + one.Predicted > 0).OrderBy(one => one.Recall ?? 2).Take(RowsMax))
         {
-            table.Add(Screen.Printable(one.Name ?? $"{one.Class}"), $"{one.Examples}", $"{one.Found}", Figures.Percent(one.Recall), Figures.Percent(one.Precision), MetricWords.Score(one.F1), $"{one.Predicted}");
+            table.Add(Screen.Printable(one.Name ?? $"{one.Class}"), $"{one.Examples}", $"{one.Found}", Figures.Percent(one.Recall), Figures.Percent(one.Precision), MetricText.Score(one.F1), $"{one.Predicted}");
         }
 
         table.Write(console);

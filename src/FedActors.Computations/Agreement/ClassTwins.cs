@@ -2,7 +2,7 @@ namespace FedActors.Computations.Agreement;
 
 /// <summary>Two classes that no site has together and that stand in each other's place: mostly one, which people call by two words.</summary>
 /// <param name="Usual">The one that more sites have, and who.</param>
-internal sealed record ClassTwins((string Word, WordClusters Found) Usual, (string Word, WordClusters Found) Other)
+internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (string Word, CategoryClusters Found) Other)
 {
     /// <summary>The first such pair; null where each site only lacks what it has no rows of.</summary>
     /// <param name="sites">What each site has; those without classes say nothing.</param>
@@ -37,13 +37,13 @@ internal sealed record ClassTwins((string Word, WordClusters Found) Usual, (stri
 
         // Of words that look alike, one may stand at a site that lacks further classes.
         HashSet<string> besideOne = [.. one.Sites.SelectMany(site => site.Keys).Except(pair)], besideOther = [.. other.Sites.SelectMany(site => site.Keys).Except(pair)];
-        bool areSpecialised = besideOne.All(word => ClassWords.SaysNone(word) || ClassWords.NamesOne(word)) && ClassWords.NamesOne(one.Word) && ClassWords.NamesOne(other.Word);
+        bool areSpecialised = besideOne.All(word => GenericClassNames.SaysNone(word) || GenericClassNames.NamesOne(word)) && GenericClassNames.NamesOne(one.Word) && GenericClassNames.NamesOne(other.Word);
         return (Wording.AreAlike(one.Word, other.Word) && (besideOne.IsSubsetOf(besideOther) || besideOther.IsSubsetOf(besideOne)))
             || (haveAsMany && !areSpecialised && besideOne.SetEquals(besideOther) && one.Sites.Concat(other.Sites).All(site => site.Keys.Count == besideOne.Count + 1));
     }
 
-    private static (string Word, WordClusters Found) Found((string Word, Told[] Sites) one) =>
-        (one.Word, new WordClusters([.. one.Sites.Select(site => site.Site)], [.. one.Sites.SelectMany(site => site.Words).DistinctBy(CategoryKey.Of)]));
+    private static (string Word, CategoryClusters Found) Found((string Word, Told[] Sites) one) =>
+        (one.Word, new CategoryClusters([.. one.Sites.Select(site => site.Site)], [.. one.Sites.SelectMany(site => site.Words).DistinctBy(CategoryKey.Of)]));
 
     private sealed record Told(string Site, IReadOnlyList<string> Words, HashSet<string> Keys);
 }

@@ -136,7 +136,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     /// </summary>
     private void RefuseStrangers(string name, bool isYesNo)
     {
-        IReadOnlyList<WordClusters> clusters = isYesNo ? [] : WordClusters.Of(sites.Select(each => (each.Site, each.Table.Classes!)));
+        IReadOnlyList<CategoryClusters> clusters = isYesNo ? [] : CategoryClusters.Of(sites.Select(each => (each.Site, each.Table.Classes!)));
         if (clusters.Count > 1)
         {
             throw new AgreementException(
@@ -146,7 +146,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
         if (!isYesNo && ClassTwins.Of(sites.Select(each => (each.Site, each.Table.Classes!))) is { } twins)
         {
-            ((string usual, WordClusters most), (string other, WordClusters few)) = (twins.Usual, twins.Other);
+            ((string usual, CategoryClusters most), (string other, CategoryClusters few)) = (twins.Usual, twins.Other);
 
             // Numbers are codes, of which one mostly stands for another throughout; in other columns they are something else.
             string howToMap = usual.Concat(other).Any(char.IsLetter) ? $"set at {Names(few.Sites)}: {_spellings} = {{ {Quoted(other)} = {Quoted(usual)} }}"
@@ -167,10 +167,10 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
     private static string Quoted(string word) => word.All(char.IsLetter) ? word : $"\"{word.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
     /// <summary>The words that most sites have stay; the others are mapped to them.</summary>
-    private string HowToMap(IReadOnlyList<WordClusters> clusters, string? column = null)
+    private string HowToMap(IReadOnlyList<CategoryClusters> clusters, string? column = null)
     {
-        WordClusters[] byUse = [.. clusters.OrderByDescending(cluster => cluster.Sites.Count)];
-        string Setting(WordClusters odd) =>
+        CategoryClusters[] byUse = [.. clusters.OrderByDescending(cluster => cluster.Sites.Count)];
+        string Setting(CategoryClusters odd) =>
             $"{_spellings} = {{ {(column is null ? "" : $"{Quoted(column)} {{ ")}{string.Join(", ", odd.Words.Take(5).Select(word => $"\"{word}\" = ..."))} {(column is null ? "" : "} ")}}}";
         return $"say at {string.Join(", and at ", byUse.Skip(1).Take(5).Select(odd => $"{Names(odd.Sites)} which is which: {Setting(odd)}"))} "
             + $"with {string.Join(" or ", byUse[0].Words.Take(5).Select(word => $"\"{word}\""))} in the place of the dots";
@@ -287,7 +287,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
                 + "Correct the values, map them with data.csv.spellings, declare the column with data.csv.categorical at all sites, or leave it out with data.csv.ignored.");
         }
 
-        if (!isYesNo && WordClusters.Of(words.Select(found => (found.Site, found.Column.Words!))) is { Count: > 1 } clusters)
+        if (!isYesNo && CategoryClusters.Of(words.Select(found => (found.Site, found.Column.Words!))) is { Count: > 1 } clusters)
         {
             _notes.Add($"column \"{group.Name}\": {Listed(clusters)}, and no word in common. If they mean the same, {HowToMap(clusters)}");
         }
@@ -351,7 +351,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     private static IReadOnlyList<string> One(string site) => [site];
 
-    private static string Listed(IEnumerable<WordClusters> clusters) => Listed(clusters.Select(cluster => (cluster.Sites, cluster.Words.AsEnumerable())));
+    private static string Listed(IEnumerable<CategoryClusters> clusters) => Listed(clusters.Select(cluster => (cluster.Sites, cluster.Words.AsEnumerable())));
 
     private static string Listed(IEnumerable<(IReadOnlyList<string> Sites, IEnumerable<string> Words)> found) =>
         string.Join("; ", found.Take(5).Select(each => $"{Have(each.Sites)} {string.Join(", ", each.Words.Take(8).Select(word => $"\"{word}\""))}"));

@@ -54,7 +54,7 @@ internal sealed record SiteColumn(string Name, ColumnKind Kind)
         }
 
         IReadOnlyList<string> words = reason is null ? Named(column, cellMin, declared) : [];
-        var named = new WordPlaces(words);
+        var named = new CategoryIndex(words);
         return new SiteColumn(column.Name, column.Kind)
         {
             Words = words, HasOther = reason is null && column.Categories.Any(category => named.Of(category.Value) < 0), IsTicked = column.IsTicked,

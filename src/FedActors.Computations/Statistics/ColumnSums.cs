@@ -60,7 +60,7 @@ internal sealed class ColumnSums(ColumnLayout layout, TableProfile profile, int 
             return Wording.YesOrNo(words[0]) == false ? [zeros, ones] : [ones, zeros];
         }
 
-        var places = new WordPlaces(words);
+        var places = new CategoryIndex(words);
         int other = wanted.Other is { } name ? places.Of(name) : -1;
         long[] counts = new long[words.Count];
         foreach (CategoryCount category in column.Categories)

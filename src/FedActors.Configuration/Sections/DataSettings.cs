@@ -83,7 +83,7 @@ internal static class DataSettings
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema, "Written by seeds into the store: what the sites have agreed on.").CountsNever()
             .In(WithSchema)
         .Section("idx", Idx, o => o.Idx, "An MNIST-like image set: four IDX files.").In(Source(DataSource.Idx))
-        .Section("pictures", PictureSettings.Section, o => o.Pictures, "Pictures in folders by class.")
+        .Section("pictures", ImageSettings.Section, o => o.Pictures, "Pictures in folders by class.")
             .In(Source(DataSource.Pictures))
         .Section("text", TextSettings.Section, o => o.Text, "Texts, from which a model learns which character comes next.")
             .In(Source(DataSource.Text))
@@ -116,11 +116,11 @@ internal static class DataSettings
         });
 }
 
-internal static class PictureSettings
+internal static class ImageSettings
 {
     private const int SideMax = 10_000;
 
-    public static SettingSection<PictureOptions> Section { get; } = new SettingSection<PictureOptions>()
+    public static SettingSection<ImageOptions> Section { get; } = new SettingSection<ImageOptions>()
         .Set("directory", ModelSettings.OwnFile, o => o.Directory,
             "Where they are, relative to the configuration that names it: a folder for each class with PNG and JPEG files, perhaps below train/ and test/; or the binary files of CIFAR-10 or CIFAR-100.").CountsNever()
         .Set("size", Wholes(1, SideMax), o => o.Size, "Height and width to which all pictures are scaled, such as [64, 64]; none where they all have one size.")
@@ -128,7 +128,7 @@ internal static class PictureSettings
         .Set("grey", Flag, o => o.Grey, "One channel in the place of red, green and blue.")
         .Set("classes", Texts, o => o.Classes, "Only these classes, in this order; none takes all folders by name. Sites of a cluster agree on them.")
         .List("spellings", CsvSettings.Spellings, new Spelling("", ""), o => o.Spellings, "What folders here are called otherwise than in the run: { katze = cat }.", SpellingsSetting.Read)
-        .Set("broken", OneOf<BrokenPictures>(), o => o.Broken, "What becomes of a picture that cannot be read: skip leaves it out and names it, refuse ends the start.")
+        .Set("broken", OneOf<BrokenImages>(), o => o.Broken, "What becomes of a picture that cannot be read: skip leaves it out and names it, refuse ends the start.")
         .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of pictures kept for testing, where no folder test/ has them.");
 }
 

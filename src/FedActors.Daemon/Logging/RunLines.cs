@@ -87,12 +87,12 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             _declined.Add(ended.Key);
         }
 
-        (string site, string outcome) = (nameOf(ended.Client), OutcomeWords.Name(ended.Outcome));
+        (string site, string outcome) = (nameOf(ended.Client), OutcomeText.Name(ended.Outcome));
         string detail = ended.Detail is { Length: > 0 } given ? $": {given}" : "";
         int? unsaid = ended.Outcome is SlotOutcome.Refused or SlotOutcome.Declined ? News(now, $"{site} {outcome}{detail}") : null;
         Say(unsaid is null ? LogLevel.Debug : LogLevel.Warning, "slot-ended",
             $"round {ended.Key.Round}: {site} {outcome}{detail}{(unsaid > 0 ? $", as {Figures.Count(unsaid.Value, "time")} before" : "")}",
-            ("round", ended.Key.Round.Value), ("site", site), ("outcome", OutcomeWords.Key(ended.Outcome)), ("detail", ended.Detail));
+            ("round", ended.Key.Round.Value), ("site", site), ("outcome", OutcomeText.Key(ended.Outcome)), ("detail", ended.Detail));
     }
 
     private void OnTrouble(Instant now, RunEvent.JournalTrouble trouble)
@@ -160,10 +160,10 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
         double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
         string late = record.Stragglers.Count > 0 ? $"  late {record.Stragglers.Count}" : "", dropouts = (lost > 0 ? $"  vanished {lost}" : "") + (declined > 0 ? $"  declined {declined}" : "");
         long rows = metrics.MeasuredOn == "train" ? record.Accepted.Sum(update => update.Examples) : 0;
-        string on = MetricWords.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
+        string on = MetricText.Rows(metrics.MeasuredOn, rows == 0 ? null : rows) is { } measured ? $"on {measured}  " : "";
         string spent = record.Privacy is { } privacy ? $"  epsilon {Figures.Epsilon(privacy.Epsilon)}" : "";
-        string named = (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricWords.Named(trained)}" : "")
-            + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricWords.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
+        string named = (metrics.Named.Trained().ByLabel() is { } trained ? $"; {MetricText.Named(trained)}" : "")
+            + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricText.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Information, "round",
             $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}" +

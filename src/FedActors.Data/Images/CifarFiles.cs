@@ -36,7 +36,7 @@ internal sealed class CifarFiles
     }
 
     /// <exception cref="MalformedInputException">Another size is wanted.</exception>
-    public PictureShape ShapeFor(PictureOptions options) => options.Size is [int height, int width] && (height, width) != (Shape.Height, Shape.Width)
+    public PictureShape ShapeFor(ImageOptions options) => options.Size is [int height, int width] && (height, width) != (Shape.Height, Shape.Width)
         ? throw new MalformedInputException(_directory, $"CIFAR has pictures of {Shape.Height} x {Shape.Width} pixels; data.pictures.size is [{height}, {width}]. Remove it.")
         : options.Grey ? Shape with { Channels = 1 } : Shape;
 
@@ -48,7 +48,7 @@ internal sealed class CifarFiles
     }
 
     /// <exception cref="MalformedInputException">A file is damaged, or something else is wanted than they have.</exception>
-    public LabelledPictures Read(PictureOptions options)
+    public LabelledPictures Read(ImageOptions options)
     {
         PictureShape shape = ShapeFor(options);
         string[] names = Names();
@@ -58,7 +58,7 @@ internal sealed class CifarFiles
         int[] wanted = [.. options.Classes.Select(name => Array.FindIndex(names, known => CategoryKey.Of(known) == CategoryKey.Of(name)))];
         if (wanted.Length > 0 && wanted.Max() < 0)
         {
-            throw new MalformedInputException("data.pictures.classes", $"none of {PictureFolder.Some(options.Classes)} is a class of {_directory}; it has {PictureFolder.Some(names)}.");
+            throw new MalformedInputException("data.pictures.classes", $"none of {ImageFolder.Some(options.Classes)} is a class of {_directory}; it has {ImageFolder.Some(names)}.");
         }
 
         ExampleSet Chosen(ExampleSet all) => wanted.Length == 0 ? all : all.OfClasses(wanted);
@@ -66,7 +66,7 @@ internal sealed class CifarFiles
         ExampleSet? tested = File.Exists(test) ? Chosen(Load([test], shape)) : null;
         IReadOnlyList<string> kept = wanted.Length == 0 ? names : options.Classes;
         return new LabelledPictures(trained, tested, kept,
-            [$"{_directory}: {trained.Count} pictures{(tested is null ? "" : $" and {tested.Count} for testing")} of {shape} in {kept.Count} classes ({PictureFolder.Some(kept)})"]);
+            [$"{_directory}: {trained.Count} pictures{(tested is null ? "" : $" and {tested.Count} for testing")} of {shape} in {kept.Count} classes ({ImageFolder.Some(kept)})"]);
     }
 
     private ExampleSet Load(string[] files, PictureShape shape)

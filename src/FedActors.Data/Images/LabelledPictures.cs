@@ -18,26 +18,26 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
     public static Schema SchemaOf(PictureShape shape, IReadOnlyList<string> classes) => new() { Columns = [], Picture = shape, Label = new SchemaLabel(Label) { Classes = classes } };
 
     /// <summary>What a site has, without reading it whole.</summary>
-    public static Schema Look(string directory, PictureOptions options)
+    public static Schema Look(string directory, ImageOptions options)
     {
         if (CifarFiles.Find(directory) is { } cifar)
         {
             return SchemaOf(cifar.ShapeFor(options), options.Classes.Count > 0 ? options.Classes : cifar.Names());
         }
 
-        PictureFolder folder = PictureFolder.Open(directory, options);
+        ImageFolder folder = ImageFolder.Open(directory, options);
         return SchemaOf(folder.Shape, folder.Classes);
     }
 
     /// <summary>How many pictures each class of <see cref="Look"/> has; null if settings or a public data set name the classes.</summary>
-    public static IReadOnlyList<long>? CountByClass(string directory, PictureOptions options)
+    public static IReadOnlyList<long>? CountByClass(string directory, ImageOptions options)
     {
         if (options.Classes.Count > 0 || CifarFiles.Find(directory) is not null)
         {
             return null;
         }
 
-        PictureFolder folder = PictureFolder.Open(directory, options);
+        ImageFolder folder = ImageFolder.Open(directory, options);
         ILookup<int, string> files = folder.Train.Concat(folder.Test).ToLookup(file => file.Class, file => file.Path);
         return [.. folder.Classes.Select((_, i) => files[i].LongCount())];
     }
@@ -45,18 +45,18 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
     /// <summary>Reads folders by class, or the files of CIFAR.</summary>
     /// <param name="threadsMax">The most threads; they change nothing in what is read.</param>
     /// <exception cref="MalformedInputException">There are none, or they do not fit into memory.</exception>
-    public static LabelledPictures Read(string directory, PictureOptions options, int threadsMax)
+    public static LabelledPictures Read(string directory, ImageOptions options, int threadsMax)
     {
         if (CifarFiles.Find(directory) is { } cifar)
         {
             return cifar.Read(options);
         }
 
-        PictureFolder folder = PictureFolder.Open(directory, options);
+        ImageFolder folder = ImageFolder.Open(directory, options);
         var broken = new ConcurrentDictionary<string, string>();
         ExampleSet train = Load(folder, folder.Train, threadsMax, broken), test = Load(folder, folder.Test, threadsMax, broken);
         KeyValuePair<string, string>[] flaws = [.. broken.OrderBy(file => file.Key, StringComparer.Ordinal)];
-        if (flaws.Length > 0 && (options.Broken == BrokenPictures.Refuse || train.Count == 0))
+        if (flaws.Length > 0 && (options.Broken == BrokenImages.Refuse || train.Count == 0))
         {
             throw new MalformedInputException(flaws[0].Key, $"the picture cannot be read: {flaws[0].Value}. Replace or remove it{(train.Count == 0 ? "" : ", or set data.pictures.broken = skip")}.");
         }
@@ -64,13 +64,13 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
         string tested = test.Count > 0 ? $" and {test.Count} for testing" : "";
         return new LabelledPictures(train, test.Count > 0 ? test : null, folder.Classes,
         [
-            $"{directory}: {train.Count} pictures{tested} of {folder.Shape} in {folder.Classes.Count} classes ({PictureFolder.Some(folder.Classes)})", .. folder.Notes,
+            $"{directory}: {train.Count} pictures{tested} of {folder.Shape} in {folder.Classes.Count} classes ({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
             .. flaws.Take(BrokenNamed).Select(file => $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is left out: {file.Value}"),
             .. flaws.Length > BrokenNamed ? [$"{flaws.Length - BrokenNamed} more pictures cannot be read and are left out"] : Array.Empty<string>(),
         ]);
     }
 
-    private static ExampleSet Load(PictureFolder folder, IReadOnlyList<(string Path, int Class)> files, int threadsMax, ConcurrentDictionary<string, string> broken)
+    private static ExampleSet Load(ImageFolder folder, IReadOnlyList<(string Path, int Class)> files, int threadsMax, ConcurrentDictionary<string, string> broken)
     {
         PictureShape shape = folder.Shape;
         if ((long)files.Count * shape.Length > Array.MaxLength)
@@ -83,7 +83,7 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
         {
             for (int i = block * BlockFiles; i < Math.Min(files.Count, (block + 1) * BlockFiles); i++)
             {
-                if (PictureFile.FlawOf(files[i].Path, shape, pixels.AsSpan(i * shape.Length, shape.Length)) is { } flaw)
+                if (ImageFile.FlawOf(files[i].Path, shape, pixels.AsSpan(i * shape.Length, shape.Length)) is { } flaw)
                 {
                     broken[files[i].Path] = flaw;
                 }

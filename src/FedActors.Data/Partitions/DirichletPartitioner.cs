@@ -15,20 +15,20 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
 
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
     {
-        IReadOnlyList<int> labels = Dealing.RequireLabels(input, "The Dirichlet partition");
-        Dealing.RequireEnough(input, centres, examplesMin);
+        IReadOnlyList<int> labels = PartitionSteps.RequireLabels(input, "The Dirichlet partition");
+        PartitionSteps.RequireEnough(input, centres, examplesMin);
         var members = new List<int>[input.Classes];
         for (int c = 0; c < members.Length; c++) { members[c] = []; }
         for (int i = 0; i < input.Examples; i++) { members[labels[i]].Add(i); }
 
         int[][] sizes = DrawSizes([.. members.Select(m => m.Count)], centres, seed);
-        return Deal(members, sizes, centres, Dealing.Stream(seed, part: 1));
+        return Deal(members, sizes, centres, PartitionSteps.Stream(seed, part: 1));
     }
 
     /// <summary>How many examples of each class each centre gets: int32[classes][centres].</summary>
     private int[][] DrawSizes(int[] classSizes, int centres, ulong seed)
     {
-        SeededRandom random = Dealing.Stream(seed);
+        SeededRandom random = PartitionSteps.Stream(seed);
         int total = classSizes.Sum(), smallestBest = 0;
         for (int attempt = 0; attempt < TriesMax; attempt++)
         {
@@ -43,7 +43,7 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
             smallestBest = Math.Max(smallestBest, smallest);
         }
 
-        throw Dealing.Refusal($"Dirichlet({alpha}) over {centres} centres and {total} examples: in {TriesMax} draws the smallest " +
+        throw PartitionSteps.Refusal($"Dirichlet({alpha}) over {centres} centres and {total} examples: in {TriesMax} draws the smallest " +
             $"centre had {smallestBest} examples at best; {examplesMin} are asked. Use a larger alpha, fewer centres, or a smaller minimum.");
     }
 
@@ -88,7 +88,7 @@ internal sealed class DirichletPartitioner(double alpha, int examplesMin = 10) :
         {
             int[] deck = [.. members[c]];
             random.Shuffle<int>(deck);
-            int[][] hands = Dealing.Cut(deck, sizes[c]);
+            int[][] hands = PartitionSteps.Cut(deck, sizes[c]);
             for (int j = 0; j < centres; j++) { partition[j].AddRange(hands[j]); }
         }
 

@@ -5,7 +5,7 @@ internal sealed class IidPartitioner : IPartitioner
 {
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
     {
-        Dealing.RequireEnough(input, centres, examplesMin: 1);
-        return Dealing.Cut(Dealing.ShuffledIndices(input.Examples, Dealing.Stream(seed)), Dealing.EvenSizes(input.Examples, centres));
+        PartitionSteps.RequireEnough(input, centres, examplesMin: 1);
+        return PartitionSteps.Cut(PartitionSteps.ShuffledIndices(input.Examples, PartitionSteps.Stream(seed)), PartitionSteps.EvenSizes(input.Examples, centres));
     }
 }

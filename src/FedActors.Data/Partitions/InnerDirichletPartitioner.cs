@@ -11,15 +11,15 @@ internal sealed class InnerDirichletPartitioner(double alpha) : IPartitioner
 {
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
     {
-        IReadOnlyList<int> labels = Dealing.RequireLabels(input, "The inner Dirichlet partition");
-        Dealing.RequireEnough(input, centres, examplesMin: 1);
-        SeededRandom random = Dealing.Stream(seed);
+        IReadOnlyList<int> labels = PartitionSteps.RequireLabels(input, "The inner Dirichlet partition");
+        PartitionSteps.RequireEnough(input, centres, examplesMin: 1);
+        SeededRandom random = PartitionSteps.Stream(seed);
         var decks = new Stack<int>[input.Classes];
         for (int c = 0; c < decks.Length; c++) { decks[c] = []; }
-        foreach (int i in Dealing.ShuffledIndices(input.Examples, Dealing.Stream(seed, part: 1))) { decks[labels[i]].Push(i); }
+        foreach (int i in PartitionSteps.ShuffledIndices(input.Examples, PartitionSteps.Stream(seed, part: 1))) { decks[labels[i]].Push(i); }
 
         double[][] mixtures = [.. Enumerable.Range(0, centres).Select(_ => Enumerable.Range(0, input.Classes).Select(_ => random.NextGamma(alpha)).ToArray())];
-        int[] sizes = Dealing.EvenSizes(input.Examples, centres);
+        int[] sizes = PartitionSteps.EvenSizes(input.Examples, centres);
         List<int>[] partition = [.. sizes.Select(size => new List<int>(size))];
         List<int> open = [.. Enumerable.Range(0, centres)];
         while (open.Count > 0)

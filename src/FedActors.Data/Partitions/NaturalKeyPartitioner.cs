@@ -17,7 +17,7 @@ internal sealed class NaturalKeyPartitioner : IPartitioner
             .Select(g => g.ToArray())];
         if (centres > groups.Length)
         {
-            throw Dealing.Refusal($"{centres} centres need at least {centres} different keys; the key column has {groups.Length}. " +
+            throw PartitionSteps.Refusal($"{centres} centres need at least {centres} different keys; the key column has {groups.Length}. " +
                 $"Set data.centres to {groups.Length} at most, or take another partition.");
         }
 
@@ -44,6 +44,6 @@ internal sealed class NaturalKeyPartitioner : IPartitioner
         return [.. packed.Select(p => p.Order().ToArray())];
     }
 
-    private static IReadOnlyList<string> RequireKeys(PartitionInput input) => input.Keys ?? throw Dealing.Refusal(
+    private static IReadOnlyList<string> RequireKeys(PartitionInput input) => input.Keys ?? throw PartitionSteps.Refusal(
         "The natural-key partition needs a key for every example, and this set has none. Name the key column of the CSV file.");
 }

@@ -16,7 +16,7 @@ internal sealed class PartitionSvg(PartitionSummary summary, IReadOnlyList<strin
 
     public string Draw()
     {
-        int[] shown = PartitionPicture.Thin(summary.Sizes.Count, CentresMax);
+        int[] shown = PartitionChart.Thin(summary.Sizes.Count, CentresMax);
         int row = shown.Length <= 20 ? 22 : shown.Length <= 60 ? 12 : 7;
         int legendRows = Math.Min(classNames.Count, LegendMax) + (classNames.Count > LegendMax ? 1 : 0);
         int height = RowsTop + Math.Max(shown.Length * row, legendRows * LegendRow) + 20;

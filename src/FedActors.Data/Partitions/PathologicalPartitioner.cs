@@ -10,12 +10,12 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
 {
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
     {
-        IReadOnlyList<int> labels = Dealing.RequireLabels(input, "The pathological partition");
-        Dealing.RequireEnough(input, centres, classesPerCentre);
+        IReadOnlyList<int> labels = PartitionSteps.RequireLabels(input, "The pathological partition");
+        PartitionSteps.RequireEnough(input, centres, classesPerCentre);
         int[][] members = [.. Enumerable.Range(0, input.Examples).GroupBy(i => labels[i]).OrderBy(group => group.Key).Select(group => group.ToArray())];
         RequireClasses(members.Length, centres);
-        int[][] held = Assign(members.Length, centres, Dealing.Stream(seed));
-        SeededRandom random = Dealing.Stream(seed, part: 1);
+        int[][] held = Assign(members.Length, centres, PartitionSteps.Stream(seed));
+        SeededRandom random = PartitionSteps.Stream(seed, part: 1);
         var partition = new List<int>[centres];
         for (int centre = 0; centre < centres; centre++) { partition[centre] = []; }
         for (int c = 0; c < members.Length; c++)
@@ -23,12 +23,12 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
             int[] holders = [.. Enumerable.Range(0, centres).Where(centre => held[centre].Contains(c))];
             if (holders.Length > members[c].Length)
             {
-                throw Dealing.Refusal($"class {labels[members[c][0]]} has {members[c].Length} examples, and {holders.Length} centres are to have some of them. " +
+                throw PartitionSteps.Refusal($"class {labels[members[c][0]]} has {members[c].Length} examples, and {holders.Length} centres are to have some of them. " +
                     "Use fewer centres, fewer classes per centre, a larger set, or the deterministic assignment, which spreads classes evenly.");
             }
 
             random.Shuffle<int>(members[c]);
-            int[][] hands = Dealing.Cut(members[c], Dealing.EvenSizes(members[c].Length, holders.Length));
+            int[][] hands = PartitionSteps.Cut(members[c], PartitionSteps.EvenSizes(members[c].Length, holders.Length));
             for (int i = 0; i < holders.Length; i++) { partition[holders[i]].AddRange(hands[i]); }
         }
 
@@ -69,13 +69,13 @@ internal sealed class PathologicalPartitioner(int classesPerCentre = 2, ClassAss
     {
         if (classesPerCentre > classes)
         {
-            throw Dealing.Refusal($"{classesPerCentre} classes per centre are asked for; the set has {classes}. Use {classes} or fewer.");
+            throw PartitionSteps.Refusal($"{classesPerCentre} classes per centre are asked for; the set has {classes}. Use {classes} or fewer.");
         }
 
         long reached = assignment == ClassAssignment.Deterministic ? centres - 1L + classesPerCentre : (long)centres * classesPerCentre;
         if (reached < classes)
         {
-            throw Dealing.Refusal($"{centres} centres with {classesPerCentre} classes each have {reached} of the {classes} classes between them, and nobody " +
+            throw PartitionSteps.Refusal($"{centres} centres with {classesPerCentre} classes each have {reached} of the {classes} classes between them, and nobody " +
                 $"would have the others' examples. Use more centres, more classes per centre, {(assignment == ClassAssignment.Deterministic ? "the random assignment, " : "")}or fewer classes.");
         }
     }

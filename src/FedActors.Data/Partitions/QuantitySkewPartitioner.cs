@@ -14,7 +14,7 @@ internal sealed class QuantitySkewPartitioner(Func<int, SeededRandom, double[]> 
 
     /// <summary>Sizes in proportion to rank^-exponent, with the ranks dealt at random; 0 gives equal sizes, 1 is Zipf's law.</summary>
     public static QuantitySkewPartitioner PowerLaw(double exponent, int examplesMin = 1) =>
-        new((centres, random) => [.. Dealing.ShuffledIndices(centres, random).Select(r => Math.Pow(r + 1, -exponent))], examplesMin);
+        new((centres, random) => [.. PartitionSteps.ShuffledIndices(centres, random).Select(r => Math.Pow(r + 1, -exponent))], examplesMin);
 
     /// <summary>Sizes in proportion to (i + 1)^power for centre i: the last is the largest.</summary>
     /// <remarks>The linear and square partitioners of Flower Datasets, which have no least size and give the rest of the division to the last.</remarks>
@@ -28,11 +28,11 @@ internal sealed class QuantitySkewPartitioner(Func<int, SeededRandom, double[]> 
 
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
     {
-        Dealing.RequireEnough(input, centres, examplesMin);
-        double[] weights = drawWeights(centres, Dealing.Stream(seed));
+        PartitionSteps.RequireEnough(input, centres, examplesMin);
+        double[] weights = drawWeights(centres, PartitionSteps.Stream(seed));
         int[] sizes = Apportion(input.Examples - (centres * examplesMin), weights);
         for (int i = 0; i < centres; i++) { sizes[i] += examplesMin; }
-        return Dealing.Cut(Dealing.ShuffledIndices(input.Examples, Dealing.Stream(seed, part: 1)), sizes);
+        return PartitionSteps.Cut(PartitionSteps.ShuffledIndices(input.Examples, PartitionSteps.Stream(seed, part: 1)), sizes);
     }
 
     private static int[] Apportion(int total, double[] weights)

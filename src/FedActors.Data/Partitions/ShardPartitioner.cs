@@ -12,18 +12,18 @@ internal sealed class ShardPartitioner(int shardsPerCentre = 2) : IPartitioner
     public int[][] Partition(PartitionInput input, int centres, ulong seed)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(centres);
-        IReadOnlyList<int> labels = Dealing.RequireLabels(input, "The shard partition");
+        IReadOnlyList<int> labels = PartitionSteps.RequireLabels(input, "The shard partition");
         long shards = (long)centres * shardsPerCentre;
         if (shards > input.Examples)
         {
-            throw Dealing.Refusal($"{centres} centres x {shardsPerCentre} shards need at least {shards} examples; the set has " +
+            throw PartitionSteps.Refusal($"{centres} centres x {shardsPerCentre} shards need at least {shards} examples; the set has " +
                 $"{input.Examples}. Use fewer centres, fewer shards per centre, or a larger set.");
         }
 
         // OrderBy is stable: within a label the set's own order stays.
         int[] byLabel = [.. Enumerable.Range(0, input.Examples).OrderBy(i => labels[i])];
-        int[][] shardsInOrder = Dealing.Cut(byLabel, Dealing.EvenSizes(input.Examples, (int)shards));
-        int[] dealt = Dealing.ShuffledIndices((int)shards, Dealing.Stream(seed));
+        int[][] shardsInOrder = PartitionSteps.Cut(byLabel, PartitionSteps.EvenSizes(input.Examples, (int)shards));
+        int[] dealt = PartitionSteps.ShuffledIndices((int)shards, PartitionSteps.Stream(seed));
         var partition = new int[centres][];
         for (int centre = 0; centre < centres; centre++)
         {

@@ -58,7 +58,7 @@ internal sealed class ImageSet
 
     private static (IdxArray Images, int[] Labels) LoadPart(string directory, string part)
     {
-        string imagePath = ImageFiles.Locate(directory, $"{part}-images-idx3-ubyte"), labelPath = ImageFiles.Locate(directory, $"{part}-labels-idx1-ubyte");
+        string imagePath = MnistFiles.Locate(directory, $"{part}-images-idx3-ubyte"), labelPath = MnistFiles.Locate(directory, $"{part}-labels-idx1-ubyte");
         IdxArray images = IdxReader.Read(imagePath), labels = IdxReader.Read(labelPath);
         if (images.Dimensions.Count != 3)
         {

@@ -17,7 +17,7 @@ internal sealed record DataOptions
 
     public SplitKind Split { get; init; }
 
-    public PictureOptions Pictures { get; init; } = new();
+    public ImageOptions Pictures { get; init; } = new();
 
     public TextOptions Text { get; init; } = new();
 

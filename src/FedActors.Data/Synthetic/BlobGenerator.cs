@@ -5,11 +5,11 @@ internal static class BlobGenerator
 {
     private const int CentreStream = 4, MiddleStream = 5;
 
-    public static CentreSets Generate(BlobOptions options, ulong seed)
+    public static SiteSets Generate(BlobOptions options, ulong seed)
     {
         var middleRandom = new SeededRandom(seed, MiddleStream, 0, RandomPurpose.DataGeneration);
         double[] middles = [.. Enumerable.Range(0, options.Classes * options.Features).Select(_ => options.Separation * middleRandom.NextGaussian())];
-        return CentreSets.Draw(options.Centres, seed, CentreStream, random =>
+        return SiteSets.Draw(options.Centres, seed, CentreStream, random =>
             (Draw(options, options.TrainPerCentre, middles, random), Draw(options, options.TestPerCentre, middles, random)));
     }
 

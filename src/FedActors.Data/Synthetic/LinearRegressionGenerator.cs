@@ -12,10 +12,10 @@ internal static class LinearRegressionGenerator
         return [.. Enumerable.Range(0, options.Features + 1).Select(_ => (float)Uniform(random))];
     }
 
-    public static CentreSets Generate(LinearRegressionOptions options, ulong seed)
+    public static SiteSets Generate(LinearRegressionOptions options, ulong seed)
     {
         float[] truth = Truth(options, seed);
-        return CentreSets.Draw(options.Centres, seed, CentreStream, random =>
+        return SiteSets.Draw(options.Centres, seed, CentreStream, random =>
             (Draw(options, options.TrainPerCentre, truth, random), Draw(options, options.TestPerCentre, truth, random)));
     }
 

@@ -12,10 +12,10 @@ internal static class SyntheticGenerator
     private const double TrainShare = 0.9;
 
     /// <summary>Generates every centre's examples, 90 percent of them (rounded down) for training.</summary>
-    public static CentreSets Generate(SyntheticOptions options, ulong seed)
+    public static SiteSets Generate(SyntheticOptions options, ulong seed)
     {
         TrueModel shared = DrawModel(options, mean: 0, new SeededRandom(seed, SharedStream, 0, RandomPurpose.DataGeneration));
-        return CentreSets.Draw(options.Centres, seed, CentreStream, random =>
+        return SiteSets.Draw(options.Centres, seed, CentreStream, random =>
         {
             ExampleSet all = GenerateCentre(options, shared, random);
             int[] order = [.. Enumerable.Range(0, all.Count)];

@@ -11,7 +11,7 @@ internal static class OwnScale
         // A column that is empty here, or whose usual value the run does not have, must not keep this site from training.
         if (column.HasCategories)
         {
-            int usual = own?.UsualCategory is { } value ? new WordPlaces(column.Categories).Of(value) : -1;
+            int usual = own?.UsualCategory is { } value ? new CategoryIndex(column.Categories).Of(value) : -1;
             return column with { FillCategory = usual >= 0 ? column.Categories[usual] : column.FillCategory ?? column.Categories[0] };
         }
 

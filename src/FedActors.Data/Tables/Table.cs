@@ -22,7 +22,7 @@ internal sealed class Table
             Kept?.Dispose();
             TableLayout layout = selection?.Whole.Layout ?? LayoutFinder.Find(_file, path, options);
             laidOut?.Invoke(layout, RowsOf(layout));
-            Kept = isReadNext ? new KeptRows(layout.Names.Count) : null;
+            Kept = isReadNext ? new CachedRows(layout.Names.Count) : null;
             var scan = new TableScan(_file, layout, options, Kept, selection);
             return (scan, scan.Run());
         });
@@ -61,7 +61,7 @@ internal sealed class Table
     internal IReadOnlyList<ColumnReading> Readings => _readings;
 
     /// <summary>The values of all rows; null where nobody has kept them, or they are used up.</summary>
-    private KeptRows? Kept { get; set; }
+    private CachedRows? Kept { get; set; }
 
     /// <summary>What was found out about each column, as far as kept rows need it.</summary>
     internal IReadOnlyList<ColumnScan?> Scanned { get; }
@@ -118,9 +118,9 @@ internal sealed class Table
         return _places.TryGetValue(Wording.Key(name), out int place) ? place : null;
     }
 
-    internal KeptRows? TakeKept()
+    internal CachedRows? TakeKept()
     {
-        KeptRows? kept = Kept;
+        CachedRows? kept = Kept;
         Kept = null;
         return kept;
     }

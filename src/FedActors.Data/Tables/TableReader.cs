@@ -83,14 +83,14 @@ internal sealed class TableReader
     /// <summary>Takes the values that the scan has kept, where they are plain; -1 where the file has to be read.</summary>
     private int ReadKept(int width, float[] features, int[] labels, float[] targets, long[] lines)
     {
-        using KeptRows? kept = _table.TakeKept();
-        bool isPlain = kept is not null && _needsLabel && _key < 0 && _groups is null && _options.MissingValues == MissingValues.Fill && KeptReader.Fits(_table.Scanned, [.. _columns, _label!]);
+        using CachedRows? kept = _table.TakeKept();
+        bool isPlain = kept is not null && _needsLabel && _key < 0 && _groups is null && _options.MissingValues == MissingValues.Fill && CachedRowReader.Fits(_table.Scanned, [.. _columns, _label!]);
         if (!isPlain)
         {
             return -1;
         }
 
-        var reader = new KeptReader(kept!, _table.Scanned, _columns, _label!, _isRaw);
+        var reader = new CachedRowReader(kept!, _table.Scanned, _columns, _label!, _isRaw);
         int count = reader.Run(_table.Profile.Rows, width, features, labels, targets, lines);
         if (count < 0)
         {

@@ -18,11 +18,11 @@ internal sealed class OtlpExport : IDisposable
     private readonly OpenTelemetrySdk _sdk;
     private readonly HostLog? _log;
     private readonly Action<LogEntry>? _copy;
-    private readonly CollectorTrouble? _trouble;
+    private readonly CollectorFailureLog? _trouble;
 
     private OtlpExport(Action<ResourceBuilder> process, bool traces, bool metrics, bool logs, HostLog? log)
     {
-        _trouble = log is null ? null : new CollectorTrouble(log);
+        _trouble = log is null ? null : new CollectorFailureLog(log);
 
         // Only UseOtlpExporter reads the variables of single signals. It exports all three, so an unwanted signal gets no source.
         _sdk = OpenTelemetrySdk.Create(builder =>

@@ -8,7 +8,7 @@ internal static class ExampleLoader
     // Where all pictures of a set are asked for that is not there.
     private const int DrawnTrain = 6000, DrawnTest = 1000;
 
-    public static CentreExamples Load(FederationOptions options, string? dataDirectory)
+    public static SiteExamples Load(FederationOptions options, string? dataDirectory)
     {
         DataOptions data = options.Data;
         return data.Source switch
@@ -18,7 +18,7 @@ internal static class ExampleLoader
             DataSource.Blobs => Dealt(options, BlobGenerator.Generate(data.Blobs, options.Seed)),
             DataSource.Idx => LoadImages(options, dataDirectory),
             DataSource.Csv or DataSource.Sql => TableLoader.Load(options, dataDirectory, input => Divide(options, input)),
-            DataSource.Pictures => PictureLoader.Load(options, dataDirectory),
+            DataSource.Pictures => ImageLoader.Load(options, dataDirectory),
             DataSource.Text => LoadText(options, dataDirectory),
             DataSource.Declared => throw new MalformedInputException(
                 "data.source = declared",
@@ -28,28 +28,28 @@ internal static class ExampleLoader
         };
     }
 
-    private static CentreExamples Of(CentreSets sets) => new(sets.Train, sets.PooledTest, sets.Test, null);
+    private static SiteExamples Of(SiteSets sets) => new(sets.Train, sets.PooledTest, sets.Test, null);
 
     /// <summary>Centres that are all alike leave room for another division: then what they train on is pooled and dealt anew.</summary>
-    private static CentreExamples Dealt(FederationOptions options, CentreSets alike)
+    private static SiteExamples Dealt(FederationOptions options, SiteSets alike)
     {
-        return options.Partition is { Kind: PartitionKind.Iid, TestShare: 0 } ? Of(alike) : Dealt(options, CentreSets.Pool(alike.Train), alike.PooledTest, null);
+        return options.Partition is { Kind: PartitionKind.Iid, TestShare: 0 } ? Of(alike) : Dealt(options, SiteSets.Pool(alike.Train), alike.PooledTest, null);
     }
 
-    private static CentreExamples Dealt(FederationOptions options, ExampleSet pool, ExampleSet test, IReadOnlyList<string>? classNames)
+    private static SiteExamples Dealt(FederationOptions options, ExampleSet pool, ExampleSet test, IReadOnlyList<string>? classNames)
     {
         (int[][] trained, int[][] kept) = Divide(options, PartitionInput.Of(pool));
-        return new CentreExamples([.. trained.Select(held => pool.Subset(held))], test, [.. kept.Select(held => pool.Subset(held))], classNames);
+        return new SiteExamples([.. trained.Select(held => pool.Subset(held))], test, [.. kept.Select(held => pool.Subset(held))], classNames);
     }
 
-    private static CentreExamples LoadImages(FederationOptions options, string? dataDirectory)
+    private static SiteExamples LoadImages(FederationOptions options, string? dataDirectory)
     {
         IdxOptions idx = options.Data.Idx;
         ExampleSet Only(ExampleSet all) => idx.Classes.Count == 0 ? all : all.OfClasses([.. idx.Classes]);
         if (idx.Find(dataDirectory) is null && idx.DrawnIfAbsent)
         {
-            ExampleSet drawn = SyntheticPictures.Draw(idx.TrainMax == 0 ? DrawnTrain : idx.TrainMax, options.Seed);
-            return Dealt(options, Only(drawn), Only(SyntheticPictures.Draw(idx.TestMax == 0 ? DrawnTest : idx.TestMax, ~options.Seed)), null);
+            ExampleSet drawn = SyntheticImages.Draw(idx.TrainMax == 0 ? DrawnTrain : idx.TrainMax, options.Seed);
+            return Dealt(options, Only(drawn), Only(SyntheticImages.Draw(idx.TestMax == 0 ? DrawnTest : idx.TestMax, ~options.Seed)), null);
         }
 
         string directory = idx.Find(dataDirectory) ?? throw new MalformedInputException(
@@ -63,7 +63,7 @@ internal static class ExampleLoader
         return Dealt(options, First(Only(images.Train), idx.TrainMax), First(Only(images.Test), idx.TestMax), names);
     }
 
-    private static CentreExamples LoadText(FederationOptions options, string? given)
+    private static SiteExamples LoadText(FederationOptions options, string? given)
     {
         TextOptions said = options.Data.Text;
         TextExamples data = TextExamples.Read(given ?? said.File ?? throw new MalformedInputException("data.text.file", "there is none. Name a text, or a folder with texts, or give it by --data."), said);
@@ -71,14 +71,14 @@ internal static class ExampleLoader
     }
 
     /// <summary>Sets some examples apart for testing and divides the others.</summary>
-    internal static CentreExamples Drawn(FederationOptions options, ExampleSet all, double testShare, IReadOnlyList<string>? keys = null)
+    internal static SiteExamples Drawn(FederationOptions options, ExampleSet all, double testShare, IReadOnlyList<string>? keys = null)
     {
         (int[] test, int[] train) = options.Data.Split == SplitKind.Shuffled ? TestDraw.Of(all.Count, testShare, options.Seed) : TestSplit.Sides(
             all.Picture is null ? TestSplit.ByPosition(all.Count, testShare, options.Seed) : TestSplit.ByContent(all, testShare, options.Seed));
         int[] labels = all.Labels.ToArray();
         (int[][] trained, int[][] kept) = Divide(options, PartitionInput.Labelled([.. train.Select(i => labels[i])], all.ClassCount, keys is null ? null : [.. train.Select(i => keys[i])]));
         ExampleSet Of(int[] held) => all.Subset([.. held.Select(i => train[i])]);
-        return new CentreExamples([.. trained.Select(Of)], all.Subset(test), [.. kept.Select(Of)], null);
+        return new SiteExamples([.. trained.Select(Of)], all.Subset(test), [.. kept.Select(Of)], null);
     }
 
     /// <summary>For each centre the examples that it trains on, and those that it keeps for testing.</summary>
@@ -125,21 +125,21 @@ internal static class TestDraw
     }
 }
 
-internal static class PictureLoader
+internal static class ImageLoader
 {
     /// <summary>What the configuration wants of pictures: sites that have agreed on classes and a size read them by these.</summary>
-    public static PictureOptions OptionsOf(DataOptions data) =>
+    public static ImageOptions OptionsOf(DataOptions data) =>
         data.SchemaInForce is { Picture: { } shape, Label.Classes: var classes } ? data.Pictures with { Classes = classes, Size = [shape.Height, shape.Width], Grey = shape.Channels == 1 } : data.Pictures;
 
     /// <exception cref="MalformedInputException">Nobody says it.</exception>
     public static string DirectoryOf(DataOptions data, string? given = null) => given ?? data.Pictures.Directory
         ?? throw new MalformedInputException("data.pictures.directory", "there is none. Name the folder with the pictures, which has one for each class, or give it by --data.");
 
-    internal static CentreExamples Load(FederationOptions options, string? dataDirectory)
+    internal static SiteExamples Load(FederationOptions options, string? dataDirectory)
     {
-        PictureOptions said = OptionsOf(options.Data);
+        ImageOptions said = OptionsOf(options.Data);
         LabelledPictures data = LabelledPictures.Read(DirectoryOf(options.Data, dataDirectory), said, options.ThreadCount);
-        CentreExamples divided = ExampleLoader.Drawn(options, data.Train, data.Test is null ? options.Data.TestShare : 0);
+        SiteExamples divided = ExampleLoader.Drawn(options, data.Train, data.Test is null ? options.Data.TestShare : 0);
         return divided with { Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes };
     }
 }

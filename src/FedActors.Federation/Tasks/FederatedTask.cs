@@ -5,7 +5,7 @@ namespace FedActors.Federation.Tasks;
 /// <param name="InitialModel">The model of round 0, drawn from the run's seed, with what the strategy shares beside it; not to be written to.</param>
 /// <param name="Strategy">How updates make the next model.</param>
 /// <param name="Centres">How many centres hold data; 0, ..., Centres - 1 are their numbers.</param>
-internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, Strategy Strategy, int Centres)
+internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialModel, Strategy Strategy, int Centres)
 {
     public ModelShape Shape => InitialModel.Shape;
 
@@ -19,7 +19,7 @@ internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, S
     public ModelCard Card { get; init; } = new();
 
     /// <summary>Who holds what, for people; null where there are no examples.</summary>
-    public PartitionPicture? Picture { get; init; }
+    public PartitionChart? Picture { get; init; }
 
     /// <summary>What was read, in a few lines; none where there is no table.</summary>
     public IReadOnlyList<string> DataLines { get; init; } = [];
@@ -34,7 +34,7 @@ internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, S
     public TrainerProcesses? Processes { get; init; }
 
     /// <exception cref="MalformedInputException">The run's strategy does not go with the model.</exception>
-    public static FederatedTask Of(FederationOptions options, ICentres sites, ModelVector first)
+    public static FederatedTask Of(FederationOptions options, ISiteTrainers sites, ModelVector first)
     {
         Strategy strategy = FederatedTaskFactory.StrategyFor(options, first.Shape);
         return new FederatedTask(sites, SharedLayout.Extended(first, strategy), strategy, options.Data.Centres);
@@ -59,7 +59,7 @@ internal sealed record FederatedTask(ICentres Sites, ModelVector InitialModel, S
     public long ExamplesOf(ClientId client) => Sites.ExamplesOf(client);
 
     /// <summary>What is known before training, if <see cref="ExamplesOf"/> is only a bound.</summary>
-    public long ExpectedExamplesOf(ClientId client) => Sites is ProcessCentres own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
+    public long ExpectedExamplesOf(ClientId client) => Sites is ProcessSites own ? own.ExpectedExamplesOf(client) : ExamplesOf(client);
 
     public IReadOnlyList<long>? ExamplesPerClassOf(ClientId client) => Sites.ExamplesPerClassOf(client);
 }
@@ -109,14 +109,14 @@ internal sealed record SeedTask(ModelShape Shape, Func<ModelVector> InitialModel
 
 /// <param name="LocalTest">What each centre keeps for testing; sets may be empty.</param>
 /// <param name="ClassNames">A name per class, or null to number them.</param>
-internal sealed record CentreExamples(IReadOnlyList<ExampleSet> Train, ExampleSet Test, IReadOnlyList<ExampleSet> LocalTest, IReadOnlyList<string>? ClassNames)
+internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet Test, IReadOnlyList<ExampleSet> LocalTest, IReadOnlyList<string>? ClassNames)
 {
     /// <summary>How the rows of the table were read; null where there is none.</summary>
     public Schema? Schema { get; init; }
 
     public IReadOnlyList<string> Notes { get; init; } = [];
 
-    public PartitionPicture Picture()
+    public PartitionChart Picture()
     {
         PartitionInput input = Train[0].IsClassification
             ? PartitionInput.Labelled([.. Train.SelectMany(set => set.Labels.ToArray())], Train[0].ClassCount)
@@ -129,6 +129,6 @@ internal sealed record CentreExamples(IReadOnlyList<ExampleSet> Train, ExampleSe
             next += Train[centre].Count;
         }
 
-        return new PartitionPicture(new PartitionSummary(input, held), ClassNames);
+        return new PartitionChart(new PartitionSummary(input, held), ClassNames);
     }
 }

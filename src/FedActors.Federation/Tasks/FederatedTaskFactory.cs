@@ -12,7 +12,7 @@ internal static class FederatedTaskFactory
     {
         if (options.Model.Kind == ModelKind.None || (options.SyntheticTraining && options.Data.Source == DataSource.Declared))
         {
-            return FederatedTask.Of(options, new SyntheticCentres(PretendedExamples(options)), ModelWithoutExamples(options));
+            return FederatedTask.Of(options, new SyntheticSites(PretendedExamples(options)), ModelWithoutExamples(options));
         }
 
         if (options.Model.IsOfProcess)
@@ -20,25 +20,25 @@ internal static class FederatedTaskFactory
             return ProcessTask.Create(options, dataDirectoryOverride, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance));
         }
 
-        CentreExamples examples = ExampleLoader.Load(options, dataDirectoryOverride);
+        SiteExamples examples = ExampleLoader.Load(options, dataDirectoryOverride);
         RefuseClasses(options, examples.Train[0], dataDirectoryOverride);
         return Create(options, examples, secrets);
     }
 
     /// <summary>Who holds what, without a model and without whatever trains it; null where there are no examples here.</summary>
     /// <exception cref="MalformedInputException">The data are missing, damaged, or cannot be divided so.</exception>
-    public static PartitionPicture? PictureOf(FederationOptions options, string? dataDirectory) =>
+    public static PartitionChart? PictureOf(FederationOptions options, string? dataDirectory) =>
         options.Data.Source == DataSource.None || (options.SyntheticTraining && options.Data.Source == DataSource.Declared) ? null : ExampleLoader.Load(options, dataDirectory).Picture();
 
     /// <summary>Builds model, evaluator and strategy for examples that are in memory; the section <c>data</c> says only how many centres there are.</summary>
     /// <param name="options">The run; its <c>data.centres</c> is the number of sets.</param>
     /// <exception cref="ArgumentException">There are more or fewer sets than centres.</exception>
     /// <exception cref="MalformedInputException">The strategy does not go with the model.</exception>
-    public static FederatedTask FromExamples(FederationOptions options, CentreSets examples, TrainingSecrets? secrets = null) =>
-        examples.Train.Count == options.Data.Centres ? Create(options, new CentreExamples(examples.Train, examples.PooledTest, examples.Test, null), secrets)
+    public static FederatedTask FromExamples(FederationOptions options, SiteSets examples, TrainingSecrets? secrets = null) =>
+        examples.Train.Count == options.Data.Centres ? Create(options, new SiteExamples(examples.Train, examples.PooledTest, examples.Test, null), secrets)
         : throw new ArgumentException($"There are {examples.Train.Count} train sets and data.centres is {options.Data.Centres}; set it to the number of sets.", nameof(examples));
 
-    private static FederatedTask Create(FederationOptions options, CentreExamples examples, TrainingSecrets? secrets)
+    private static FederatedTask Create(FederationOptions options, SiteExamples examples, TrainingSecrets? secrets)
     {
         if (options.Model.IsOfProcess)
         {
@@ -49,13 +49,13 @@ internal static class FederatedTaskFactory
         ModelVector first = FirstModel(options, spec);
         ModelPart? part = PartOf(options.Model, first);
         first = part?.First() ?? first;
-        ICentres centres = new TrainedCentres(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part);
+        ISiteTrainers centres = new TrainedSites(spec, examples.Train, examples.LocalTest, secrets ?? new TrainingSecrets(_ => SystemRandomness.Instance), part);
 
         // Made now, so that data which do not fit the model end the start of a run and not each of its rounds.
         centres.TrainerOf(new ClientId(0));
         if (options.SyntheticTraining)
         {
-            centres = new SyntheticCentres(centres.ExamplesOf);
+            centres = new SyntheticSites(centres.ExamplesOf);
         }
 
         return FederatedTask.Of(options, centres, first) with
@@ -91,7 +91,7 @@ internal static class FederatedTaskFactory
                 $"a seed only adds up such models, and nodes have the data: set data.source = declared (now {SettingType.Kebab(options.Data.Source)}), with features and classes in data.declared.");
         }
 
-        CentreExamples examples = ExampleLoader.Load(options, null);
+        SiteExamples examples = ExampleLoader.Load(options, null);
         RefuseClasses(options, examples.Train[0], null);
         ModelSpec spec = ModelSpecs.Of(options.Model, examples.Train[0]);
         return SeedTask.Of(options, spec.Shape, () => FirstModel(options, spec), part => EvaluatorOf(options, spec, part, examples));
@@ -110,8 +110,8 @@ internal static class FederatedTaskFactory
         }
     }
 
-    private static ModelPartEvaluator? EvaluatorOf(FederationOptions options, ModelSpec spec, ModelPart? part, CentreExamples examples) =>
-        options.SyntheticTraining ? null : TrainedCentres.EvaluatorOn(spec, part, examples.Test, options.ThreadCount);
+    private static ModelPartEvaluator? EvaluatorOf(FederationOptions options, ModelSpec spec, ModelPart? part, SiteExamples examples) =>
+        options.SyntheticTraining ? null : TrainedSites.EvaluatorOn(spec, part, examples.Test, options.ThreadCount);
 
     private static ModelVector ModelWithoutExamples(FederationOptions options)
     {

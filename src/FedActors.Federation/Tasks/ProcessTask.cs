@@ -16,7 +16,7 @@ internal static class ProcessTask
 
     /// <param name="examples">The centres'; null where the process has its own.</param>
     /// <exception cref="MalformedInputException">It does not start, or has nothing to train.</exception>
-    public static FederatedTask Create(FederationOptions options, CentreExamples? examples, TrainingSecrets secrets)
+    public static FederatedTask Create(FederationOptions options, SiteExamples? examples, TrainingSecrets secrets)
     {
         ExampleSet? like = examples?.Train[0];
         var start = new TrainerMessage.Start
@@ -59,7 +59,7 @@ internal static class ProcessTask
                 throw new MalformedInputException("training.example-privacy", $"of this model the gradients of single examples are not known: {flaw}. Use privacy.mechanism, or another model.");
             }
 
-            var centres = new ProcessCentres(processes, examples, secrets);
+            var centres = new ProcessSites(processes, examples, secrets);
             return FederatedTask.Of(options, centres, first) with
             {
                 Evaluator = centres.Pooled(first.Dimension),
@@ -80,10 +80,10 @@ internal static class ProcessTask
     }
 
     /// <summary>A network whose updates are drawn needs nothing that trains it.</summary>
-    private static FederatedTask Drawn(FederationOptions options, CentreExamples examples)
+    private static FederatedTask Drawn(FederationOptions options, SiteExamples examples)
     {
         ExampleSet like = examples.Train[0];
-        return FederatedTask.Of(options, new SyntheticCentres(client => examples.Train[client.Value].Count), FirstNetwork(options, like.Picture, like.FeatureCount, like.ClassCount)) with
+        return FederatedTask.Of(options, new SyntheticSites(client => examples.Train[client.Value].Count), FirstNetwork(options, like.Picture, like.FeatureCount, like.ClassCount)) with
         {
             ClassNames = examples.ClassNames, Picture = examples.Picture(), DataLines = examples.Notes,
         };
@@ -126,7 +126,7 @@ internal static class ProcessTask
         }
     }
 
-    private static void Refuse(ModelOptions model, BuiltInNetwork network, CentreExamples? examples)
+    private static void Refuse(ModelOptions model, BuiltInNetwork network, SiteExamples? examples)
     {
         if (network is CharacterNetwork reader && examples?.Train.Append(examples.Test).Select(set => reader.FlawOf(set.Features)).FirstOrDefault(flaw => flaw is not null) is { } flaw)
         {
@@ -191,7 +191,7 @@ internal static class ProcessTask
 }
 
 /// <param name="examples">What each centre has; null where the processes have their own.</param>
-internal sealed class ProcessCentres(TrainerProcesses processes, CentreExamples? examples, TrainingSecrets secrets) : ICentres
+internal sealed class ProcessSites(TrainerProcesses processes, SiteExamples? examples, TrainingSecrets secrets) : ISiteTrainers
 {
     /// <summary>Measures models on the test examples of all; null where there are none.</summary>
     public IEvaluator? Pooled(int length) => On(-1, examples?.Test, isTraining: false) is { } evaluator ? new ModelPartEvaluator(evaluator, length) : null;

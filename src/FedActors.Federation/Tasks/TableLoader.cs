@@ -4,7 +4,7 @@ internal static class TableLoader
 {
     /// <param name="dataDirectory">Where the file is, whatever the configuration says; null to obey it.</param>
     /// <param name="divide">For each centre the examples that it trains on, and those that it keeps for testing.</param>
-    public static CentreExamples Load(FederationOptions options, string? dataDirectory, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
+    public static SiteExamples Load(FederationOptions options, string? dataDirectory, Func<PartitionInput, (int[][] Train, int[][] Kept)> divide)
     {
         using SiteRows? opened = options.Data.Rows is null ? SiteRows.OpenLocal(options.Data, dataDirectory) : null;
         SiteRows selected = options.Data.Rows ?? opened!;
@@ -34,10 +34,10 @@ internal static class TableLoader
 
         ExampleSet RowsOf(int[] held) => rows.Examples.Subset(held);
         bool isTested = csv.TestShare > 0 || options.Partition.TestShare > 0;
-        return new CentreExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
+        return new SiteExamples([.. trained.Select(RowsOf)], RowsOf(test), [.. kept.Select(RowsOf)], schema.Label.IsClass ? schema.Label.Classes : null)
         {
             Schema = schema,
-            Notes = [.. TableWords.Of(table.Profile, schema, rows), .. opened?.Notes ?? [], .. isTested ? OfGroups(table, rows, test) : []],
+            Notes = [.. TableSummary.Of(table.Profile, schema, rows), .. opened?.Notes ?? [], .. isTested ? OfGroups(table, rows, test) : []],
         };
     }
 

@@ -126,7 +126,7 @@ internal sealed class Parser
 
         try
         {
-            return KeyPath.FromTokens(tokens, tokens[0].Origin);
+            return KeyPathParser.FromTokens(tokens, tokens[0].Origin);
         }
         catch (HoconException e) when (e.Path.Length == 0 && _path.Count > 0)
         {

@@ -236,7 +236,7 @@ internal sealed class Tokenizer(Source source)
         }
 
         _inSubstitution = false;
-        var path = KeyPath.FromTokens(tokens, origin);
+        var path = KeyPathParser.FromTokens(tokens, origin);
         return new Token(TokenKind.Substitution, _text[start.._at], spacing, origin) { Path = path, Optional = optional };
     }
 

@@ -3,7 +3,7 @@ namespace FedActors.Learning.Attacks;
 /// <summary>Attacks models and gradients with and without protection, on the same pictures.</summary>
 /// <param name="pictures">What is attacked: a set for each model, and the first for gradients.</param>
 /// <param name="seed">Of models, batches and, since this protects nobody, noise.</param>
-internal sealed class AttackDemonstration(IReadOnlyList<AttackPictures> pictures, ulong seed)
+internal sealed class AttackDemonstration(IReadOnlyList<AttackImages> pictures, ulong seed)
 {
     private const int Batch = 100, Epochs = 100, Cohort = 40, Victim = 7;
 
@@ -34,15 +34,15 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackPictures> pictures
                 Row(model.Spec, $"{model.Name}, clipped, noise multiplier 1", Victim, 1, privacy),
                 Row(model.Spec, $"{model.Name}, only the sum over {Cohort}", 0, Cohort, null),
             ]),
-            Few(models[1].Spec, $"mlp, gradient of {AttackPictures.Few} pictures", null),
-            Few(models[1].Spec, $"mlp, {AttackPictures.Few} pictures clipped, noise multiplier 1", privacy),
+            Few(models[1].Spec, $"mlp, gradient of {AttackImages.Few} pictures", null),
+            Few(models[1].Spec, $"mlp, {AttackImages.Few} pictures clipped, noise multiplier 1", privacy),
         ];
     }
 
     private MembershipRow Row(string setting, ExamplePrivacy? privacy) =>
         MembershipRow.Of(setting, [.. pictures.Select((set, number) => Attack(set, privacy, seed + (ulong)number))]);
 
-    private static MembershipTrial Attack(AttackPictures set, ExamplePrivacy? privacy, ulong seed)
+    private static MembershipTrial Attack(AttackImages set, ExamplePrivacy? privacy, ulong seed)
     {
         ModelSpec spec = ModelSpec.Mlp([set.Members.FeatureCount, 64, 10], Activation.Relu, Loss.CrossEntropy);
 
@@ -68,7 +68,7 @@ internal sealed class AttackDemonstration(IReadOnlyList<AttackPictures> pictures
 
     private InversionRow Few(ModelSpec spec, string setting, ExamplePrivacy? privacy)
     {
-        ExampleSet batch = Some(0, AttackPictures.Few);
+        ExampleSet batch = Some(0, AttackImages.Few);
         float[] gradient = Run(spec, batch, new LocalTraining { GradientOnly = true, ExamplePrivacy = privacy }, seed);
         return InversionRow.Of(setting, privacy is not null, batch, BatchInversion.Of(spec, gradient, batch.Count));
     }

@@ -31,7 +31,7 @@ internal static class InversionAttack
 /// <param name="Truth">The pictures behind it, pixels from 0 to 1.</param>
 /// <param name="Found">The best candidate for each, float32 of the same length.</param>
 /// <param name="Likeness">How alike they are, on average.</param>
-internal sealed record InversionRow(string Setting, bool IsProtected, IReadOnlyList<float[]> Truth, IReadOnlyList<float[]> Found, PictureLikeness Likeness)
+internal sealed record InversionRow(string Setting, bool IsProtected, IReadOnlyList<float[]> Truth, IReadOnlyList<float[]> Found, ImageSimilarity Likeness)
 {
     /// <summary>In dB: an attack succeeds where its pictures are nearer to the truth.</summary>
     public const double PsnrBound = 30;
@@ -43,22 +43,22 @@ internal sealed record InversionRow(string Setting, bool IsProtected, IReadOnlyL
     {
         int pixels = pictures.FeatureCount;
         float[][] truth = [.. Enumerable.Range(0, pictures.Count).Select(i => pictures.Features.Slice(i * pixels, pixels).ToArray())];
-        float[][] found = [.. truth.Select(picture => candidates.MaxBy(candidate => PictureLikeness.Of(picture, candidate).Correlation) ?? new float[pixels])];
-        PictureLikeness[] each = [.. truth.Zip(found, (picture, candidate) => PictureLikeness.Of(picture, candidate))];
+        float[][] found = [.. truth.Select(picture => candidates.MaxBy(candidate => ImageSimilarity.Of(picture, candidate).Correlation) ?? new float[pixels])];
+        ImageSimilarity[] each = [.. truth.Zip(found, (picture, candidate) => ImageSimilarity.Of(picture, candidate))];
         return new InversionRow(
-            setting, isProtected, truth, found, new PictureLikeness(each.Average(likeness => likeness.Correlation), each.Average(likeness => likeness.PeakSignalToNoise)));
+            setting, isProtected, truth, found, new ImageSimilarity(each.Average(likeness => likeness.Correlation), each.Average(likeness => likeness.PeakSignalToNoise)));
     }
 }
 
 /// <summary>How much a computed picture is like the true one.</summary>
 /// <param name="Correlation">Pearson's, of the pixels: 1 is the same picture up to brightness and contrast, 0 has nothing to do with it.</param>
 /// <param name="PeakSignalToNoise">In decibels, for pixels from 0 to 1: above 30 nobody sees a difference, below 10 nothing is left. At most 100.</param>
-internal sealed record PictureLikeness(double Correlation, double PeakSignalToNoise)
+internal sealed record ImageSimilarity(double Correlation, double PeakSignalToNoise)
 {
     private const double DecibelsMax = 100;
 
     /// <summary>Compares two pictures of the same size; pixels of the computed one are first cut to 0 to 1.</summary>
-    public static PictureLikeness Of(ReadOnlySpan<float> truth, ReadOnlySpan<float> computed)
+    public static ImageSimilarity Of(ReadOnlySpan<float> truth, ReadOnlySpan<float> computed)
     {
         ArgumentOutOfRangeException.ThrowIfNotEqual(computed.Length, truth.Length);
         double meanTruth = 0, meanComputed = 0, error = 0;
@@ -80,7 +80,7 @@ internal sealed record PictureLikeness(double Correlation, double PeakSignalToNo
         }
 
         double correlation = ofTruth > 0 && ofComputed > 0 ? both / Math.Sqrt(ofTruth * ofComputed) : 0;
-        return new PictureLikeness(correlation, error > 0 ? Math.Min(DecibelsMax, -10 * Math.Log10(error)) : DecibelsMax);
+        return new ImageSimilarity(correlation, error > 0 ? Math.Min(DecibelsMax, -10 * Math.Log10(error)) : DecibelsMax);
     }
 
     private static double Cut(float pixel) => float.IsNaN(pixel) ? 0 : Math.Clamp(pixel, 0, 1);

@@ -14,7 +14,7 @@ internal sealed class TrainerProcess : IDisposable
     private TrainerCommand _command;
     private readonly ChildProcess _process;
     private readonly TrainerPipe _pipe;
-    private readonly TrainerWords _words;
+    private readonly TrainerLog _words;
     private readonly SharedVectors? _shared;
 
     // What it has of the data, those that were needed last at the end, and the numbers that it knows them by.
@@ -34,7 +34,7 @@ internal sealed class TrainerProcess : IDisposable
         _command = command with { SilenceMax = command.SilenceMax > StartMin ? command.SilenceMax : StartMin };
         _time = time;
         _process = origin?.Fork() ?? new ChildProcess(Begin(command));
-        _words = new TrainerWords(_process.Errors, printed, command.Directory);
+        _words = new TrainerLog(_process.Errors, printed, command.Directory);
         _pipe = new TrainerPipe(_process.Output, _process.Input);
         try
         {

@@ -45,7 +45,7 @@ internal sealed class RunData : IDisposable
             return new RunData();
         }
 
-        (string directory, PictureOptions wanted) = (PictureLoader.DirectoryOf(data), PictureLoader.OptionsOf(data));
+        (string directory, ImageOptions wanted) = (ImageLoader.DirectoryOf(data), ImageLoader.OptionsOf(data));
         return new RunData
         {
             Pictures = LabelledPictures.Look(directory, wanted),

@@ -226,7 +226,7 @@ internal sealed class SiteExit(
     /// <summary>The figures that follow from the counts, and the counts of rows themselves.</summary>
     private static JsonObject Readable(ScoreCounts scores)
     {
-        var found = new JsonObject { ["rows"] = scores.Examples, ["figures"] = MetricWords.Line(ModelMetrics.Of(scores)) };
+        var found = new JsonObject { ["rows"] = scores.Examples, ["figures"] = MetricText.Line(ModelMetrics.Of(scores)) };
         if (scores.Classes == 0)
         {
             return found;

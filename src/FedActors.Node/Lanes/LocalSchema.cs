@@ -16,7 +16,7 @@ internal static class LocalSchema
             return agreed;
         }
 
-        var classes = new WordPlaces(agreed.Label.Classes);
+        var classes = new CategoryIndex(agreed.Label.Classes);
         string[] rare = [.. (table.Profile.Find(table.Options.Label!)?.Categories ?? [])
             .Where(own => own.Count < part.Rules.CellMin && classes.Of(own.Value) < 0).Select(own => own.Value)];
         Schema schema = agreed with { Label = agreed.Label with { Name = table.Options.Label!, RareClasses = rare } };

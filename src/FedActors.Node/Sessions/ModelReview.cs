@@ -132,9 +132,9 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         string own = isOwn ? "; this site's own, made from it, is "
             + $"{path}{(found.PersonalAccuracy is { } fit ? $" and has accuracy {Figures.Percent(fit)}" : "")}" : "";
         ModelMetrics? metrics = found.Scores?.Open() is { } counts ? ModelMetrics.Of(counts) : null;
-        string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricWords.Rows("test", found.Rows)}";
-        string more = metrics is null ? rows : $"{rows}: {MetricWords.Line(metrics)}";
-        string named = MetricWords.Named(found.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel());
+        string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricText.Rows("test", found.Rows)}";
+        string more = metrics is null ? rows : $"{rows}: {MetricText.Line(metrics)}";
+        string named = MetricText.Named(found.Metrics?.Where(metric => metric.Name is not ("loss" or "accuracy")).ByLabel());
         more += named.Length == 0 ? "" : global.Length == 0 ? $" has {named} here" : $"; {named}";
         log.Event(LogLevel.Information, "model", $"run {run}: the model of round {found.Round}{global}{more}{own}",
             ("run", run), ("round", found.Round), ("accuracy", found.Accuracy), ("loss", found.Loss),

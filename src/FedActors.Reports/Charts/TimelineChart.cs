@@ -67,8 +67,8 @@ internal static class TimelineChart
             TimelineBar bar = bars[i];
             double y = top + (i * row), length = Math.Max(1.5, time[bar.EndedSeconds - bar.StartedSeconds] - time[0]);
             string detail = bar.Detail is null ? "" : $". {bar.Detail}";
-            svg.Box(time[0], y + 1, length, row - 2, OutcomeWords.Key(bar.Outcome),
-                $"centre {bar.Client}: {OutcomeWords.Name(bar.Outcome)} after {Figures.Seconds(bar.EndedSeconds - bar.StartedSeconds)}{detail}");
+            svg.Box(time[0], y + 1, length, row - 2, OutcomeText.Key(bar.Outcome),
+                $"centre {bar.Client}: {OutcomeText.Name(bar.Outcome)} after {Figures.Seconds(bar.EndedSeconds - bar.StartedSeconds)}{detail}");
             if (row >= 12)
             {
                 svg.Text(time[0] - 5, y + row - 2.5, "tick small end", $"{bar.Client}");

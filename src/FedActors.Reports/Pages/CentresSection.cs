@@ -39,7 +39,7 @@ internal static class CentresSection
         [
             $"{row.Centre}", Figures.Count(row.Examples), $"{row.Asked}", $"{row.Counted}", $"{row.Late}", $"{row.Vanished}", $"{row.Refused}",
             Figures.Percent(row.Accuracy), Figures.Loss(row.Loss),
-            .. isScored ? (string[])[MetricWords.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
+            .. isScored ? (string[])[MetricText.Score(row.Metrics?.Auc), Figures.Percent(row.Metrics?.Recall), row.Metrics?.RarestClassExamples is { } few ? Figures.Count(few, "row") : "-"] : [], .. isPersonal ? (string[])[Figures.Percent(row.PersonalAccuracy)] : [], .. isWorth ? (string[])[Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain)] : [],
         ]));
         string note = shown.Count < sorted.Length ? $"<p class=\"soft\">{shown.Count} of {sorted.Length} centres, evenly spread; all are in centres.csv.</p>\n" : "";
         return $"{note}{table}";

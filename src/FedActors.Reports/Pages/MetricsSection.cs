@@ -7,7 +7,7 @@ internal static class MetricsSection
 
     public static string Draw(ModelMetrics metrics)
     {
-        string line = $"<p>{SvgCanvas.Escape(MetricWords.Line(metrics))}</p>\n";
+        string line = $"<p>{SvgCanvas.Escape(MetricText.Line(metrics))}</p>\n";
         return metrics is not { Classes: { } classes, Confusion: { } confusion } ? line
             : line + ByClass(classes) + (classes.Count <= ConfusionMax ? Confused(classes, confusion) : "");
     }
@@ -20,7 +20,7 @@ internal static class MetricsSection
             classes.OrderBy(one => one.Recall ?? 2).Take(ClassesMax).Select(one => (string[])
             [
                 Name(one), Figures.Count(one.Examples), Figures.Count(one.Found), Figures.Percent(one.Recall), Figures.Percent(one.Precision),
-                MetricWords.Score(one.F1), MetricWords.Score(one.Auc),
+                MetricText.Score(one.F1), MetricText.Score(one.Auc),
             ]));
     }
 

@@ -18,7 +18,7 @@ internal sealed class ReportPage(ReportContents contents)
     {
         _html.Append(Begin(Text(Summary.Scenario)));
         DrawHead();
-        IReadOnlyList<string> labels = MetricWords.Labels(contents.Rows);
+        IReadOnlyList<string> labels = MetricText.Labels(contents.Rows);
         foreach (string label in labels)
         {
             DrawCurves(label, row => row.Named?.FirstOrDefault(metric => metric.Label == label)?.Value, value => Figures.Metric(value), isShare: false, "");
@@ -26,7 +26,7 @@ internal sealed class ReportPage(ReportContents contents)
 
         if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
         {
-            DrawCurves(MetricWords.Title(by), row => row.Measure, value => MetricWords.Score(value), isShare: false, "Nobody measured it by round.");
+            DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false, "Nobody measured it by round.");
         }
 
         DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true, "Nobody measured accuracy in this run.");
@@ -86,7 +86,7 @@ internal sealed class ReportPage(ReportContents contents)
         Fact("loss", Figures.Loss(Summary.Loss), Summary.IsOfCentres ? "of the last model" : On());
         if (Summary.Best is { } best)
         {
-            Fact("best model", $"round {best.Round}", $"{MetricWords.Title(best.By)} {best.Value:0.####}; it is what the run leaves");
+            Fact("best model", $"round {best.Round}", $"{MetricText.Title(best.By)} {best.Value:0.####}; it is what the run leaves");
         }
 
         Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds), $"{Figures.Seconds(Summary.WallSeconds)} real");
@@ -105,7 +105,7 @@ internal sealed class ReportPage(ReportContents contents)
         return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. Seed {Summary.Seed}.";
     }
 
-    private string On() => MetricWords.Basis(Summary) is { } rows ? $"on {rows}" : "of the last model";
+    private string On() => MetricText.Basis(Summary) is { } rows ? $"on {rows}" : "of the last model";
 
     private void DrawMetrics()
     {
@@ -167,7 +167,7 @@ internal sealed class ReportPage(ReportContents contents)
         string note = $"<p class=\"soft\">{shown}seconds since the round began{(chart.HasOneScale ? "" : ", each round on a scale of its own")}; the number is the centre's." +
             $" At most {TimelineChart.BarsMax} centres of a round are drawn.{left}</p>\n";
         Section("Who trained, who was late, who vanished",
-            note + SvgCanvas.Legend([.. OutcomeWords.Ended.Select(outcome => (OutcomeWords.Key(outcome), OutcomeWords.Name(outcome)))]) + chart.Svg);
+            note + SvgCanvas.Legend([.. OutcomeText.Ended.Select(outcome => (OutcomeText.Key(outcome), OutcomeText.Name(outcome)))]) + chart.Svg);
     }
 
     private void DrawMembers()

@@ -7,7 +7,7 @@ internal static class ReportTables
     {
         const string Head = "round,attempt,started_seconds,closed_seconds,members,asked,counted,carried,stragglers,dropouts,refused," +
             "train_loss,local_loss,local_accuracy,evaluated_loss,evaluated_accuracy,update_norm,wall_seconds,next_model";
-        IReadOnlyList<string> labels = MetricWords.Labels(rows);
+        IReadOnlyList<string> labels = MetricText.Labels(rows);
         var text = new StringBuilder(Head).AppendJoin("", labels.Select(label => $",{ColumnOf(label, Head.Split(','))}")).Append('\n');
         foreach (ReportedRound r in rows)
         {
@@ -29,7 +29,7 @@ internal static class ReportTables
         foreach (TimelineBar bar in bars)
         {
             text.Append($"{bar.Round},{bar.Attempt},{bar.Slot},{bar.Client},{bar.StartedSeconds},{bar.EndedSeconds},");
-            text.Append($"{OutcomeWords.Key(bar.Outcome)},{Quote(bar.Detail)}\n");
+            text.Append($"{OutcomeText.Key(bar.Outcome)},{Quote(bar.Detail)}\n");
         }
 
         return text.ToString();

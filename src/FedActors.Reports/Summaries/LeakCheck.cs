@@ -40,10 +40,10 @@ internal static class LeakCheck
         }
 
         string about = metrics.IsApproximate ? "about " : "";
-        string figure = metrics.Auc is not null ? $"AUC {about}{MetricWords.Score(score)}"
-            : score is not null ? $"R2 {about}{MetricWords.Score(score)}"
+        string figure = metrics.Auc is not null ? $"AUC {about}{MetricText.Score(score)}"
+            : score is not null ? $"R2 {about}{MetricText.Score(score)}"
             : metrics.Accuracy >= High ? $"accuracy {Figures.Percent(metrics.Accuracy)}" : $"loss {Figures.Loss(metrics.Loss)}";
-        string rows = MetricWords.Rows(measuredOn ?? "train", metrics.Examples > 0 ? metrics.Examples : null)!;
+        string rows = MetricText.Rows(measuredOn ?? "train", metrics.Examples > 0 ? metrics.Examples : null)!;
         string finding = $"the model of round {round} is nearly perfect, with {figure} on {rows}";
         string check = $"is known only after \"{schema.Label.Name}\" or is derived from it, exclude it with";
         if (reliance is null)

@@ -98,7 +98,7 @@ internal static class SeedProgram
             CachedBlobsMax = Math.Max(2, options.ModelsKept),
             Trouble = trouble => log.Event(LogLevel.Warning, "store-trouble", trouble),
         };
-        using var store = new StoreConnection($"{address}", () => FederationStore.Open(address, storeOptions), log, TimeProvider.System);
+        using var store = new StoreConnection($"{address}", () => StoreFactory.Open(address, storeOptions), log, TimeProvider.System);
         return SeedHost.Run(options, task, store, kit, log, stop, actors);
     }
 }

@@ -51,7 +51,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         if (centres is { NamedMetrics: { } named, NamedMetricsRound: { } evaluated } && evaluated == centres.ExportedRound)
         {
             NamedTold?.Invoke(evaluated, named);
-            log.Event(LogLevel.Information, "model", $"run {run}: {MetricWords.Named(centres)}",
+            log.Event(LogLevel.Information, "model", $"run {run}: {MetricText.Named(centres)}",
                 ("run", run), ("round", evaluated), ("sites", centres.NamedMetricsSites));
         }
 
@@ -66,7 +66,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         }
 
         log.Event(LogLevel.Information, "model",
-            $"run {run}: {MetricWords.Model(centres)} has {MetricWords.All(metrics)} on {MetricWords.Coverage(centres, metrics)}",
+            $"run {run}: {MetricText.Model(centres)} has {MetricText.All(metrics)} on {MetricText.Coverage(centres, metrics)}",
             ("run", run), ("round", centres.MetricsRound), ("sites", centres.MetricsCentres), ("examples", metrics.Examples),
             ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2),
             ("isApproximate", metrics.IsApproximate));

@@ -6,9 +6,9 @@ internal sealed record PageResult(double Value, string Basis)
 {
     public static PageResult? Of(CentresSummary? centres, string? measure) => measure is null ? null
         : centres?.Metrics is { } metrics && RoundHistory.Shown(ModelMeasures.Parse(measure).In(metrics)) is { } value
-            ? new PageResult(value, $"{MetricWords.Model(centres)}, on {MetricWords.Coverage(centres, metrics)}")
+            ? new PageResult(value, $"{MetricText.Model(centres)}, on {MetricText.Coverage(centres, metrics)}")
         : NamedOf(centres, measure) is [var round, var named]
-            ? new PageResult(named, $"{MetricWords.Model((int)round)}, on the test data of {Figures.Count(centres!.NamedMetricsSites ?? 0, "site")}")
+            ? new PageResult(named, $"{MetricText.Model((int)round)}, on the test data of {Figures.Count(centres!.NamedMetricsSites ?? 0, "site")}")
         : null;
 
     /// <summary>Round and value of a script's metric; null if the sites have pooled none of that name.</summary>

@@ -134,7 +134,7 @@ internal sealed class ScoreStep : IRunStep
         {
             run.Lane.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
             run.Log.Event(LogLevel.Information, "model",
-                $"run {run.Name}: {MetricWords.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
+                $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
                 ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
         }
     }
@@ -151,10 +151,10 @@ internal sealed class ScoreStep : IRunStep
         }
 
         run.Lane.Progress.Exports.Judge(round, metrics);
-        string rows = $"{MetricWords.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
+        string rows = $"{MetricText.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
         run.Log.Event(LogLevel.Information, "model",
-            $"run {run.Name}: the model of round {round} has {MetricWords.All(metrics)} on {rows}, "
-                + $"added up under masks{MetricWords.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
+            $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, "
+                + $"added up under masks{MetricText.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
             ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples),
             ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError),
             ("r2", metrics.R2), ("worstFrom", found.WorstFrom), ("isApproximate", metrics.IsApproximate));

@@ -3,7 +3,7 @@ namespace FedActors.Simulation.Scenarios;
 /// <summary>Attacks what everybody sees of a federated run, the models of its rounds, without client-level privacy and with it.</summary>
 /// <param name="pictures">What centres hold: a set for each run.</param>
 /// <param name="seed">Of models, runs and, since this protects nobody, noise.</param>
-internal sealed class RunAttackDemonstration(IReadOnlyList<AttackPictures> pictures, ulong seed)
+internal sealed class RunAttackDemonstration(IReadOnlyList<AttackImages> pictures, ulong seed)
 {
     private const int Rounds = 30, PicturesEach = 4;
 
@@ -12,20 +12,20 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackPictures> pictu
     /// <summary>Which centres took part, from the last model of runs without and with privacy.</summary>
     public IReadOnlyList<MembershipRow> Membership() =>
     [
-        MembershipOf($"run of {AttackPictures.CountEach / PicturesEach} centres, not protected", null),
+        MembershipOf($"run of {AttackImages.CountEach / PicturesEach} centres, not protected", null),
         MembershipOf(FormattableString.Invariant($"run with client privacy, noise multiplier {NoiseMultiplier}"), NoiseMultiplier),
     ];
 
     /// <summary>The pictures of centres that have one each, from the difference that a round made to the model.</summary>
     public IReadOnlyList<InversionRow> Inversion() =>
     [
-        InversionOf($"mlp, two models of a run, {AttackPictures.Few} centres", null), InversionOf("mlp, the same with client privacy, noise multiplier 1", 1),
+        InversionOf($"mlp, two models of a run, {AttackImages.Few} centres", null), InversionOf("mlp, the same with client privacy, noise multiplier 1", 1),
     ];
 
     private MembershipRow MembershipOf(string setting, double? noise) =>
         MembershipRow.Of(setting, [.. pictures.Select((set, number) => Attack(set, noise, seed + (2 * (ulong)number)))]);
 
-    private static MembershipTrial Attack(AttackPictures set, double? noise, ulong seed)
+    private static MembershipTrial Attack(AttackImages set, double? noise, ulong seed)
     {
         ModelSpec spec = ModelSpec.SoftmaxRegression(set.Members.FeatureCount, 10, Initialisation.PyTorch);
         var local = new LocalTraining { BatchSize = PicturesEach, Epochs = 5, LearningRate = 0.2 };
@@ -43,7 +43,7 @@ internal sealed class RunAttackDemonstration(IReadOnlyList<AttackPictures> pictu
     private InversionRow InversionOf(string setting, double? noise)
     {
         ModelSpec spec = ModelSpec.Mlp([pictures[0].Members.FeatureCount, 64, 32, 10], Activation.Relu, Loss.CrossEntropy);
-        ExampleSet few = pictures[0].Members.Subset([.. Enumerable.Range(0, AttackPictures.Few)]);
+        ExampleSet few = pictures[0].Members.Subset([.. Enumerable.Range(0, AttackImages.Few)]);
         ModelVector next = Play(spec, few, 1, new FedSgd(1, FedSgdReduction.Mean), new LocalTraining { GradientOnly = true }, 1, noise, seed).Model;
         float[] step = [.. spec.Initialise(seed).Values.ToArray().Zip(next.Values.ToArray(), (from, to) => from - to)];
         return InversionRow.Of(setting, noise is not null, few, BatchInversion.Of(spec, step, few.Count));

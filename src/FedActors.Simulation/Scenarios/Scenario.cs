@@ -1,4 +1,5 @@
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Simulation.Scenarios;
 

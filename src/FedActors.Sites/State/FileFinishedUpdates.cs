@@ -28,7 +28,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
         {
             // The question last: without it, or with that of another update, the values are nothing.
             DurableFile.Replace(_values, file => Write(file, update.Update));
-            DurableFile.Replace(_question, file => JsonSerializer.Serialize(file, Kept.Of(update, _setting), KeptJson.Default.Kept));
+            DurableFile.Replace(_question, file => JsonSerializer.Serialize(file, Kept.Of(update, _setting), StateJson.Default.Kept));
         }
     }
 
@@ -95,14 +95,14 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
     private FinishedUpdate Read()
     {
         byte[] text = File.ReadAllBytes(_question);
-        Kept kept = JsonSerializer.Deserialize(text, KeptJson.Default.Kept)
+        Kept kept = JsonSerializer.Deserialize(text, StateJson.Default.Kept)
             ?? throw new MalformedInputException(_question, "it is empty.");
         if (kept.Setting != _setting)
         {
             throw new MalformedInputException(_question, "it was trained on other data or by another trainer.");
         }
 
-        UpdateNote note = kept.Note ?? JsonSerializer.Deserialize(text, KeptJson.Default.UpdateNote)!;
+        UpdateNote note = kept.Note ?? JsonSerializer.Deserialize(text, StateJson.Default.UpdateNote)!;
         LocalUpdate.Ready update = ReadValues(kept, note);
         return Sha256Digest.Of(update.Values) == note.Body
             ? new FinishedUpdate(new RoundNumber(kept.Round), Sha256Digest.Parse(kept.Model), kept.RunSeed, kept.Local, update) { Run = kept.Run }

@@ -28,7 +28,7 @@ internal static class FileSiteMemory
 
         try
         {
-            return (JsonSerializer.Deserialize(File.ReadAllBytes(path), KeptJson.Default.KeptMemory) ?? throw new FormatException("it is empty")).State();
+            return (JsonSerializer.Deserialize(File.ReadAllBytes(path), StateJson.Default.KeptMemory) ?? throw new FormatException("it is empty")).State();
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
@@ -40,7 +40,7 @@ internal static class FileSiteMemory
     {
         try
         {
-            DurableFile.Replace(path, file => JsonSerializer.Serialize(file, KeptMemory.Of(state), KeptJson.Default.KeptMemory));
+            DurableFile.Replace(path, file => JsonSerializer.Serialize(file, KeptMemory.Of(state), StateJson.Default.KeptMemory));
             return true;
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -68,4 +68,4 @@ internal sealed record KeptMemory(DateOnly Day, int BegunToday, string LastRun, 
 [JsonSerializable(typeof(Kept))]
 [JsonSerializable(typeof(UpdateNote))]
 [JsonSerializable(typeof(KeptMemory))]
-internal sealed partial class KeptJson : JsonSerializerContext;
+internal sealed partial class StateJson : JsonSerializerContext;

@@ -79,16 +79,16 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
         {
             return work(session);
         }
-        catch (NpgsqlException error) when (PostgresWords.IsUnknown(error))
+        catch (NpgsqlException error) when (PostgresErrors.IsUnknown(error))
         {
-            _trouble?.Invoke($"{PostgresWords.Of(error, Name, doing).Message} Whether it took effect is found out by doing it again.");
+            _trouble?.Invoke($"{PostgresErrors.Of(error, Name, doing).Message} Whether it took effect is found out by doing it again.");
             return CommitOutcome.Unknown;
         }
     });
 
     /// <summary>Whether a connection that was open has broken, other than by a time-out, so that a new one is worth a try.</summary>
     private static bool IsBroken(NpgsqlConnection? connection, Exception error) => connection is { State: not ConnectionState.Open }
-        && (error is InvalidOperationException || (error is NpgsqlException lost && PostgresWords.IsCut(lost)));
+        && (error is InvalidOperationException || (error is NpgsqlException lost && PostgresErrors.IsCut(lost)));
 
     public void Dispose()
     {
@@ -119,12 +119,12 @@ internal sealed class PostgresDatabase : ISqlDatabase, IDisposable
                     pool.Clear();
                 }
 
-                throw PostgresWords.Of(error, Name, doing);
+                throw PostgresErrors.Of(error, Name, doing);
             }
             catch (Exception error) when (error is IOException and not StoreException || (error is InvalidOperationException && connection is { State: not ConnectionState.Open }))
             {
                 // A server that goes away while it is dialled shows as an error of the socket, which the driver hands on as it is.
-                throw PostgresWords.Lost(error, Name, doing);
+                throw PostgresErrors.Lost(error, Name, doing);
             }
             finally
             {

@@ -55,7 +55,7 @@ internal sealed class PostgresStore : FederationStore
     {
         if (session.Scalar("select current_setting('search_path')") is var path && path as string != schema)
         {
-            throw new MalformedInputException(Name, $"the connection was opened for the schema {schema}, and the database looks in {path}. {PostgresWords.PastThePooler}");
+            throw new MalformedInputException(Name, $"the connection was opened for the schema {schema}, and the database looks in {path}. {PostgresErrors.PastThePooler}");
         }
 
         // Seeds that start together make the tables one after another.

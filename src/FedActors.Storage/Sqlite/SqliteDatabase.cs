@@ -64,7 +64,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
             }
             catch (SqliteException error)
             {
-                throw SqliteWords.Of(error, SystemError(error), Name, doing, BusySeconds, _health);
+                throw SqliteErrors.Of(error, SystemError(error), Name, doing, BusySeconds, _health);
             }
         }
     }
@@ -263,7 +263,7 @@ internal sealed partial class SqliteDatabase : SqlSession, ISqlDatabase, IDispos
     {
         if (!expected.Equals(found))
         {
-            throw SqliteWords.Damaged(Name, $"SQLite says: {found}.");
+            throw SqliteErrors.Damaged(Name, $"SQLite says: {found}.");
         }
     }
 

@@ -35,7 +35,7 @@ internal sealed class SqliteStore : FederationStore
             _directory?.Dispose();
             if (error is IOException io and not StoreException && DiskRoom.IsUsedUp(io))
             {
-                throw new StoreException(Name, "opening the store", SqliteWords.NoRoom, error);
+                throw new StoreException(Name, "opening the store", SqliteErrors.NoRoom, error);
             }
 
             throw;

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Cli.Arguments;
 using FedActors.Cli.Commands;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;

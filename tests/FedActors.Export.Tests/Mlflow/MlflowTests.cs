@@ -1,5 +1,6 @@
 using FedActors.Core.Metrics;
 using FedActors.Core.Payloads;
+using FedActors.Export.Receivers;
 using FedActors.Federation.Configuration;
 using Shared;
 

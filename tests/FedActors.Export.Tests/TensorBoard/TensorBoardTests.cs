@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Export.Receivers;
 using FedActors.Export.TensorBoard;
 using FedActors.Federation.Configuration;
 

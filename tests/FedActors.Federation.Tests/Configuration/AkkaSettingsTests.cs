@@ -1,5 +1,6 @@
 using FedActors.Configuration;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 

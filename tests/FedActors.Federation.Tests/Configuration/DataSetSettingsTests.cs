@@ -1,6 +1,7 @@
 using FedActors.Configuration;
 using FedActors.Configuration.Options;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Sites.Records;
 
 namespace FedActors.Federation.Tests.Configuration;

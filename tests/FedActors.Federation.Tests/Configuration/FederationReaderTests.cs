@@ -9,6 +9,7 @@ using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Data.Tables.Options;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 

@@ -5,6 +5,7 @@ using FedActors.Core;
 using FedActors.Core.Identity;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 

@@ -3,6 +3,7 @@ using FedActors.Configuration.Sections;
 using FedActors.Core.Clients;
 using FedActors.Core.Metrics;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 

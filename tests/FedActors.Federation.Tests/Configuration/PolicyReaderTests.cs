@@ -2,6 +2,7 @@ using FedActors.Configuration;
 using FedActors.Core.Identity;
 using FedActors.Core.Policy;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 

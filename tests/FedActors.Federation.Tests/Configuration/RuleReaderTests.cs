@@ -2,6 +2,7 @@ using FedActors.Core.Aggregation.Robust;
 using FedActors.Core.Robust;
 using FedActors.Core.Rounds;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 
 namespace FedActors.Federation.Tests.Configuration;
 

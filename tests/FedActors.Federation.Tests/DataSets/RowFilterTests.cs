@@ -2,6 +2,7 @@ using Contracts.Postgres;
 using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using Npgsql;
 
 namespace FedActors.Federation.Tests.DataSets;

@@ -9,6 +9,7 @@ using FedActors.Data.Tables.Columns;
 using FedActors.Data.Tables.Scanning;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Learning.Tables;
 
 namespace FedActors.Federation.Tests.DataSets;
@@ -38,7 +39,7 @@ public sealed partial class SiteRowsTests : IDisposable
         FederationOptions local = _wards.Run($"csv.label = died, {Request}"), site = _wards.Run("csv.label = died");
         using SiteRows rows = SiteRows.Open(site.Data, Texts.Options($"data {{ source = declared, {Request} }}").Data.RequestForSites);
 
-        CentreExamples here = ExampleLoader.Load(local, null), there = ExampleLoader.Load(site with { Data = rows.Data }, null);
+        SiteExamples here = ExampleLoader.Load(local, null), there = ExampleLoader.Load(site with { Data = rows.Data }, null);
 
         Assert.Equal(Enumerable.Range(59, 36).Select(half => 2 * half), Wards.AgesOf(there.Train[0]).Concat(Wards.AgesOf(there.Test)).Order());
         Assert.Equal(here.Train[0].Features.ToArray(), there.Train[0].Features.ToArray());

@@ -9,6 +9,7 @@ using FedActors.Data.Requests;
 using FedActors.Data.Sources;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using Microsoft.Data.Sqlite;
 using Npgsql;
 
@@ -33,7 +34,7 @@ public abstract class SqlSourceContract : IDisposable
         using var file = new Wards([Columns.Replace(" ", "", StringComparison.Ordinal), .. Enumerable.Range(0, 60).Select(row =>
             string.Join(',', CellsOf(row).Select(cell => cell is null ? "" : $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"")))]);
 
-        CentreExamples expected = file.Load("label = died, test-share = 0"), found = Load($"select {Columns} from wards order by age; ", "test-share = 0");
+        SiteExamples expected = file.Load("label = died, test-share = 0"), found = Load($"select {Columns} from wards order by age; ", "test-share = 0");
 
         Assert.Equal(8, expected.Schema!.Columns.Count);
         Assert.Equal(expected.Schema.Columns.Select(column => (column.Name, column.Kind)), found.Schema!.Columns.Select(column => (column.Name, column.Kind)));
@@ -98,7 +99,7 @@ public abstract class SqlSourceContract : IDisposable
         return run with { Data = run.Data with { Sql = run.Data.Sql with { Hosted = Hosted } } };
     }
 
-    private protected CentreExamples Load(string query, string data = "") => ExampleLoader.Load(Options(query, data), null);
+    private protected SiteExamples Load(string query, string data = "") => ExampleLoader.Load(Options(query, data), null);
 
     protected void Insert(int first, int count, bool isFirst = false)
     {

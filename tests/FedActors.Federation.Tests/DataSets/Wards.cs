@@ -30,7 +30,7 @@ internal sealed class Wards : IDisposable
     public FederationOptions Run(string data) =>
         Texts.Options($"model.kind = mlp, data {{ source = csv, centres = 1, csv {{ file = \"{Path}\", standardise = false }}\n{data} }}");
 
-    public CentreExamples Load(string data) => ExampleLoader.Load(Run(data), null);
+    public SiteExamples Load(string data) => ExampleLoader.Load(Run(data), null);
 
     public void Dispose() => _directory.Dispose();
 }

@@ -2,6 +2,7 @@ using FedActors.Configuration.Options;
 using FedActors.Core.Rounds;
 using FedActors.Core.Strategies;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using My.Strategies;
 
 namespace FedActors.Federation.Tests.Strategies;

@@ -5,6 +5,7 @@ using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using Shared;
 
 namespace FedActors.Federation.Tests.Tasks;

@@ -4,6 +4,7 @@ using FedActors.Data.Examples;
 using FedActors.Data.Synthetic;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Learning.Datasets;
 using FedActors.Learning.Processes;
 
@@ -23,8 +24,8 @@ public sealed class BuiltInNetworkTests
     public void A_network_learns_pictures_in_colour_from_the_first_model_that_seeds_draw(string model, double learningRate)
     {
         FederationOptions options = Texts.Options($"data {{ source = blobs, centres = 1 }}, run {{ cohort = 1, rounds = 1 }}, training {{ epochs = 2, learning-rate = {learningRate} }}, model {{ {model} }}");
-        CentreSets blobs = BlobGenerator.Generate(new BlobOptions { Centres = 1, Features = Colour.Length, TrainPerCentre = 60, TestPerCentre = 30 }, seed: 1);
-        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, new CentreSets([blobs.Train[0].WithPicture(Colour)], [blobs.Test[0].WithPicture(Colour)])));
+        SiteSets blobs = BlobGenerator.Generate(new BlobOptions { Centres = 1, Features = Colour.Length, TrainPerCentre = 60, TestPerCentre = 30 }, seed: 1);
+        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, new SiteSets([blobs.Train[0].WithPicture(Colour)], [blobs.Test[0].WithPicture(Colour)])));
         using TrainerProcesses? processes = task.Processes;
         SeedTask seed = FederatedTaskFactory.CreateForSeed(Texts.Options($"data {{ source = declared, declared {{ picture = [3, 8, 12], classes = 3 }} }}, model {{ {model} }}"));
 
@@ -38,7 +39,7 @@ public sealed class BuiltInNetworkTests
     {
         FederationOptions options = Texts.Options("data { source = blobs, centres = 1 }, run { cohort = 1, rounds = 2 }, model.kind = lstm, training { learning-rate = 0.01, optimizer = adam, epochs = 6 }");
         ExampleSet text = Text("the cat sat on the mat and the rat sat on the hat; ");
-        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, new CentreSets([text], [text])));
+        FederatedTask task = TorchTaskTests.TaskOf(() => FederatedTaskFactory.FromExamples(options, new SiteSets([text], [text])));
         using TrainerProcesses? processes = task.Processes;
 
         RequireLearning(options, task, text.ClassCount);

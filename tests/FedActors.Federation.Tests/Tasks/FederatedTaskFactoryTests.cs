@@ -82,7 +82,7 @@ public sealed class FederatedTaskFactoryTests
     public void Examples_in_memory_belong_to_the_centres_that_brought_them()
     {
         ExampleSet small = ExampleSet.Classification([1, 2, 3], 1, [0, 1, 0], 2), large = ExampleSet.Classification([4, 5, 6, 7], 1, [1, 1, 0, 0], 2);
-        var sets = new CentreSets([small, large], [large, small]);
+        var sets = new SiteSets([small, large], [large, small]);
 
         FederatedTask task = FederatedTaskFactory.FromExamples(Texts.Options("data { source = declared, centres = 2 }, run.cohort = 2"), sets);
 
@@ -121,7 +121,7 @@ public sealed class FederatedTaskFactoryTests
             """);
 
         FederatedTask task = FederatedTaskFactory.Create(options, directory.Path);
-        CentreExamples examples = ExampleLoader.Load(options, directory.Path);
+        SiteExamples examples = ExampleLoader.Load(options, directory.Path);
 
         Assert.All(Enumerable.Range(0, 4), id => Assert.Equal(
             (7, 3), (task.ExamplesOf(new ClientId(id)), task.EvaluatorOf(new ClientId(id))!.Evaluate(task.InitialModel.Memory).Examples)));
@@ -137,7 +137,7 @@ public sealed class FederatedTaskFactoryTests
         const string Found = "data { source = csv, centres = 4, csv { file = a.csv, label = y } }, run.cohort = 4";
         const string Written = Found + "\ndata.schema = { label = y, classes = [no, yes], columns = [{ name = ward, kind = category, values = [icu, surgery] }, { name = x, kind = number }] }";
 
-        CentreExamples found = ExampleLoader.Load(Texts.Options(Found), directory.Path), written = ExampleLoader.Load(Texts.Options(Written), directory.Path);
+        SiteExamples found = ExampleLoader.Load(Texts.Options(Found), directory.Path), written = ExampleLoader.Load(Texts.Options(Written), directory.Path);
 
         Assert.Equal(found.Test.Features.ToArray(), written.Test.Features.ToArray());
         Assert.All(found.Train.Zip(written.Train), pair => Assert.Equal(pair.First.Features.ToArray(), pair.Second.Features.ToArray()));
@@ -153,7 +153,7 @@ public sealed class FederatedTaskFactoryTests
         (string[] Names, float[] Features) Load(string file, bool keepsOrder)
         {
             FederationOptions options = Texts.Options($"data {{ source = csv, centres = 2, csv {{ file = {file}, label = y }} }}, run.cohort = 2");
-            CentreExamples read = ExampleLoader.Load(options with { Data = options.Data with { Csv = options.Data.Csv with { KeepsOrder = keepsOrder } } }, directory.Path);
+            SiteExamples read = ExampleLoader.Load(options with { Data = options.Data with { Csv = options.Data.Csv with { KeepsOrder = keepsOrder } } }, directory.Path);
             return ([.. read.Schema!.Columns.Select(column => column.Name)], read.Train[0].Features.ToArray());
         }
 
@@ -220,8 +220,8 @@ public sealed class FederatedTaskFactoryTests
         File.WriteAllText(directory["a.csv"], "g,x,y\n" + string.Concat(values.Select((value, i) => FormattableString.Invariant($"{"uv"[i % 2]},{value},{i % 3}\n"))));
         FederationOptions options = Texts.Options("data { source = csv, centres = 1, csv { file = a.csv, label = y, test-share = 0.4 } }, run.cohort = 1");
 
-        CentreExamples examples = ExampleLoader.Load(options, directory.Path);
-        CentreExamples written = ExampleLoader.Load(options with { Data = options.Data with { Csv = options.Data.Csv with { Standardise = false } } }, directory.Path);
+        SiteExamples examples = ExampleLoader.Load(options, directory.Path);
+        SiteExamples written = ExampleLoader.Load(options with { Data = options.Data with { Csv = options.Data.Csv with { Standardise = false } } }, directory.Path);
 
         double[] train = Column(written.Train[0]);
         double mean = train.Average(), deviation = Math.Sqrt(train.Average(value => (value - mean) * (value - mean)));

@@ -14,7 +14,7 @@ public sealed class GroupedRowsTests
     [InlineData("seed = 3, partition { kind = dirichlet, examples-min = 2, test-share = 0.3 }")]
     public void No_patient_is_in_two_sets_however_the_number_is_spelt(string settings)
     {
-        CentreExamples examples = Load(row => $"{(row < 100 ? "P" : " p")}{row % 60:000}", $"data.csv.group = \"Patient ID\", {settings}");
+        SiteExamples examples = Load(row => $"{(row < 100 ? "P" : " p")}{row % 60:000}", $"data.csv.group = \"Patient ID\", {settings}");
 
         ExampleSet[] sets = [examples.Test, .. examples.Train, .. examples.LocalTest];
         Assert.Equal((240, 60), (sets.Sum(set => set.Count), sets.Sum(set => set.Features.ToArray().Distinct().Count())));
@@ -39,7 +39,7 @@ public sealed class GroupedRowsTests
     public void A_column_that_is_not_there_is_refused() =>
         Assert.Contains("\"customer\"", Assert.Throws<MalformedInputException>(() => Load(row => $"P{row}", "data.csv.group = customer")).Message, StringComparison.Ordinal);
 
-    private static CentreExamples Load(Func<int, string> patientOf, string settings)
+    private static SiteExamples Load(Func<int, string> patientOf, string settings)
     {
         using var directory = new TemporaryDirectory();
         File.WriteAllLines(directory["visits.csv"], ["patient_id,height,ill", .. Enumerable.Range(0, 240).Select(row => $"{patientOf(row)},{140 + (row % 60)},{row % 2}")]);

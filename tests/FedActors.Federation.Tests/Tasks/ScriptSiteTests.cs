@@ -10,6 +10,7 @@ using FedActors.Core.Training;
 using FedActors.Core.Vectors;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Sites.Terms;
 
 namespace FedActors.Federation.Tests.Tasks;

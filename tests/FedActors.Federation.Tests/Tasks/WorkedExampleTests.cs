@@ -37,7 +37,7 @@ public sealed class WorkedExampleTests
             Options, task, new MemoryJournal(), new MemoryModelStore(), log, TestContext.Current.CancellationToken);
         Assert.Equal((RunEndReason.RoundsDone, 10), (end.Reason, end.CommittedRounds));
 
-        CentreExamples data = ExampleLoader.Load(Options, null);
+        SiteExamples data = ExampleLoader.Load(Options, null);
         double[] global = [.. task.InitialModel.Values.ToArray().Select(value => (double)value)];
         foreach (ReportedRound row in log.Rows)
         {

@@ -4,7 +4,7 @@ namespace FedActors.Learning.Tests.Attacks;
 
 public sealed class AttackDemonstrationTests
 {
-    private static readonly AttackDemonstration Demonstration = new([AttackPictures.Draw(1), AttackPictures.Draw(2), AttackPictures.Draw(3)], 1);
+    private static readonly AttackDemonstration Demonstration = new([AttackImages.Draw(1), AttackImages.Draw(2), AttackImages.Draw(3)], 1);
 
     [Fact]
     public void Members_are_found_only_without_protection_and_protected_models_are_of_use()

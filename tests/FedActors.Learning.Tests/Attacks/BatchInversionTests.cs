@@ -11,7 +11,7 @@ namespace FedActors.Learning.Tests.Attacks;
 
 public sealed class BatchInversionTests
 {
-    private const int Pixels = SyntheticPictures.Edge * SyntheticPictures.Edge;
+    private const int Pixels = SyntheticImages.Edge * SyntheticImages.Edge;
 
     [Theory]
     [InlineData(1, 64)]
@@ -20,14 +20,14 @@ public sealed class BatchInversionTests
     public void Every_picture_of_a_small_batch_comes_back(int count, int units)
     {
         InversionRow row = Attack(count, units, null);
-        Assert.All(row.Truth.Zip(row.Found), pair => Assert.InRange(PictureLikeness.Of(pair.First, pair.Second).PeakSignalToNoise, 40, 100));
+        Assert.All(row.Truth.Zip(row.Found), pair => Assert.InRange(ImageSimilarity.Of(pair.First, pair.Second).PeakSignalToNoise, 40, 100));
     }
 
     [Fact]
     public void None_comes_back_from_a_gradient_with_noise()
     {
         InversionRow row = Attack(6, 64, new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 1 });
-        Assert.All(row.Truth.Zip(row.Found), pair => Assert.InRange(PictureLikeness.Of(pair.First, pair.Second).Correlation, -1, 0.5));
+        Assert.All(row.Truth.Zip(row.Found), pair => Assert.InRange(ImageSimilarity.Of(pair.First, pair.Second).Correlation, -1, 0.5));
     }
 
     [Fact]
@@ -36,7 +36,7 @@ public sealed class BatchInversionTests
 
     private static InversionRow Attack(int count, int units, ExamplePrivacy? privacy)
     {
-        ExampleSet batch = SyntheticPictures.Draw(count, 2);
+        ExampleSet batch = SyntheticImages.Draw(count, 2);
         ModelSpec spec = ModelSpec.Mlp([Pixels, units, 32, 10], Activation.Relu, Loss.CrossEntropy);
         var gradient = new float[spec.Shape.Dimension];
         var trainer = new ManagedTrainer(spec, batch, new TrainingSecrets(_ => new SeededBytes(3)));

@@ -11,9 +11,9 @@ namespace FedActors.Learning.Tests.Attacks;
 
 public sealed class InversionAttackTests
 {
-    private const int Pixels = SyntheticPictures.Edge * SyntheticPictures.Edge;
+    private const int Pixels = SyntheticImages.Edge * SyntheticImages.Edge;
 
-    private static readonly ExampleSet Pictures = SyntheticPictures.Draw(40, 4);
+    private static readonly ExampleSet Pictures = SyntheticImages.Draw(40, 4);
 
     public static TheoryData<bool> Models => [false, true];
 
@@ -22,7 +22,7 @@ public sealed class InversionAttackTests
     public void The_gradient_of_one_example_is_the_example(bool isDeep)
     {
         ModelSpec spec = Spec(isDeep);
-        PictureLikeness likeness = BestOf(InversionAttack.OfOne(spec, Gradient(spec, Pictures, [7], null)), 7);
+        ImageSimilarity likeness = BestOf(InversionAttack.OfOne(spec, Gradient(spec, Pictures, [7], null)), 7);
         Assert.InRange(likeness.Correlation, 0.9999, 1.0001);
         Assert.InRange(likeness.PeakSignalToNoise, 60, 100);
     }
@@ -33,7 +33,7 @@ public sealed class InversionAttackTests
     {
         ModelSpec spec = Spec(isDeep);
         float[] gradient = Gradient(spec, Pictures, [7], new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 1 });
-        PictureLikeness likeness = BestOf(InversionAttack.OfOne(spec, gradient), 7);
+        ImageSimilarity likeness = BestOf(InversionAttack.OfOne(spec, gradient), 7);
         Assert.InRange(likeness.Correlation, -1, 0.3);
         Assert.InRange(likeness.PeakSignalToNoise, 0, 15);
     }
@@ -44,7 +44,7 @@ public sealed class InversionAttackTests
     {
         ModelSpec spec = Spec(isDeep);
         float[] gradient = Gradient(spec, Pictures, [.. Enumerable.Range(0, 40)], null);
-        PictureLikeness likeness = BestOf(InversionAttack.OfOne(spec, gradient), 7);
+        ImageSimilarity likeness = BestOf(InversionAttack.OfOne(spec, gradient), 7);
         Assert.InRange(likeness.Correlation, -1, 0.9);
         Assert.InRange(likeness.PeakSignalToNoise, 0, 20);
     }
@@ -53,8 +53,8 @@ public sealed class InversionAttackTests
         ? ModelSpec.Mlp([Pixels, 64, 32, 10], Activation.Relu, Loss.CrossEntropy)
         : ModelSpec.SoftmaxRegression(Pixels, 10, Initialisation.PyTorch);
 
-    private static PictureLikeness BestOf(IReadOnlyList<float[]> candidates, int truth) =>
-        candidates.Select(candidate => PictureLikeness.Of(Picture(truth), candidate)).MaxBy(likeness => likeness.Correlation)!;
+    private static ImageSimilarity BestOf(IReadOnlyList<float[]> candidates, int truth) =>
+        candidates.Select(candidate => ImageSimilarity.Of(Picture(truth), candidate)).MaxBy(likeness => likeness.Correlation)!;
 
     private static float[] Picture(int index) => Pictures.Features.Slice(index * Pixels, Pixels).ToArray();
 

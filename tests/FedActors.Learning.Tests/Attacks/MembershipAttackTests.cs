@@ -12,13 +12,13 @@ namespace FedActors.Learning.Tests.Attacks;
 public sealed class MembershipAttackTests
 {
     private static readonly ModelSpec Spec = ModelSpec.Mlp([784, 64, 10], Activation.Relu, Loss.CrossEntropy);
-    private static readonly ExampleSet Members = SyntheticPictures.Draw(300, 1, labelNoise: 0.2);
-    private static readonly ExampleSet Others = SyntheticPictures.Draw(300, 2, labelNoise: 0.2);
+    private static readonly ExampleSet Members = SyntheticImages.Draw(300, 1, labelNoise: 0.2);
+    private static readonly ExampleSet Others = SyntheticImages.Draw(300, 2, labelNoise: 0.2);
 
     [Fact]
     public void Members_of_an_overfitted_model_are_found()
     {
-        float[] model = Trained(Members, null), reference = Trained(SyntheticPictures.Draw(300, 3, labelNoise: 0.2), null);
+        float[] model = Trained(Members, null), reference = Trained(SyntheticImages.Draw(300, 3, labelNoise: 0.2), null);
         MembershipResult byLoss = MembershipAttack.ByLoss(Spec, model, Members, Others);
         MembershipResult byRatio = MembershipAttack.ByLikelihoodRatio(Spec, model, reference, Members, Others);
         TestContext.Current.TestOutputHelper?.WriteLine($"{byLoss.Auc} {byRatio.Auc}");
@@ -32,7 +32,7 @@ public sealed class MembershipAttackTests
     public void Members_of_a_privately_trained_model_are_not()
     {
         var privacy = new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 8 };
-        float[] model = Trained(Members, privacy), reference = Trained(SyntheticPictures.Draw(300, 3, labelNoise: 0.2), privacy, seed: 6);
+        float[] model = Trained(Members, privacy), reference = Trained(SyntheticImages.Draw(300, 3, labelNoise: 0.2), privacy, seed: 6);
         MembershipResult byLoss = MembershipAttack.ByLoss(Spec, model, Members, Others);
         MembershipResult byRatio = MembershipAttack.ByLikelihoodRatio(Spec, model, reference, Members, Others);
         TestContext.Current.TestOutputHelper?.WriteLine($"{byLoss.Auc} {byRatio.Auc}");

@@ -13,7 +13,7 @@ public sealed class SmallGeneratorsTests
     {
         var options = new LinearRegressionOptions { NormalFeatures = normalFeatures };
         float[] truth = LinearRegressionGenerator.Truth(options, 4);
-        CentreSets sets = LinearRegressionGenerator.Generate(options, 4);
+        SiteSets sets = LinearRegressionGenerator.Generate(options, 4);
 
         Assert.Equal([500, 500], sets.Train.Select(s => s.Count));
         Assert.Equal(200, sets.PooledTest.Count);
@@ -43,7 +43,7 @@ public sealed class SmallGeneratorsTests
     [Fact]
     public void Blobs_that_lie_far_apart_are_told_apart_by_the_nearest_middle()
     {
-        ExampleSet set = CentreSets.Pool(BlobGenerator.Generate(new BlobOptions { Features = 5, Separation = 20 }, 6).Train);
+        ExampleSet set = SiteSets.Pool(BlobGenerator.Generate(new BlobOptions { Features = 5, Separation = 20 }, 6).Train);
         float[][] middles = [.. Enumerable.Range(0, 3).Select(c => Mean(set, c))];
 
         Assert.Equal(1000, set.Count);
@@ -63,13 +63,13 @@ public sealed class SmallGeneratorsTests
     }
 
     [Fact]
-    public void Sets_of_different_kinds_are_not_pooled() => Assert.Throws<ArgumentException>(() => CentreSets.Pool(
+    public void Sets_of_different_kinds_are_not_pooled() => Assert.Throws<ArgumentException>(() => SiteSets.Pool(
         [ExampleSet.Classification([1], 1, [0], 2), ExampleSet.Classification([1], 1, [0], 3)]));
 
     [Fact]
     public void Pooled_sets_keep_their_order()
     {
-        ExampleSet pooled = CentreSets.Pool([
+        ExampleSet pooled = SiteSets.Pool([
             ExampleSet.Regression([1, 2], 2, [9], 1), ExampleSet.Regression([], 2, [], 1), ExampleSet.Regression([3, 4, 5, 6], 2, [8, 7], 1)]);
 
         Assert.Equal([1, 2, 3, 4, 5, 6], pooled.Features.ToArray());

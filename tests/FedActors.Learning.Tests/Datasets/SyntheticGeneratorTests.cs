@@ -11,7 +11,7 @@ public sealed class SyntheticGeneratorTests
     [Fact]
     public void Defaults_are_those_of_the_paper()
     {
-        CentreSets sets = SyntheticGenerator.Generate(new SyntheticOptions { ExamplesMax = 2000 }, 1);
+        SiteSets sets = SyntheticGenerator.Generate(new SyntheticOptions { ExamplesMax = 2000 }, 1);
 
         Assert.Equal((30, 30), (sets.Train.Count, sets.Test.Count));
         Assert.All(sets.Train, s => Assert.Equal((60, 10), (s.FeatureCount, s.ClassCount)));
@@ -21,7 +21,7 @@ public sealed class SyntheticGeneratorTests
     [Fact]
     public void Ninety_percent_of_a_centre_train_and_the_limit_holds()
     {
-        CentreSets sets = SyntheticGenerator.Generate(Small, 2);
+        SiteSets sets = SyntheticGenerator.Generate(Small, 2);
 
         Assert.All(sets.Train.Zip(sets.Test), pair =>
         {
@@ -35,7 +35,7 @@ public sealed class SyntheticGeneratorTests
     public void Sizes_are_fifty_and_a_lognormal_share()
     {
         var options = new SyntheticOptions { Centres = 2000, Features = 1, Classes = 2 };
-        CentreSets sets = SyntheticGenerator.Generate(options, 3);
+        SiteSets sets = SyntheticGenerator.Generate(options, 3);
         double[] logs = [.. sets.Train.Zip(sets.Test, (a, b) => Math.Log(a.Count + b.Count - 50 + 0.5))];
 
         // The mean of 2,000 draws with deviation 2 strays by 0.045; truncation to whole examples by less than that.
@@ -55,7 +55,7 @@ public sealed class SyntheticGeneratorTests
     [Fact]
     public void A_centre_does_not_depend_on_how_many_there_are()
     {
-        CentreSets many = SyntheticGenerator.Generate(Small, 7), few = SyntheticGenerator.Generate(Small with { Centres = 3 }, 7);
+        SiteSets many = SyntheticGenerator.Generate(Small, 7), few = SyntheticGenerator.Generate(Small with { Centres = 3 }, 7);
 
         Assert.Equal(many.Train[2].Features.ToArray(), few.Train[2].Features.ToArray());
         Assert.Equal(many.Test[2].Labels.ToArray(), few.Test[2].Labels.ToArray());
@@ -64,8 +64,8 @@ public sealed class SyntheticGeneratorTests
     [Fact]
     public void Features_of_the_iid_set_have_mean_zero_and_variance_j_to_the_minus_1_2()
     {
-        CentreSets sets = SyntheticGenerator.Generate(Small with { Iid = true }, 8);
-        ExampleSet all = CentreSets.Pool(sets.Train);
+        SiteSets sets = SyntheticGenerator.Generate(Small with { Iid = true }, 8);
+        ExampleSet all = SiteSets.Pool(sets.Train);
         foreach (int j in new[] { 1, 2, 10, 60 })
         {
             double[] column = [.. Enumerable.Range(0, all.Count).Select(i => (double)all.Features[(i * 60) + j - 1])];
@@ -84,7 +84,7 @@ public sealed class SyntheticGeneratorTests
     public void Feature_means_spread_with_beta(double beta, double expected)
     {
         // v_kj = B_k + N(0,1) with B_k = beta N(0,1): across centres its deviation is sqrt(beta^2 + 1).
-        CentreSets sets = SyntheticGenerator.Generate(Small with { Beta = beta }, 9);
+        SiteSets sets = SyntheticGenerator.Generate(Small with { Beta = beta }, 9);
         double[] means = [.. sets.Train.Select(s => Enumerable.Range(0, s.Count).Average(i => (double)s.Features[(i * 60) + 59]))];
 
         Assert.InRange(Deviation(means), expected * 0.85, expected * 1.15);

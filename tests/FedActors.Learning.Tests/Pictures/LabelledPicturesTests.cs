@@ -24,7 +24,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("dog/2.png", PngWriter.Encode([.. Red, .. Red], 2, 1));
         Write("dog/3.png", PngWriter.Encode([.. Red, .. Red], 2, 1));
 
-        LabelledPictures data = Read(new PictureOptions());
+        LabelledPictures data = Read(new ImageOptions());
 
         Assert.Equal(["cat", "dog"], data.Classes);
         Assert.Equal([0, 1, 1, 1], data.Train.Labels.ToArray().Order());
@@ -40,7 +40,7 @@ public sealed class LabelledPicturesTests : IDisposable
             Write(file, PngWriter.Encode(Red, 1, 1));
         }
 
-        LabelledPictures data = Read(new PictureOptions());
+        LabelledPictures data = Read(new ImageOptions());
 
         Assert.Equal((2, 1), (data.Train.Count, data.Test!.Count));
         Assert.Equal([1], data.Test.Labels.ToArray());
@@ -52,8 +52,8 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("a/clear.png", PngWriter.Encode([10, 20, 30, 0], 1, 1));
         Write("b/grey.png", PngWriter.EncodeGray8([51], 1, 1, new PngWriteOptions()));
 
-        Assert.Equal([1, 1, 1, 0.2f, 0.2f, 0.2f], Read(new PictureOptions()).Train.Features.ToArray());
-        Assert.Equal([1, 0.2f], Read(new PictureOptions { Grey = true }).Train.Features.ToArray().Select(value => MathF.Round(value, 6)));
+        Assert.Equal([1, 1, 1, 0.2f, 0.2f, 0.2f], Read(new ImageOptions()).Train.Features.ToArray());
+        Assert.Equal([1, 0.2f], Read(new ImageOptions { Grey = true }).Train.Features.ToArray().Select(value => MathF.Round(value, 6)));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class LabelledPicturesTests : IDisposable
         byte[] turned = [0x49, 0x49, 0x2A, 0, 8, 0, 0, 0, 1, 0, 0x12, 0x01, 3, 0, 1, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0];
         Write("a/1.jpg", JpegEncoder.Encode(pixels, 32, 16, 3, new JpegEncodeOptions { Exif = turned }));
 
-        LabelledPictures data = Read(new PictureOptions { Grey = true });
+        LabelledPictures data = Read(new ImageOptions { Grey = true });
 
         Assert.Equal(new PictureShape(1, 32, 16), data.Train.Picture);
         Assert.True(data.Train.Features[0] > 0.9 && data.Train.Features[15] > 0.9 && data.Train.Features[31 * 16] < 0.1);
@@ -76,9 +76,9 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("a/1.png", PngWriter.Encode([.. Red, .. Blue, .. Red, .. Blue], 4, 1));
         Write("b/1.png", PngWriter.Encode(Red, 1, 1));
 
-        Assert.Contains("data.pictures.size = [64, 64]", Assert.Throws<MalformedInputException>(() => Read(new PictureOptions())).Message);
+        Assert.Contains("data.pictures.size = [64, 64]", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions())).Message);
 
-        ExampleSet scaled = Read(new PictureOptions { Size = [2, 2] }).Train;
+        ExampleSet scaled = Read(new ImageOptions { Size = [2, 2] }).Train;
         Assert.Equal(new PictureShape(3, 2, 2), scaled.Picture);
         Assert.Equal([1, 1, 1, 1], scaled.Features[12..16].ToArray());
 
@@ -97,12 +97,12 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("b/notes.txt", "a cat"u8.ToArray());
         Write("b/.DS_Store", [0]);
 
-        LabelledPictures data = Read(new PictureOptions());
+        LabelledPictures data = Read(new ImageOptions());
 
         Assert.Equal(2, data.Train.Count);
         Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is left out", StringComparison.Ordinal));
         Assert.Contains($"1 file is no PNG or JPEG and passed over: {Path.Combine("b", "notes.txt")}", data.Notes);
-        Assert.Contains("2.png", Assert.Throws<MalformedInputException>(() => Read(new PictureOptions { Broken = BrokenPictures.Refuse })).Message);
+        Assert.Contains("2.png", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions { Broken = BrokenImages.Refuse })).Message);
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class LabelledPicturesTests : IDisposable
             }
         }
 
-        Assert.InRange(Read(new PictureOptions { Size = [8, 8] }).Train.Count, 2, 400);
+        Assert.InRange(Read(new ImageOptions { Size = [8, 8] }).Train.Count, 2, 400);
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("hund/1.png", PngWriter.Encode(Red, 1, 1));
         Write("bird/1.png", PngWriter.Encode(Red, 1, 1));
 
-        LabelledPictures data = Read(new PictureOptions { Classes = ["dog", "cat"], Spellings = [new Spelling("hund", "dog")] });
+        LabelledPictures data = Read(new ImageOptions { Classes = ["dog", "cat"], Spellings = [new Spelling("hund", "dog")] });
 
         Assert.Equal((1, 2, 0), (data.Train.Count, data.Train.ClassCount, data.Train.Labels[0]));
         Assert.Contains("passed over, because the run has no such class: bird", data.Notes);
@@ -144,16 +144,16 @@ public sealed class LabelledPicturesTests : IDisposable
         Write(train, [.. picture, .. picture]);
         Write(test, picture);
 
-        LabelledPictures data = Read(new PictureOptions());
+        LabelledPictures data = Read(new ImageOptions());
 
         Assert.Equal((2, 1, classes), (data.Train.Count, data.Test!.Count, data.Classes.Count));
         Assert.Equal((7, 1f, 0f), (data.Train.Labels[1], data.Train.Features[3072 + 1023], data.Train.Features[3072 + 1024]));
 
         Write(test, picture[1..]);
-        Assert.Contains("Fetch the set again", Assert.Throws<MalformedInputException>(() => Read(new PictureOptions())).Message);
+        Assert.Contains("Fetch the set again", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions())).Message);
     }
 
-    private LabelledPictures Read(PictureOptions options) => LabelledPictures.Read(_directory.Path, options, threadsMax: 2);
+    private LabelledPictures Read(ImageOptions options) => LabelledPictures.Read(_directory.Path, options, threadsMax: 2);
 
     private void Write(string name, byte[] contents)
     {

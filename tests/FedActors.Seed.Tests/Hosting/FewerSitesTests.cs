@@ -15,6 +15,7 @@ using FedActors.Seed.Registration;
 using FedActors.Seed.Operating;
 using FedActors.Seed.State;
 using FedActors.Storage;
+using FedActors.Storage.Opening;
 using Shared;
 
 namespace FedActors.Seed.Tests.Hosting;
@@ -32,7 +33,7 @@ public sealed class FewerSitesTests : IDisposable
     {
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
-        _store = new StoreConnection($"{address}", () => FederationStore.Open(address, new StoreOptions()), _log, TimeProvider.System);
+        _store = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
         Assert.True(_store.TryOpen());
     }
 

@@ -14,6 +14,8 @@ using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.State;
 using FedActors.Storage;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 using Shared;
 
 namespace FedActors.Seed.Tests.Hosting;
@@ -58,7 +60,7 @@ public sealed class SeedHostTests : IDisposable
     {
         bool isThere = false;
         using var door = new StoreConnection("postgres://fed@db:5432/x", () => Volatile.Read(ref isThere)
-            ? FederationStore.Open(new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store")))
+            ? StoreFactory.Open(new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store")))
             : throw new StoreException("postgres://fed@db:5432/x", "connecting", "Nothing listens at db:5432."), _log, TimeProvider.System);
         Task<HostExit> running = Start(door, _task);
         using HttpClient http = Http();
@@ -93,7 +95,7 @@ public sealed class SeedHostTests : IDisposable
             },
         };
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
-        var door = new StoreConnection($"{address}", () => FederationStore.Open(address), _log, TimeProvider.System);
+        var door = new StoreConnection($"{address}", () => StoreFactory.Open(address), _log, TimeProvider.System);
         Task<HostExit> running = Start(door, slow);
         Assert.True(begun.Wait(Patience, TestContext.Current.CancellationToken));
         _stop.Ask("the test is over", HostExit.Done);
@@ -105,7 +107,7 @@ public sealed class SeedHostTests : IDisposable
         goOn.Set();
         Assert.Equal(HostExit.Done, await running.WaitAsync(Patience, TestContext.Current.CancellationToken));
         door.Dispose();
-        using FederationStore again = FederationStore.Open(address);
+        using FederationStore again = StoreFactory.Open(address);
         Assert.Equal("trial", Assert.Single(again.Runs.All()).RunId);
     }
 
@@ -118,7 +120,7 @@ public sealed class SeedHostTests : IDisposable
             InitialModel = () => Interlocked.Increment(ref draws) == 1 ? throw new InvalidOperationException("a bug") : _task.InitialModel(),
         };
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
-        using var store = new StoreConnection($"{address}", () => FederationStore.Open(address), _log, TimeProvider.System);
+        using var store = new StoreConnection($"{address}", () => StoreFactory.Open(address), _log, TimeProvider.System);
         Task<HostExit> running = Start(store, crashing);
         using HttpClient http = Http();
 

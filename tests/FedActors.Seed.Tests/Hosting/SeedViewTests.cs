@@ -14,6 +14,7 @@ using FedActors.Seed.Hosting;
 using FedActors.Seed.Operating;
 using FedActors.Seed.State;
 using FedActors.Storage;
+using FedActors.Storage.Opening;
 using Shared;
 
 namespace FedActors.Seed.Tests.Hosting;
@@ -30,7 +31,7 @@ public sealed class SeedViewTests : IDisposable
     {
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
-        _door = new StoreConnection($"{address}", () => FederationStore.Open(address, new StoreOptions()), _log, TimeProvider.System);
+        _door = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
         _view = new SeedView(_state, _door, _federation.Load("seed-1"), _log, TimeProvider.System);
     }
 

@@ -6,6 +6,8 @@ using FedActors.Daemon.Logging;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.State;
 using FedActors.Storage;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 
 namespace FedActors.Seed.Tests.Hosting;
 
@@ -28,7 +30,7 @@ public sealed class StoreDoorTests : IDisposable
     {
         int tries = 0;
         using var door = new StoreConnection("postgres://olga@db:5432/x", () => ++tries < 3 ? throw new StoreException("postgres://olga@db:5432/x", "connecting", "No route.")
-            : FederationStore.Open(new StoreAddress.Sqlite(_path)), _log, TimeProvider.System);
+            : StoreFactory.Open(new StoreAddress.Sqlite(_path)), _log, TimeProvider.System);
         using var stop = new StopRequest(TimeSpan.FromSeconds(60));
         Assert.False(door.TryOpen());
         Assert.Contains("No route", door.Away!.Value.Trouble, StringComparison.Ordinal);

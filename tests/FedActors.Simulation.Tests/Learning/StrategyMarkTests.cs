@@ -31,7 +31,7 @@ public sealed class StrategyMarkTests(ITestOutputHelper output)
     [InlineData(3, new[] { 503, 551, 579, 205, 159, 1669, 2052, 1389, 135, 892 })]
     public void Data_sets_of_the_published_generator_are_the_published_ones(int seed, int[] examplesByClass)
     {
-        CentreSets sets = PublishedSynthetic.Draw((uint)seed);
+        SiteSets sets = PublishedSynthetic.Draw((uint)seed);
         int[] found = new int[10];
         foreach (ExampleSet set in sets.Train.Concat(sets.Test))
         {

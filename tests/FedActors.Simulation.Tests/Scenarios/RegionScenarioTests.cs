@@ -1,4 +1,5 @@
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;

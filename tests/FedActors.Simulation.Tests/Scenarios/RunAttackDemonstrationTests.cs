@@ -5,7 +5,7 @@ namespace FedActors.Simulation.Tests.Scenarios;
 
 public sealed class RunAttackDemonstrationTests
 {
-    private static readonly RunAttackDemonstration Demonstration = new([AttackPictures.Draw(1), AttackPictures.Draw(2), AttackPictures.Draw(3)], 1);
+    private static readonly RunAttackDemonstration Demonstration = new([AttackImages.Draw(1), AttackImages.Draw(2), AttackImages.Draw(3)], 1);
 
     [Fact]
     public void Centres_of_a_run_are_found_by_its_model_only_without_client_privacy()

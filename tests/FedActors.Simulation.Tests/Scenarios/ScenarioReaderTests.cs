@@ -1,5 +1,6 @@
 using FedActors.Hocon;
 using FedActors.Core;
+using FedActors.Hocon.Values;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Faults;
 using FedActors.Simulation.Scenarios;

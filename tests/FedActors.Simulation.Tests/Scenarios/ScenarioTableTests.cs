@@ -1,4 +1,5 @@
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Reports.Summaries;
 using FedActors.Simulation.Scenarios;
 

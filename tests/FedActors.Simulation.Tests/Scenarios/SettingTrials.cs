@@ -19,6 +19,7 @@ using FedActors.Data.Sources;
 using FedActors.Federation.Configuration;
 using FedActors.Federation.Tasks;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Reports.Summaries;
 using FedActors.Simulation.Cluster;
 using FedActors.Simulation.Scenarios;

@@ -3,6 +3,7 @@ using FedActors.Configuration;
 using FedActors.Configuration.Declarations;
 using FedActors.Configuration.Reading;
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using FedActors.Simulation.Scenarios;
 
 namespace FedActors.Simulation.Tests.Scenarios;

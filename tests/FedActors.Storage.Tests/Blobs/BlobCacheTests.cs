@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Core.Identity;
 using FedActors.Storage.Blobs;
+using FedActors.Storage.Failures;
 
 namespace FedActors.Storage.Tests.Blobs;
 

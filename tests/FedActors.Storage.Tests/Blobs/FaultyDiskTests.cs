@@ -2,6 +2,8 @@ using Contracts;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Storage.Blobs;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 using FedActors.Storage.Sqlite;
 
 namespace FedActors.Storage.Tests.Blobs;
@@ -127,7 +129,7 @@ public sealed class FaultyDiskTests : IDisposable
             Assert.Contains($"claiming the lease for {SomeSeeds.A} failed. The disk failed (Input/output error)", sick.Message);
         }
 
-        using FederationStore next = FederationStore.Open(address);
+        using FederationStore next = StoreFactory.Open(address);
         Put(next.Blobs);
         Assert.True(next.Lease.Claim(SomeSeeds.Claim(SomeSeeds.B)).IsHeldBy(SomeSeeds.B));
     }

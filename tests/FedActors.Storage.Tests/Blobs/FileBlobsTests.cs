@@ -3,6 +3,7 @@ using FedActors.Core;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Storage.Blobs;
+using FedActors.Storage.Failures;
 
 namespace FedActors.Storage.Tests.Blobs;
 

@@ -2,6 +2,7 @@ using Contracts;
 using FedActors.Core;
 using FedActors.Core.Edges;
 using FedActors.Core.Identity;
+using FedActors.Storage.Opening;
 using Npgsql;
 
 namespace FedActors.Storage.Tests.Postgres;
@@ -48,13 +49,13 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
     {
         using var cache = new TemporaryDirectory();
         byte[] bytes = Bytes(1000);
-        using (FederationStore store = FederationStore.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path }))
+        using (FederationStore store = StoreFactory.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path }))
         {
             store.Blobs.Put(Sha256Digest.Of(bytes), stream => stream.Write(bytes));
             File.WriteAllBytes(store.Blobs.Find(Sha256Digest.Of(bytes))!, bytes[..300]);
         }
 
-        using FederationStore again = FederationStore.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path });
+        using FederationStore again = StoreFactory.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path });
 
         Assert.Equal(bytes, File.ReadAllBytes(again.Blobs.Find(Sha256Digest.Of(bytes))!));
     }
@@ -63,7 +64,7 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
     public void Only_the_blobs_used_last_stay_in_the_cache()
     {
         using var cache = new TemporaryDirectory();
-        using FederationStore store = FederationStore.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path, CachedBlobsMax = 2 });
+        using FederationStore store = StoreFactory.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path, CachedBlobsMax = 2 });
         for (int length = 1; length <= 5; length++)
         {
             store.Blobs.Put(Sha256Digest.Of(Bytes(length)), stream => stream.Write(Bytes(length)));
@@ -77,10 +78,10 @@ public sealed class PostgresBlobsTests : BlobStoreContract, IDisposable
     public void Two_seeds_do_not_share_a_cache()
     {
         using var cache = new TemporaryDirectory();
-        using FederationStore store = FederationStore.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path });
+        using FederationStore store = StoreFactory.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path });
 
         MalformedInputException error = Assert.Throws<MalformedInputException>(
-            () => FederationStore.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path }));
+            () => StoreFactory.Open(_ground.Address, new StoreOptions { CacheDirectory = cache.Path }));
 
         Assert.EndsWith("another process uses this directory as its cache of blobs. Give each seed its own.", error.Message);
     }

@@ -2,6 +2,7 @@ using Contracts;
 using Contracts.Postgres;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
+using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests.Postgres;
 
@@ -22,7 +23,7 @@ internal sealed class PostgresGround : IDisposable
 
     public FederationStore Open(StoreOptions? options = null)
     {
-        FederationStore store = FederationStore.Open(Address, options);
+        FederationStore store = StoreFactory.Open(Address, options);
         _stores.Add(store);
         return store;
     }

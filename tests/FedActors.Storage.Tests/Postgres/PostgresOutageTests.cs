@@ -5,6 +5,8 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 using Npgsql;
 
 namespace FedActors.Storage.Tests.Postgres;
@@ -21,7 +23,7 @@ public sealed class PostgresOutageTests : IDisposable
     {
         PostgresServer.Require();
         _server = new PostgresServer();
-        _store = FederationStore.Open(StoreAddress.Parse(_server.Address("outage")));
+        _store = StoreFactory.Open(StoreAddress.Parse(_server.Address("outage")));
     }
 
     public void Dispose()
@@ -90,7 +92,7 @@ public sealed class PostgresOutageTests : IDisposable
         var run = new RegisteredRun(Records.Run, Records.Digest("configuration"), "{}", Records.Digest("model 0"), RunWish.Run, default);
         var site = new SiteName("north", new ClientId(1));
         Incarnation incarnation = _store.Sites.Register(site, Guid.Empty);
-        using FederationStore another = FederationStore.Open(StoreAddress.Parse(_server.Address("outage")));
+        using FederationStore another = StoreFactory.Open(StoreAddress.Parse(_server.Address("outage")));
 
         AfterACut(() => Assert.Equal(epoch, _store.Lease.Look().Epoch));
         AfterACut(() => Assert.Equal(incarnation, _store.Sites.Register(site, Guid.Empty)));
@@ -140,7 +142,7 @@ public sealed class PostgresOutageTests : IDisposable
         using var other = new NpgsqlConnection(_server.ConnectionString("outage"));
         other.Open();
         Ask(other, "alter database fedactors set default_transaction_isolation = 'repeatable read'");
-        using FederationStore store = FederationStore.Open(StoreAddress.Parse(_server.Address("outage")));
+        using FederationStore store = StoreFactory.Open(StoreAddress.Parse(_server.Address("outage")));
         store.Lease.Claim(SomeSeeds.Claim(SomeSeeds.A));
 
         using NpgsqlTransaction renewal = other.BeginTransaction();

@@ -4,6 +4,8 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Receipts;
 using FedActors.Core.Rounds;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
@@ -97,5 +99,5 @@ public sealed class SmallDiskTests
         Assert.Equal(last.Hash, again.LastEntry(Records.Run)?.Hash);
     }
 
-    private static FederationStore Open(SmallDisk disk) => FederationStore.Open(new StoreAddress.Sqlite(disk.Store));
+    private static FederationStore Open(SmallDisk disk) => StoreFactory.Open(new StoreAddress.Sqlite(disk.Store));
 }

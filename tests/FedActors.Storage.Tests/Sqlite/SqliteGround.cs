@@ -1,6 +1,7 @@
 using Contracts;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
+using FedActors.Storage.Opening;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
@@ -20,7 +21,7 @@ internal sealed class SqliteGround : IDisposable
     public string this[string name] => System.IO.Path.Combine(Path, name);
 
     public FederationStore Open(StoreOptions? options = null) =>
-        FederationStore.Open(new StoreAddress.Sqlite(Path), (options ?? new StoreOptions()) with { Clock = Clock });
+        StoreFactory.Open(new StoreAddress.Sqlite(Path), (options ?? new StoreOptions()) with { Clock = Clock });
 
     public void Close() => Store.Dispose();
 

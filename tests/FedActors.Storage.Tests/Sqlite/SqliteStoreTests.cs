@@ -4,6 +4,8 @@ using FedActors.Core.Edges;
 using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Rounds;
+using FedActors.Storage.Failures;
+using FedActors.Storage.Opening;
 using FedActors.Storage.Sql;
 using FedActors.Storage.Sqlite;
 using Microsoft.Data.Sqlite;
@@ -65,7 +67,7 @@ public sealed class SqliteStoreTests : IDisposable
     [Fact]
     public void Directory_without_a_store_is_not_made_by_reading() => Assert.Contains(
         "there is no store here.",
-        Assert.Throws<MalformedInputException>(() => FederationStore.Open(new StoreAddress.Sqlite(_elsewhere["nothing"]), new StoreOptions { ReadOnly = true })).Message);
+        Assert.Throws<MalformedInputException>(() => StoreFactory.Open(new StoreAddress.Sqlite(_elsewhere["nothing"]), new StoreOptions { ReadOnly = true })).Message);
 
     [Theory]
     [InlineData("update store set value = '99' where key = 'schema'", "the store's tables have version 99; this program knows up to 1.")]
@@ -109,7 +111,7 @@ public sealed class SqliteStoreTests : IDisposable
     {
         RoundRecord last = new TrainedRun(_ground.Store, SomeSeeds.A).Commit(5).Last!;
 
-        using FederationStore after = FederationStore.Open(CopyAsACrashLeavesIt());
+        using FederationStore after = StoreFactory.Open(CopyAsACrashLeavesIt());
 
         Assert.Equal(last.Hash, after.OpenJournal(SomeSeeds.B).Last(Records.Run)?.Hash);
     }
@@ -121,7 +123,7 @@ public sealed class SqliteStoreTests : IDisposable
         StoreAddress.Sqlite copy = CopyAsACrashLeavesIt();
         File.Delete(Path.Combine(copy.Directory, "federation.db-wal"));
 
-        MalformedInputException error = Assert.Throws<MalformedInputException>(() => FederationStore.Open(copy));
+        MalformedInputException error = Assert.Throws<MalformedInputException>(() => StoreFactory.Open(copy));
 
         Assert.Contains("the database's log is missing although the last process", error.Message);
         Assert.Contains($"to go on without them, delete {Path.Combine(copy.Directory, "open")}.", error.Message);

@@ -28,7 +28,7 @@ internal static class PublishedSettings
     public static double WithStragglers(string strategy, bool keepsPartialWork, int dataSet)
     {
         const int Rounds = 200, Counted = 100, Centres = 30, Cohort = 10, Epochs = 20;
-        CentreSets sets = PublishedSynthetic.Draw((uint)dataSet);
+        SiteSets sets = PublishedSynthetic.Draw((uint)dataSet);
         ModelSpec spec = ModelSpec.SoftmaxRegression(60, 10);
         var evaluator = new ManagedEvaluator(spec, sets.PooledTest);
         int runs = keepsPartialWork ? 2 : 8;

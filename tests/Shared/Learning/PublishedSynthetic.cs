@@ -29,7 +29,7 @@ internal sealed class PublishedSynthetic
     }
 
     /// <summary>The data set after <c>numpy.random.seed(seed)</c>.</summary>
-    public static CentreSets Draw(uint seed)
+    public static SiteSets Draw(uint seed)
     {
         var random = new PublishedSynthetic(seed);
         int[] counts = [.. random.Gaussians(Centres, 0, 1).Select(x => (int)Math.Exp(4 + (2 * x)) + 50)];
@@ -45,7 +45,7 @@ internal sealed class PublishedSynthetic
             (train[centre], test[centre]) = (all.Subset(order.AsSpan(0, trained)), all.Subset(order.AsSpan(trained)));
         }
 
-        return new CentreSets(train, test);
+        return new SiteSets(train, test);
     }
 
     private ExampleSet Examples(int count, double model, double[] centre)

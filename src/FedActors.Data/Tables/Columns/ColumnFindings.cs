@@ -1,7 +1,7 @@
 namespace FedActors.Data.Tables.Columns;
 
 /// <summary>Turns what a scan has gathered into the profile of a column.</summary>
-internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, ColumnScan column)
+internal sealed class ColumnFindings(TableOptions options, ColumnClassifier judge, ColumnScan column)
 {
     // Few values, each of them often: codes and no measurements, so that a word among them is one more code.
     private const int CodesMax = 20, QuantileCount = 101, DifferentMin = 4, WordsShown = 10;
@@ -27,7 +27,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
     {
         doubt = null;
         long[] cells = [.. column.Uncounted], spellings = [.. column.Uncounted];
-        foreach (WordCount word in column.Words!.Values)
+        foreach (SpellingCount word in column.Words!.Values)
         {
             cells[(int)word.Kind] += word.Count;
             spellings[(int)word.Kind]++;
@@ -118,7 +118,7 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
     private ColumnProfile OfWords(string? doubt)
     {
         bool isCode = (column.IsCategory || column.Reading.AreCodes) && column.Words!.Values.All(word => word.Kind is WordKind.Number or WordKind.Missing or WordKind.Dash) && column.Numbers.Count > 0;
-        HashSet<WordCount> dashes = [.. isCode ? column.Words!.Values.Where(word => word.Kind == WordKind.Dash) : Dashes.BesideYesNo(column, options)];
+        HashSet<SpellingCount> dashes = [.. isCode ? column.Words!.Values.Where(word => word.Kind == WordKind.Dash) : Dashes.BesideYesNo(column, options)];
         CategoryCount[] categories = [.. column.Words!.Values
             .Where(word => word.Kind != WordKind.Missing && !dashes.Contains(word))
             .GroupBy(word => CategoryKey.Of(options.SpelledValue(word.First.Text, column.Name)), StringComparer.Ordinal)
@@ -152,6 +152,6 @@ internal sealed class ColumnFindings(TableOptions options, ColumnJudge judge, Co
     /// <summary>Whether there are too many values for codes, and one row in twenty repeats one.</summary>
     private static bool Repeat(long values, long rows) => values > CodesMax && (rows - values) * 20 >= rows;
 
-    private static WordCount Usual(IEnumerable<WordCount> spellings) =>
+    private static SpellingCount Usual(IEnumerable<SpellingCount> spellings) =>
         spellings.OrderByDescending(word => word.Count).ThenBy(word => word.First.Text, StringComparer.Ordinal).First();
 }

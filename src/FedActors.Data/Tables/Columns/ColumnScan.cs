@@ -10,8 +10,8 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
 
     private readonly List<float> _sample = [];
     private readonly HashSet<WordKind> _kinds = [];
-    private Dictionary<string, WordCount>? _words = isCategory ? new(StringComparer.Ordinal) : null;
-    private Dictionary<string, WordCount>.AlternateLookup<ReadOnlySpan<char>> _spelled;
+    private Dictionary<string, SpellingCount>? _words = isCategory ? new(StringComparer.Ordinal) : null;
+    private Dictionary<string, SpellingCount>.AlternateLookup<ReadOnlySpan<char>> _spelled;
     private NumberSigns _numberSigns, _plainSigns;
     private DateSigns _dateSigns;
     private CodeFinder _codes;
@@ -40,7 +40,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     public DateSigns DateSigns => _dateSigns;
 
     /// <summary>The words by spelling; null while all cells are numbers.</summary>
-    public IReadOnlyDictionary<string, WordCount>? Words => _words;
+    public IReadOnlyDictionary<string, SpellingCount>? Words => _words;
 
     /// <summary>Cells of other spellings than the first thousand, by what they are.</summary>
     public long[] Uncounted { get; } = new long[5];
@@ -94,7 +94,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
     {
         if (WantsWords)
         {
-            return KeptRows.Lost;
+            return CachedRows.Lost;
         }
 
         if (isSampled)
@@ -142,7 +142,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         }
 
         (WantsWords, _plainMax) = (true, double.NaN);
-        return KeptRows.Lost;
+        return CachedRows.Lost;
     }
 
     public void Thin(int[] kept)
@@ -219,7 +219,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
             _spelled = _words.GetAlternateLookup<ReadOnlySpan<char>>();
         }
 
-        if (!_spelled.TryGetValue(cell, out WordCount? word))
+        if (!_spelled.TryGetValue(cell, out SpellingCount? word))
         {
             word = Classify(cell, line);
 
@@ -256,7 +256,7 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         return word.Code;
     }
 
-    private WordCount Classify(ReadOnlySpan<char> cell, long line)
+    private SpellingCount Classify(ReadOnlySpan<char> cell, long line)
     {
         NumberSigns before = _numberSigns;
         DateSigns datesBefore = _dateSigns;
@@ -294,5 +294,5 @@ internal sealed class ColumnScan(string name, bool isCategory, Cells cells, Tabl
         return Found(found, cells.IsMissingNumber(cell) ? WordKind.Dash : WordKind.Word, 0);
     }
 
-    private WordCount Found(FoundCell first, WordKind kind, double value) => new(first, kind, value) { Code = _words!.Count < WordsMax * 2 ? _words.Count : KeptRows.Lost };
+    private SpellingCount Found(FoundCell first, WordKind kind, double value) => new(first, kind, value) { Code = _words!.Count < WordsMax * 2 ? _words.Count : CachedRows.Lost };
 }

@@ -4,16 +4,16 @@ namespace FedActors.Data.Tables.Columns;
 internal static class Dashes
 {
     /// <summary>The dashes and dots of a column whose other values all say yes or no, some of them no.</summary>
-    public static IReadOnlyList<WordCount> BesideYesNo(ColumnScan column, TableOptions options)
+    public static IReadOnlyList<SpellingCount> BesideYesNo(ColumnScan column, TableOptions options)
     {
         if (column.Words is not { } words || !words.Values.Any(word => word.Kind == WordKind.Dash))
         {
             return [];
         }
 
-        string Meant(WordCount word) => CategoryKey.Plain(options.SpelledValue(word.First.Text, column.Name));
+        string Meant(SpellingCount word) => CategoryKey.Plain(options.SpelledValue(word.First.Text, column.Name));
         IReadOnlyList<string> declared = Declared(column, options);
-        ILookup<bool, WordCount> byDash = words.Values.Where(word => word.Kind != WordKind.Missing)
+        ILookup<bool, SpellingCount> byDash = words.Values.Where(word => word.Kind != WordKind.Missing)
             .ToLookup(word => word.Kind == WordKind.Dash && Cells.IsStrokes(Meant(word)) && !declared.Contains(Meant(word)));
         bool?[] answers = [.. byDash[false].Select(word => Wording.YesOrNo(Meant(word)))];
         return answers.Contains(false) && !answers.Contains(null) ? [.. byDash[true]] : [];

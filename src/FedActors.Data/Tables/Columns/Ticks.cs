@@ -10,7 +10,7 @@ internal static class Ticks
     /// <summary>Whether the cells of a column say yes or are empty, and some of them either.</summary>
     /// <param name="words">What the column holds.</param>
     /// <param name="needsMarks">Whether the word yes does not do, because an empty cell may be an answer that nobody knows yet.</param>
-    public static bool AreAll(IReadOnlyCollection<WordCount> words, bool needsMarks) => words.Count > 1 && words.Any(word => word.First.Text.Length == 0)
+    public static bool AreAll(IReadOnlyCollection<SpellingCount> words, bool needsMarks) => words.Count > 1 && words.Any(word => word.First.Text.Length == 0)
         && words.All(word => word.First.Text.Length == 0 || (word.Kind != WordKind.Missing && (needsMarks ? Is(word.First.Text) : Wording.YesOrNo(word.First.Text) == true)));
 
     /// <summary>What a cell of such a column says.</summary>

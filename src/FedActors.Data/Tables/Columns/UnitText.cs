@@ -17,7 +17,7 @@ internal static class UnitText
     /// <summary>The unit that all values have but for a few, or null: a column in kg and g is none of numbers.</summary>
     /// <param name="words">The values by spelling.</param>
     /// <param name="openDecimal">As for <see cref="NumberText.TryRead"/>.</param>
-    public static string? Of(IEnumerable<WordCount> words, char openDecimal)
+    public static string? Of(IEnumerable<SpellingCount> words, char openDecimal)
     {
         // The days of one month all end in /02/2024, and full hours in :00.
         KeyValuePair<string, int>[] units = [.. words.Where(word => word.Kind is WordKind.Word or WordKind.Date)

@@ -26,7 +26,7 @@ internal sealed class RowSelection
     public bool Contains(long line) => line < _isSelected.Length && _isSelected[(int)line];
 
     /// <summary>Decides what 1,234 and 01/02/2024 mean as it was decided for the whole column.</summary>
-    public ColumnJudge JudgeOf(int place, TableOptions options)
+    public ColumnClassifier JudgeOf(int place, TableOptions options)
     {
         (NumberSigns numbers, DateSigns dates) = Whole.Signs[place];
         return new(options, Whole.Layout.Delimiter, (numbers & Marks) != 0 ? numbers : _numbers, (dates & ~DateSigns.Open) != 0 ? dates : _dates);

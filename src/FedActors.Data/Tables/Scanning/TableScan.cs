@@ -7,14 +7,14 @@ internal sealed class TableScan
 
     private readonly TableFile _file;
     private readonly TableOptions _options;
-    private readonly KeptRows? _kept;
+    private readonly CachedRows? _kept;
     private readonly RowSelection? _selection;
     private readonly Cells _cells;
     private readonly float[] _unkept;
     private TableLayout _layout;
     private ColumnScan?[] _columns;
 
-    public TableScan(TableFile file, TableLayout layout, TableOptions options, KeptRows? kept, RowSelection? selection = null)
+    public TableScan(TableFile file, TableLayout layout, TableOptions options, CachedRows? kept, RowSelection? selection = null)
     {
         (_file, _options, _kept, _selection) = (file, options, kept, selection);
         _layout = layout with { IsSelected = selection is null ? null : selection.Contains };
@@ -52,14 +52,14 @@ internal sealed class TableScan
     public IReadOnlyList<ColumnProfile> Run()
     {
         bool isClear;
-        ColumnJudge judge;
+        ColumnClassifier judge;
         int passes = 0;
         do
         {
             long end = _layout.TotalsLine;
             Pass();
             passes = _layout.TotalsLine == end ? passes + 1 : 1;
-            judge = new ColumnJudge(
+            judge = new ColumnClassifier(
                 _options, _layout.Delimiter, _columns.Aggregate(NumberSigns.None, (all, column) => all | (column?.NumberSigns ?? 0)),
                 _columns.Aggregate(DateSigns.None, (all, column) => all | (column?.DateSigns ?? 0)));
             isClear = true;
@@ -219,7 +219,7 @@ internal sealed class TableScan
 
         Span<float> last = _kept is null ? _unkept : _kept[count - 1];
         bool areKnown = _columns.All(column => column is not { WantsWords: true });
-        if ((totals.Find(count, areKnown ? new RemarkJudge(_columns, _cells, count) : null) ?? TotalsFinder.FindSums(_columns, last) ?? (areKnown ? Remark(last, isApart) : null)) is { } found)
+        if ((totals.Find(count, areKnown ? new FooterDetector(_columns, _cells, count) : null) ?? TotalsFinder.FindSums(_columns, last) ?? (areKnown ? Remark(last, isApart) : null)) is { } found)
         {
             // Their words and sums are in all that was found out.
             (_layout, End) = (_layout with { TotalsLine = found.Line }, End is null ? found : found with { Texts = [.. found.Texts, .. End.Texts], SumUp = found.SumUp && End.SumUp });
@@ -237,11 +237,11 @@ internal sealed class TableScan
         {
             float value = last[i];
             texts[i] = _columns[i] is not { } column || float.IsNaN(value) ? ""
-                : column.Words is { } words ? words.Values.FirstOrDefault(word => word.First.Line == line || (word.Code == value && value != KeptRows.Lost))?.First.Text ?? ""
+                : column.Words is { } words ? words.Values.FirstOrDefault(word => word.First.Line == line || (word.Code == value && value != CachedRows.Lost))?.First.Text ?? ""
                 : value.ToString(NumberFormatInfo.InvariantInfo);
         }
 
-        return texts.Length > 1 && !(End?.Texts.Count > EndRowsMax) && new RemarkJudge(_columns, _cells, Rows - 1).IsRemark(texts, isApart, own: 1)
+        return texts.Length > 1 && !(End?.Texts.Count > EndRowsMax) && new FooterDetector(_columns, _cells, Rows - 1).IsRemark(texts, isApart, own: 1)
             ? new TableEnd(line, [string.Join(' ', texts).Trim()], SumUp: false) : null;
     }
 }

@@ -25,7 +25,7 @@ internal sealed class TotalsFinder
     /// <param name="rows">How many rows the table has with them, but without those that <see cref="Takes"/> took.</param>
     /// <param name="judge">Knows what the columns hold; null where that takes another pass.</param>
     /// <exception cref="MalformedInputException">A row of another width is one like the others.</exception>
-    public TableEnd? Find(long rows, RemarkJudge? judge)
+    public TableEnd? Find(long rows, FooterDetector? judge)
     {
         string[] texts = [.. _last.Select(row => row.Text)];
         bool isEnd = !_isWordOfRows && texts.Length > 0 && rows >= RowsMin + _last.Count(row => row.Odd is null) && texts.Distinct(StringComparer.OrdinalIgnoreCase).Count() == texts.Length;
@@ -37,7 +37,7 @@ internal sealed class TotalsFinder
 
     /// <summary>The last row where its numbers are the sums of those above it, whatever it begins with; null where it is one like the others.</summary>
     /// <param name="columns">What has been read with it; a column that is read for its words says nothing.</param>
-    /// <param name="last">The values of that row by column, as <see cref="KeptRows"/> has them, and its line.</param>
+    /// <param name="last">The values of that row by column, as <see cref="CachedRows"/> has them, and its line.</param>
     public static TableEnd? FindSums(IReadOnlyList<ColumnScan?> columns, ReadOnlySpan<float> last)
     {
         int sums = 0, gaps = 0;

@@ -1,0 +1,81 @@
+namespace FedActors.Cli.Arguments;
+
+internal static class ConfigurationFile
+{
+    private const string OwnDirectory = "hocon/", ScenarioDirectory = "hocon/scenarios";
+
+    /// <exception cref="UsageException">No file is there; the message names the nearest of that directory.</exception>
+    public static string Require(string path)
+    {
+        if (File.Exists(path))
+        {
+            // A write that failed leaves such a file. A pipe, which the shell gives as a link, has no length either, but may have settings.
+            if (new FileInfo(path) is { Length: 0, LinkTarget: null })
+            {
+                Console.Error.WriteLine($"fedactors: warning: {path} is empty, so every setting has its default.");
+            }
+
+            return path;
+        }
+
+        // As the documentation names them, from whatever directory.
+        if (path.StartsWith(OwnDirectory, StringComparison.Ordinal) && Locate(path, File.Exists) is { } own)
+        {
+            return own;
+        }
+
+        if (Directory.Exists(path))
+        {
+            throw new UsageException($"{path} is a directory; a HOCON file is wanted{List(path)}.");
+        }
+
+        string directory = Path.GetDirectoryName(path) is { Length: > 0 } given ? given : ".";
+        if (!Directory.Exists(directory))
+        {
+            throw new UsageException($"there is no file {path}: there is no directory {directory}{Scenarios(path)}");
+        }
+
+        string? nearest = Names.Nearest(Path.GetFileName(path), FilesIn(directory));
+        throw new UsageException($"there is no file {path}{(nearest is not null ? Suggest(Path.GetDirectoryName(path) ?? "", nearest) : List(directory) + Scenarios(path))}");
+    }
+
+    private static string? Locate(string relative, Predicate<string> isThere)
+    {
+        foreach (string start in (string[])[AppContext.BaseDirectory, Environment.CurrentDirectory])
+        {
+            for (DirectoryInfo? directory = new(start); directory is not null; directory = directory.Parent)
+            {
+                string candidate = Path.Combine(directory.FullName, relative);
+                if (isThere(candidate))
+                {
+                    // As one would type it, where that is shorter.
+                    string typed = Path.GetRelativePath(Environment.CurrentDirectory, candidate);
+                    return typed.StartsWith("..", StringComparison.Ordinal) ? candidate : typed;
+                }
+            }
+        }
+
+        return null;
+    }
+
+    private static string Suggest(string directory, string name) => $". Did you mean {Path.Combine(directory, name)}?";
+
+    /// <summary>The scenarios that come with the program, where they are there; the one that was meant, where one is near.</summary>
+    private static string Scenarios(string path)
+    {
+        if (Locate(ScenarioDirectory, Directory.Exists) is not { } scenarios)
+        {
+            return ".";
+        }
+
+        return Names.Nearest(Path.GetFileName(path), FilesIn(scenarios)) is { } nearest
+            ? Suggest(scenarios, nearest)
+            : $". Scenarios in {scenarios}: {string.Join(", ", FilesIn(scenarios))}.";
+    }
+
+    private static IEnumerable<string> FilesIn(string directory) =>
+        Directory.EnumerateFiles(directory, "*.conf").Select(file => Path.GetFileName(file)).Order(StringComparer.Ordinal);
+
+    private static string List(string directory) =>
+        FilesIn(directory).Take(12).ToArray() is { Length: > 0 } names ? $"; there are {string.Join(", ", names)}" : "";
+}

@@ -1,0 +1,97 @@
+using System.CommandLine.Parsing;
+using Token = System.CommandLine.Parsing.Token;
+
+namespace FedActors.Cli.Arguments;
+
+/// <summary>Options that several commands have, and how others are made, each with its own message for a value that does not fit.</summary>
+internal static class Options
+{
+    public static readonly Option<bool> Json = Flag("--json", "Print exactly one JSON object on stdout.");
+
+    public static readonly Option<string[]> Set = SettingChanges();
+
+    public static readonly Option<string?> Run = Text("--run", "NAME", "The run; the present one of the queue unless given.");
+
+    public static readonly Option<string?> Report = Text("--report", "DIR", "Write a report there: one page with charts, and tables of rounds.");
+
+    public static readonly Option<string?> TensorBoard = Text("--tensorboard", "DIR", "Write event files there, a folder for each run, which tensorboard --logdir DIR shows; the same as the setting export.tensorboard.");
+
+    public static readonly Option<bool> Contributions = Flag("--contributions",
+        "Say what each centre's updates were worth: each round's model against the one without the update. One more evaluation for each update, and memory for all of a round.");
+
+    extension(ParseResult parsed)
+    {
+        public bool WantsJson => parsed.GetValue(Json);
+
+        public string[] Settings => parsed.GetValue(Set) ?? [];
+    }
+
+    public static Option<ulong?> Seed(string description) => Checked<ulong?>("--seed", "N", description, $"a whole number from 0 to {long.MaxValue}",
+        text => ulong.TryParse(text, out ulong seed) && seed <= long.MaxValue ? seed : null);
+
+    public static Option<int?> Count(string name, string description) => Checked<int?>(name, "N", description, "a whole number, 1 or more",
+        text => int.TryParse(text, out int count) && count >= 1 ? count : null);
+
+    public static Option<double?> Positive(string name, string description) => Checked<double?>(name, "X", description, "a positive number, for example 0.5 or 1e-5",
+        text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && number > 0 && double.IsFinite(number) ? number : null);
+
+    public static Option<double?> Rate(string name, string description) => Checked<double?>(name, "X", description, "a share from 0 to below 1, for example 0.2",
+        text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && number is >= 0 and < 1 ? number : null);
+
+    public static Option<string?> Text(string name, string place, string description) => new(name) { Description = description, HelpName = place };
+
+    public static Option<string> Required(string name, string place, string description) => new(name) { Description = description, HelpName = place, Required = true };
+
+    /// <summary>An option that can be given several times.</summary>
+    public static Option<string[]> Several(string name, string place, string description) => new(name)
+    {
+        Description = $"{description} Can be given several times.", HelpName = place, AllowMultipleArgumentsPerToken = false, Arity = ArgumentArity.OneOrMore, DefaultValueFactory = _ => [],
+    };
+
+    public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
+
+    public static Argument<string> ConfigurationFile(string name) => new(name) { Description = "A HOCON file; see hocon/ for every setting and hocon/scenarios/ for examples." };
+
+    /// <summary>What --store says. A wrong one is the operator's mistake here, and not that of a file.</summary>
+    public static StoreAddress Store(string text)
+    {
+        try
+        {
+            return StoreAddress.Parse(text, "--store");
+        }
+        catch (MalformedInputException error)
+        {
+            throw new UsageException(error.Message);
+        }
+    }
+
+    private static Option<string[]> SettingChanges()
+    {
+        Option<string[]> option = Several("--set", "path=value", "Change a setting of the file, for example --set run.cohort=20; later ones win.");
+        option.Validators.Add(result =>
+        {
+            foreach (Token token in result.Tokens.Where(token => token.Value.IndexOf('=') < 1))
+            {
+                result.AddError($"--set is '{token.Value}'; path=value is wanted, for example run.cohort=20.");
+            }
+        });
+        return option;
+    }
+
+    private static Option<T> Checked<T>(string name, string place, string description, string allowed, Func<string, T> read) => new(name)
+    {
+        Description = description,
+        HelpName = place,
+        CustomParser = result =>
+        {
+            string text = result.Tokens is [{ } token] ? token.Value : "";
+            T value = read(text);
+            if (value is null)
+            {
+                result.AddError($"{name} is '{text}'; allowed: {allowed}.");
+            }
+
+            return value;
+        },
+    };
+}

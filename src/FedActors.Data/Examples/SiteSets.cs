@@ -1,0 +1,105 @@
+namespace FedActors.Data.Examples;
+
+/// <summary>The examples of every centre: what it trains on, and what it keeps for testing.</summary>
+internal sealed class SiteSets
+{
+    /// <summary>Takes over the sets; the i-th train and the i-th test set belong to centre i.</summary>
+    /// <param name="train">One set per centre, one centre or more, all with the same features and classes or targets.</param>
+    public SiteSets(IReadOnlyList<ExampleSet> train, IReadOnlyList<ExampleSet> test)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(train.Count, nameof(train));
+        if (train.Count != test.Count)
+        {
+            throw new ArgumentException($"There are {train.Count} train sets and {test.Count} test sets; every centre has one of each.", nameof(test));
+        }
+
+        Train = train;
+        Test = test;
+        PooledTest = Pool(test);
+    }
+
+    public IReadOnlyList<ExampleSet> Train { get; }
+
+    public IReadOnlyList<ExampleSet> Test { get; }
+
+    /// <summary>The test examples of all centres, in the order of the centres.</summary>
+    public ExampleSet PooledTest { get; }
+
+    /// <summary>Draws each centre's sets from a stream of its own.</summary>
+    public static SiteSets Draw(int centres, ulong seed, int stream, Func<SeededRandom, (ExampleSet Train, ExampleSet Test)> draw)
+    {
+        (ExampleSet Train, ExampleSet Test)[] sets =
+            [.. Enumerable.Range(0, centres).Select(centre => draw(new SeededRandom(seed, stream, centre, RandomPurpose.DataGeneration)))];
+        return new SiteSets([.. sets.Select(each => each.Train)], [.. sets.Select(each => each.Test)]);
+    }
+
+    /// <summary>All examples of several sets of one kind, in their order.</summary>
+    /// <param name="sets">One or more, all with the same features and classes or targets.</param>
+    public static ExampleSet Pool(IReadOnlyList<ExampleSet> sets)
+    {
+        ExampleSet first = sets[0];
+        int count = sets.Sum(s => s.Count);
+        var features = new float[(long)count * first.FeatureCount];
+        var labels = new int[first.IsClassification ? count : 0];
+        var targets = new float[(long)count * first.TargetCount];
+        int row = 0;
+        foreach (ExampleSet set in sets)
+        {
+            if ((set.FeatureCount, set.ClassCount, set.TargetCount) != (first.FeatureCount, first.ClassCount, first.TargetCount))
+            {
+                throw new ArgumentException($"A set has {set.FeatureCount} features, {set.ClassCount} classes and {set.TargetCount} targets; " +
+                    $"the first has {first.FeatureCount}, {first.ClassCount} and {first.TargetCount}.", nameof(sets));
+            }
+
+            set.Features.CopyTo(features.AsSpan(row * first.FeatureCount));
+            set.Labels.CopyTo(labels.AsSpan(first.IsClassification ? row : 0));
+            set.Targets.CopyTo(targets.AsSpan(row * first.TargetCount));
+            row += set.Count;
+        }
+
+        return first.IsClassification
+            ? ExampleSet.Classification(features, first.FeatureCount, labels, first.ClassCount).WithPicture(first.Picture)
+            : ExampleSet.Regression(features, first.FeatureCount, targets, first.TargetCount).WithTargetScale(first.TargetMean, first.TargetDeviation);
+    }
+}
+
+/// <summary>Mean and population deviation of each column of a row-major matrix, gathered row by row in doubles.</summary>
+/// <remarks>B. Welford, "Note on a method for calculating corrected sums of squares and products", Technometrics 1962.</remarks>
+internal sealed class FeatureStatistics(int columns)
+{
+    private readonly double[] _means = new double[columns], _squares = new double[columns];
+    private long _rows;
+
+    public void Add(ReadOnlySpan<float> row)
+    {
+        _rows++;
+        for (int c = 0; c < row.Length; c++)
+        {
+            double difference = row[c] - _means[c];
+            _means[c] += difference / _rows;
+            _squares[c] += difference * (row[c] - _means[c]);
+        }
+    }
+
+    public double Mean(int column) => _means[column];
+
+    /// <summary>The deviation, or 1 for a column that never changes, so that standardising leaves it at zero.</summary>
+    public double Deviation(int column)
+    {
+        double deviation = _rows == 0 ? 0 : Math.Sqrt(_squares[column] / _rows);
+        return deviation > 0 ? deviation : 1;
+    }
+
+    /// <summary>Replaces each value x of column c by (x - mean) / deviation.</summary>
+    public void Standardise(Span<float> matrix)
+    {
+        double[] deviations = [.. Enumerable.Range(0, _means.Length).Select(Deviation)];
+        for (int start = 0; start < matrix.Length; start += _means.Length)
+        {
+            for (int c = 0; c < _means.Length; c++)
+            {
+                matrix[start + c] = (float)((matrix[start + c] - _means[c]) / deviations[c]);
+            }
+        }
+    }
+}

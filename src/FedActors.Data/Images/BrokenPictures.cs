@@ -1,9 +1,0 @@
-namespace FedActors.Data.Images;
-
-/// <summary>What becomes of pictures that cannot be read.</summary>
-internal enum BrokenPictures
-{
-    Skip,
-
-    Refuse,
-}

@@ -1,0 +1,108 @@
+using Sdcb.SimdCodecs.Abstractions;
+using Sdcb.SimdCodecs.Jpeg;
+using Sdcb.SimdCodecs.Png;
+
+namespace FedActors.Data.Images;
+
+/// <summary>A picture in a file: PNG or JPEG, as its contents say and not its name.</summary>
+internal static class ImageFile
+{
+    // 100 megapixels: a small file may claim to have any number.
+    private const long PixelsMax = 100_000_000;
+
+    private const int Colours = 4;
+
+    private static readonly string[] Endings = [".png", ".jpg", ".jpeg"];
+
+    private static readonly DecodeOptions Upright = new() { ApplyOrientation = true };
+
+    /// <summary>Whether a file begins as a picture does, or is called one.</summary>
+    public static bool IsPicture(string path)
+    {
+        Span<byte> first = stackalloc byte[16];
+        using FileStream file = File.OpenRead(path);
+        int length = file.ReadAtLeast(first, first.Length, throwOnEndOfStream: false);
+        return PngImageDecoder.CanDecode(first[..length]) || JpegImageDecoder.CanDecode(first[..length]) || Endings.Contains(Path.GetExtension(path), StringComparer.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Height and width as people see it, which turned photographs have in another order than their file.</summary>
+    public static (int Height, int Width) SizeOf(ReadOnlySpan<byte> file)
+    {
+        ImageInfo info = default;
+        bool isRead = PngImageDecoder.CanDecode(file) ? PngImageDecoder.TryReadInfo(file, out info) : JpegImageDecoder.CanDecode(file) && JpegImageDecoder.TryReadInfo(file, out info);
+        return !isRead ? throw new InvalidDataException("it is damaged from its first bytes on, or no PNG or JPEG")
+            : (long)info.Width * info.Height > PixelsMax ? throw new InvalidDataException($"it has {info.Width} x {info.Height} pixels, more than {PixelsMax / 1_000_000} million")
+            : info.SwapsDimensions ? (info.Width, info.Height) : (info.Height, info.Width);
+    }
+
+    /// <summary>Reads a file; returns why it cannot be read, as a sentence without its end, or null.</summary>
+    public static string? FlawOf(string path, PictureShape shape, Span<float> pixels)
+    {
+        try
+        {
+            Read(File.ReadAllBytes(path), shape, pixels);
+            return null;
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            return error.Message.TrimEnd('.');
+        }
+    }
+
+    /// <summary>Reads a picture upright, on white where it is transparent.</summary>
+    /// <param name="pixels">Receives it, each value in [0, 1].</param>
+    public static void Read(ReadOnlySpan<byte> file, PictureShape shape, Span<float> pixels)
+    {
+        (int height, int width) = SizeOf(file);
+        var colours = new byte[Colours * height * width];
+        if (PngImageDecoder.CanDecode(file))
+        {
+            Decode<PngImageDecoder>(file, colours);
+        }
+        else
+        {
+            Decode<JpegImageDecoder>(file, colours);
+        }
+
+        (ImageResizer Rows, ImageResizer Columns)? scale = (height, width) == (shape.Height, shape.Width) ? null : (new ImageResizer(width, shape.Width), new ImageResizer(height, shape.Height));
+        var plane = new float[height * width];
+        for (int channel = 0; channel < shape.Channels; channel++)
+        {
+            for (int i = 0; i < plane.Length; i++)
+            {
+                ReadOnlySpan<byte> pixel = colours.AsSpan(Colours * i, Colours);
+                float value = shape.Channels == 1 ? (0.299f * pixel[0]) + (0.587f * pixel[1]) + (0.114f * pixel[2]) : pixel[channel];
+                plane[i] = (255 - ((255 - value) * pixel[3] / 255)) / 255;
+            }
+
+            Span<float> into = pixels.Slice(channel * shape.Height * shape.Width, shape.Height * shape.Width);
+            if (scale is null)
+            {
+                plane.CopyTo(into);
+                continue;
+            }
+
+            var narrow = new float[height * shape.Width];
+            for (int row = 0; row < height; row++)
+            {
+                scale.Value.Rows.Apply(plane.AsSpan(row * width), 1, narrow.AsSpan(row * shape.Width), 1);
+            }
+
+            for (int column = 0; column < shape.Width; column++)
+            {
+                scale.Value.Columns.Apply(narrow.AsSpan(column), shape.Width, into[column..], shape.Width);
+            }
+        }
+    }
+
+    private static void Decode<TDecoder>(ReadOnlySpan<byte> file, Span<byte> colours)
+        where TDecoder : IImageDecoder
+    {
+        if (!TDecoder.TryDecodeInto(file, colours, 0, PixelFormat.Rgba32, Upright, CancellationToken.None))
+        {
+            // Says why.
+            using IDecodedImage _ = TDecoder.Decode(file, Upright, CancellationToken.None);
+            throw new InvalidDataException("its colours have no 8 bits each");
+        }
+    }
+}

@@ -1,0 +1,162 @@
+namespace FedActors.Data.Images;
+
+/// <summary>Which pictures of which classes a site has, before any of them is read whole.</summary>
+internal sealed class ImageFolder
+{
+    private const int NamesMax = 5;
+
+    // Others call the pictures for testing so.
+    private static readonly string[] TrainNames = ["train", "training"], TestNames = ["test", "testing", "val", "valid", "validation"];
+
+    private readonly List<string> _notes = [];
+
+    private ImageFolder(string directory, ImageOptions options)
+    {
+        Directory = directory;
+        string train = Part(directory, TrainNames) ?? directory;
+        string? test = train == directory ? null : Part(directory, TestNames);
+        (string Path, string Class)[] trained = [.. Files(train)], tested = test is null ? [] : [.. Files(test)];
+        Classes = options.Classes.Count > 0 ? options.Classes : Names(trained.Concat(tested).Select(file => NameOf(file.Class, options)));
+        Train = Known(trained, options);
+        Test = Known(tested, options);
+        if (Train.Count == 0)
+        {
+            throw new MalformedInputException(directory, $"there is no picture in it. Wanted is a folder for each class with PNG or JPEG files, such as {Path.Combine(directory, "cat", "1.jpg")}; train/ and test/ may stand above the classes.");
+        }
+
+        Shape = ShapeOf(options);
+    }
+
+    public string Directory { get; }
+
+    public IReadOnlyList<string> Classes { get; }
+
+    internal IReadOnlyList<(string Path, int Class)> Train { get; }
+
+    /// <summary>Files to test on; none where there is no folder for them.</summary>
+    internal IReadOnlyList<(string Path, int Class)> Test { get; }
+
+    public PictureShape Shape { get; }
+
+    /// <summary>What people should know, as sentences without their end.</summary>
+    public IReadOnlyList<string> Notes => _notes;
+
+    /// <exception cref="MalformedInputException">It is not there, or has no pictures in folders.</exception>
+    public static ImageFolder Open(string directory, ImageOptions options)
+    {
+        try
+        {
+            return new ImageFolder(directory, options);
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            throw new MalformedInputException(directory, $"{(System.IO.Directory.Exists(directory) ? error.Message.TrimEnd('.') : "there is no such folder")}. Name a folder with pictures in data.pictures.directory, or by --data.");
+        }
+    }
+
+    /// <summary>All pictures below a folder, in the same order on every machine.</summary>
+    internal static IEnumerable<string> PicturesBelow(string folder) => FilesBelow(folder).Where(ImageFile.IsPicture);
+
+    private static IEnumerable<string> FilesBelow(string folder) =>
+        System.IO.Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Where(file => Path.GetRelativePath(folder, file).Split(Path.DirectorySeparatorChar).All(IsShown)).Order(StringComparer.Ordinal);
+
+    private static string? Part(string directory, string[] names) =>
+        names.Select(name => System.IO.Directory.EnumerateDirectories(directory).Order(StringComparer.Ordinal).FirstOrDefault(folder => string.Equals(Path.GetFileName(folder), name, StringComparison.OrdinalIgnoreCase)))
+            .FirstOrDefault(found => found is not null);
+
+    /// <summary>All pictures below the folders of classes, in the same order on every machine.</summary>
+    private IEnumerable<(string Path, string Class)> Files(string part)
+    {
+        var others = new List<string>();
+        foreach (string folder in System.IO.Directory.EnumerateDirectories(part).Where(IsShown).Order(StringComparer.Ordinal))
+        {
+            foreach (string file in FilesBelow(folder))
+            {
+                if (ImageFile.IsPicture(file))
+                {
+                    yield return (file, Path.GetFileName(folder));
+                }
+                else
+                {
+                    others.Add(file);
+                }
+            }
+        }
+
+        Say(others, "no PNG or JPEG");
+        Say([.. System.IO.Directory.EnumerateFiles(part).Where(file => IsShown(file) && ImageFile.IsPicture(file)).Order(StringComparer.Ordinal)], "in no folder of a class");
+    }
+
+    private void Say(List<string> files, string why)
+    {
+        if (files.Count > 0)
+        {
+            _notes.Add($"{files.Count} {(files.Count == 1 ? "file is" : "files are")} {why} and passed over: {Some(files.Select(file => Path.GetRelativePath(Directory, file)))}");
+        }
+    }
+
+    // Macs and Windows leave files of their own.
+    private static bool IsShown(string path) => Path.GetFileName(path) is var name && !name.StartsWith('.') && name is not ("__MACOSX" or "Thumbs.db" or "desktop.ini");
+
+    private static string NameOf(string folder, ImageOptions options) =>
+        options.Spellings.FirstOrDefault(spelling => CategoryKey.Of(spelling.From) == CategoryKey.Of(folder))?.To ?? folder;
+
+    /// <summary>Each class once: cat and Cat are one.</summary>
+    private static string[] Names(IEnumerable<string> folders) =>
+        [.. folders.GroupBy(CategoryKey.Of, StringComparer.Ordinal).Select(same => same.GroupBy(name => name, StringComparer.Ordinal).OrderByDescending(spelled => spelled.Count()).First().Key).Order(StringComparer.Ordinal)];
+
+    private List<(string Path, int Class)> Known((string Path, string Class)[] files, ImageOptions options)
+    {
+        var numbers = Classes.Select((name, number) => (Key: CategoryKey.Of(name), number)).ToDictionary(known => known.Key, known => known.number, StringComparer.Ordinal);
+        var known = new List<(string, int)>(files.Length);
+        var others = new SortedSet<string>(StringComparer.Ordinal);
+        foreach ((string path, string folder) in files)
+        {
+            if (numbers.TryGetValue(CategoryKey.Of(NameOf(folder, options)), out int number))
+            {
+                known.Add((path, number));
+            }
+            else
+            {
+                others.Add(folder);
+            }
+        }
+
+        if (others.Count > 0)
+        {
+            _notes.Add($"passed over, because the run has no such class: {Some(others)}");
+        }
+
+        return known;
+    }
+
+    private PictureShape ShapeOf(ImageOptions options)
+    {
+        int channels = options.Grey ? 1 : 3;
+        if (options.Size is [int height, int width])
+        {
+            return new PictureShape(channels, height, width);
+        }
+
+        (int Height, int Width)? first = null;
+        foreach ((string path, _) in Train.Concat(Test))
+        {
+            try
+            {
+                (int Height, int Width) found = ImageFile.SizeOf(File.ReadAllBytes(path));
+                if (found != (first ??= found))
+                {
+                    throw new MalformedInputException(path, $"the picture has {found.Height} x {found.Width} pixels, and others have {first.Value.Height} x {first.Value.Width}. Say to which height and width all are scaled, for example data.pictures.size = [64, 64].");
+                }
+            }
+            catch (InvalidDataException)
+            {
+                // Told when it is read.
+            }
+        }
+
+        return first is { } own ? new PictureShape(channels, own.Height, own.Width) : throw new MalformedInputException(Directory, "none of its pictures can be read: they are damaged, or no PNG or JPEG.");
+    }
+
+    internal static string Some(IEnumerable<string> names) => names.ToArray() is var all && all.Length > NamesMax ? $"{string.Join(", ", all.Take(NamesMax))} and {all.Length - NamesMax} more" : string.Join(", ", all);
+}

@@ -1,0 +1,43 @@
+namespace FedActors.Data.Images;
+
+/// <summary>
+/// Brings a row of pixels to another length. Each new pixel is a mean of the old ones around it, weighted by their distance: linear interpolation where it grows, and nothing is passed over where it
+/// shrinks.
+/// </summary>
+internal sealed class ImageResizer
+{
+    private readonly (int First, float[] Weights)[] _pixels;
+
+    public ImageResizer(int from, int to)
+    {
+        double step = (double)from / to, reach = Math.Max(1, step);
+        _pixels = new (int, float[])[to];
+        for (int i = 0; i < to; i++)
+        {
+            double middle = ((i + 0.5) * step) - 0.5;
+            int first = Math.Max(0, (int)Math.Ceiling(middle - reach)), last = Math.Min(from - 1, (int)Math.Floor(middle + reach));
+            double[] weights = [.. Enumerable.Range(first, last - first + 1).Select(pixel => Math.Max(0, 1 - (Math.Abs(pixel - middle) / reach)))];
+            double sum = weights.Sum();
+            _pixels[i] = (first, [.. weights.Select(weight => (float)(weight / sum))]);
+        }
+    }
+
+    /// <param name="from">The old ones.</param>
+    /// <param name="fromStride">How far they are apart.</param>
+    /// <param name="to">Receives the new ones.</param>
+    /// <param name="toStride">How far these are apart.</param>
+    public void Apply(ReadOnlySpan<float> from, int fromStride, Span<float> to, int toStride)
+    {
+        for (int i = 0; i < _pixels.Length; i++)
+        {
+            (int first, float[] weights) = _pixels[i];
+            float sum = 0;
+            for (int j = 0; j < weights.Length; j++)
+            {
+                sum += weights[j] * from[(first + j) * fromStride];
+            }
+
+            to[i * toStride] = sum;
+        }
+    }
+}

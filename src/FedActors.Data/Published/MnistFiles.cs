@@ -1,0 +1,55 @@
+namespace FedActors.Data.Published;
+
+/// <summary>
+/// Finds the four files of an MNIST-like set, whose names differ with where they come from: <c>train-images-idx3-ubyte</c>,
+/// <c>train-images.idx3-ubyte</c>, in capitals, with .gz, or each in a folder of its own name.
+/// </summary>
+internal static class MnistFiles
+{
+    private const string Compressed = ".gz";
+
+    /// <summary>The file of that name, or the one that is meant by it.</summary>
+    /// <param name="name">The name that the set's authors gave it, without .gz.</param>
+    /// <exception cref="MalformedInputException">It is not there; the message says what to rename or fetch.</exception>
+    public static string Locate(string directory, string name)
+    {
+        string plain = Path.Combine(directory, name), compressed = plain + Compressed;
+        if (File.Exists(plain) || File.Exists(compressed))
+        {
+            return File.Exists(plain) ? plain : compressed;
+        }
+
+        // Ordered, so that every machine reads the same file; the plain one comes before its compressed copy.
+        string[] files = [.. FilesIn(directory).Order(StringComparer.Ordinal)];
+        return files.FirstOrDefault(file => Spelling(file) == name) ?? throw new MalformedInputException(plain, Missing(directory, name, files));
+    }
+
+    private static IEnumerable<string> FilesIn(string directory)
+    {
+        if (!Directory.Exists(directory))
+        {
+            return [];
+        }
+
+        IEnumerable<string> folders = Directory.EnumerateDirectories(directory).Where(folder => Spelling(folder).EndsWith("-ubyte", StringComparison.Ordinal));
+        return Directory.EnumerateFiles(directory).Concat(folders.SelectMany(Directory.EnumerateFiles));
+    }
+
+    private static string Missing(string directory, string name, string[] files)
+    {
+        string[] words = name.Split('-')[..2];
+        string? similar = files.FirstOrDefault(file => words.All(word => Spelling(file).Contains(word, StringComparison.Ordinal)));
+        string remedy = similar is null ? "" : $"If {Path.GetRelativePath(directory, similar)} is that file, rename it to {name}{(IsCompressed(similar) ? Compressed : "")}. ";
+        return $"neither {name} nor {name}{Compressed} is in the directory {directory}. {remedy}Fetch the set with \"fedactors data fashion-mnist --to {directory}\".";
+    }
+
+    /// <summary>The file's name as the set's authors would have written it.</summary>
+    private static string Spelling(string path)
+    {
+        string name = Path.GetFileName(path).ToLowerInvariant();
+        name = (IsCompressed(name) ? name[..^Compressed.Length] : name).Replace('.', '-').Replace('_', '-').Replace(' ', '-');
+        return name.StartsWith("test-", StringComparison.Ordinal) ? $"t10k-{name[5..]}" : name;
+    }
+
+    private static bool IsCompressed(string path) => path.EndsWith(Compressed, StringComparison.OrdinalIgnoreCase);
+}

@@ -1,0 +1,28 @@
+using System.Text;
+
+namespace FedActors.Export.Receivers;
+
+/// <summary>Turns a script's metrics into figures whose names every receiver takes.</summary>
+internal static class NamedFigures
+{
+    private static readonly HashSet<string> Taken = new(
+        ["accuracy", "loss", "seconds", RoundFigures.Updates, "stragglers", "vanished", "privacy_epsilon", "round", "rows"],
+        StringComparer.OrdinalIgnoreCase);
+
+    public static IEnumerable<Figure> Of(IEnumerable<KeyValuePair<string, double>>? metrics) =>
+        (metrics ?? []).Select(metric => new Figure(NameOf(metric.Key), metric.Value));
+
+    /// <summary>
+    /// MLflow and OpenTelemetry allow few characters, and MLflow's file store takes a slash for a folder. A slash becomes a dot;
+    /// a name with any other such character gets a part of its hash, so that names stay distinct.
+    /// </summary>
+    public static string NameOf(string label)
+    {
+        string name = string.Concat(label.Select(each => IsPlain(each) ? each : each == '/' ? '.' : '_'));
+        bool isKept = label.All(each => IsPlain(each) || each == '/');
+        name = isKept ? name : $"{name}_{Sha256Digest.Of(Encoding.UTF8.GetBytes(label)).ToString()[..6]}";
+        return Taken.Contains(name) || name.StartsWith('.') || name.StartsWith("site_", StringComparison.Ordinal) ? $"metric_{name}" : name;
+    }
+
+    private static bool IsPlain(char each) => char.IsAsciiLetterOrDigit(each) || each is '_' or '-';
+}

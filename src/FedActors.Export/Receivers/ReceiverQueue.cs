@@ -1,0 +1,235 @@
+namespace FedActors.Export.Receivers;
+
+/// <summary>
+/// A receiver's news on their way to it, delivered by a thread of its own: no round waits, however slow the receiver is. Rounds that the <see cref="Backlog"/> leaves out are read from the journal later.
+/// </summary>
+internal sealed class ReceiverQueue : IDisposable
+{
+    // One delivery is about one request to MLflow, so that a slow receiver can be told from one that hangs.
+    private const int FiguresMax = 1000, ReadMax = 125;
+    private const string Missing = "The last figures of the run are missing there";
+
+    // News that come together are delivered together: a receiver takes many for hardly more than one. The first are awaited by whoever has started the run.
+    private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan FiguresEndMax = TimeSpan.FromMinutes(5);
+
+    private readonly IRunReceiver _receiver;
+    private readonly Action<string> _say;
+    private readonly Backlog _waiting = new();
+    private readonly Thread _thread;
+    private volatile string? _trouble;
+    private ExportedRun? _run;
+    private int _next;
+    private int _deliveries;
+    private volatile bool _isOverdue;
+    private bool _isClosed, _hasSaidThinned;
+
+    public ReceiverQueue(IRunReceiver receiver, Action<string> say)
+    {
+        (_receiver, _say) = (receiver, say);
+        _thread = new Thread(Run) { IsBackground = true, Name = "export" };
+        _thread.Start();
+    }
+
+    /// <summary>What ails the receiver, as a sentence; null where it takes its news.</summary>
+    public string? Alarm => _trouble is { } trouble ? $"{_receiver.Name}: {trouble}" : null;
+
+    private long Progress => Volatile.Read(ref _deliveries) + _receiver.Answers;
+
+    private bool IsClosed
+    {
+        get
+        {
+            lock (_waiting)
+            {
+                return _isClosed;
+            }
+        }
+    }
+
+    /// <summary>Queues something; from any thread.</summary>
+    public void Put(News news)
+    {
+        lock (_waiting)
+        {
+            bool wasDue = _waiting.IsDue;
+            _waiting.Add(news);
+            if (news is News.Ended || _waiting.IsDue != wasDue || _waiting.Count == 1)
+            {
+                Monitor.Pulse(_waiting);
+            }
+        }
+    }
+
+    /// <summary>Delivers what waits, for as long as the receiver goes on taking it, and ends.</summary>
+    public void Dispose()
+    {
+        lock (_waiting)
+        {
+            _isClosed = true;
+            Monitor.Pulse(_waiting);
+        }
+
+        long began = TimeProvider.System.GetTimestamp();
+        bool hasSaid = false;
+        for (long before = Progress; !_thread.Join(_receiver.SilenceMax); hasSaid = true)
+        {
+            TimeSpan waited = TimeProvider.System.GetElapsedTime(began);
+            long now = Progress;
+            if (now == before)
+            {
+                _say($"{_receiver.Name}: {Missing}: it did not take them within {waited.TotalSeconds:0} s");
+                return;
+            }
+
+            (before, _isOverdue) = (now, waited >= FiguresEndMax);
+            if (!hasSaid)
+            {
+                _say($"{_receiver.Name} is slow; waiting for it to take the last figures");
+            }
+        }
+    }
+
+    private void Run()
+    {
+        using IRunReceiver receiver = _receiver;
+        while (Take() is { Length: > 0 } news)
+        {
+            SayThinned();
+            TimeSpan wait = RetryMin;
+            for (int done = 0; done < news.Length;)
+            {
+                try
+                {
+                    done = _isOverdue ? throw new TimeoutException($"it did not take them within {FiguresEndMax.TotalMinutes:0} minutes") : Deliver(news, done);
+                    (_trouble, wait) = (null, RetryMin);
+                }
+                catch (Exception error) when (error is not OutOfMemoryException)
+                {
+                    bool isLast = IsClosed, isNew = _trouble is null;
+                    _trouble = error.Message.TrimEnd('.');
+                    if (isLast || isNew)
+                    {
+                        _say($"{Alarm}. {(isLast ? Missing : "The run goes on; it is tried again without further words")}");
+                    }
+
+                    if (isLast)
+                    {
+                        EndWithoutFigures(news[done..]);
+                        return;
+                    }
+
+                    Rest(wait);
+                    wait = wait * 2 < RetryMax ? wait * 2 : RetryMax;
+                }
+            }
+        }
+    }
+
+    /// <summary>A run that has begun at the receiver must not stay running there for want of some figures.</summary>
+    private void EndWithoutFigures(News[] left)
+    {
+        try
+        {
+            if (left.Concat(Take()).OfType<News.Ended>().FirstOrDefault(ended => ended.Run == _run) is { } end)
+            {
+                _receiver.End(end);
+            }
+        }
+        catch (Exception error) when (error is not OutOfMemoryException)
+        {
+            // The receiver's failure has just been reported.
+        }
+    }
+
+    /// <summary>Delivers the next news that go together.</summary>
+    /// <returns>How many are done then.</returns>
+    private int Deliver(News[] news, int done)
+    {
+        if (news[done].Run != _run)
+        {
+            _next = _receiver.Begin(news[done].Run) + 1;
+            _run = news[done].Run;
+        }
+
+        int end = done, next = _next, figures = 0;
+        while (end < news.Length && news[end] is News.Measured measured && measured.Run == _run && (!measured.IsOfRecord || measured.Round <= next) && (figures += measured.Figures.Count) <= FiguresMax)
+        {
+            next = measured.IsOfRecord ? Math.Max(next, measured.Round + 1) : next;
+            end++;
+        }
+
+        if (end > done)
+        {
+            Write([.. news[done..end].Cast<News.Measured>()]);
+            _next = next;
+            return end;
+        }
+
+        if (news[done] is News.Ended ended)
+        {
+            CatchUp(_run, int.MaxValue);
+            _receiver.End(ended);
+            return done + 1;
+        }
+
+        int round = ((News.Measured)news[done]).Round;
+        CatchUp(_run, round);
+        _next = Math.Max(_next, round);
+        return done;
+    }
+
+    /// <summary>Tells of rounds before the given one that it has not heard of: of an earlier process, of another seed, or because there was no room.</summary>
+    private void CatchUp(ExportedRun run, int before)
+    {
+        while (_next < before && !_isOverdue && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
+        {
+            Write([.. missed.Select(record => RoundFigures.Of(run, record))]);
+            _next += missed.Count;
+        }
+    }
+
+    private void Write(IReadOnlyList<News.Measured> news)
+    {
+        _receiver.Write(news);
+        Interlocked.Increment(ref _deliveries);
+    }
+
+    private void SayThinned()
+    {
+        if (_waiting.HasThinned && !_hasSaidThinned)
+        {
+            _hasSaidThinned = true;
+            _say($"{_receiver.Name}: figures come faster than they are taken there. The lines of single sites skip some rounds; those of the whole run have every round");
+        }
+    }
+
+    private News[] Take()
+    {
+        lock (_waiting)
+        {
+            while (_waiting.Count == 0 && !_isClosed)
+            {
+                Monitor.Wait(_waiting);
+            }
+
+            if (!_isClosed && !_waiting.IsDue)
+            {
+                Monitor.Wait(_waiting, _run is null ? FirstTogether : Together);
+            }
+
+            return _waiting.TakeAll();
+        }
+    }
+
+    private void Rest(TimeSpan time)
+    {
+        lock (_waiting)
+        {
+            if (!_isClosed)
+            {
+                Monitor.Wait(_waiting, time);
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+using System.Diagnostics.CodeAnalysis;
+
+namespace FedActors.Hocon;
+
+internal static class HoconLookup
+{
+    /// <summary>Finds the value of a path such as <c>network.port</c>; names with dots are put in double quotes.</summary>
+    /// <returns>False where a name of the path is absent or stands on something that is not an object.</returns>
+    public static bool TryFind(this HoconObject root, string path, [NotNullWhen(true)] out HoconValue? value)
+    {
+        value = root;
+        foreach (var name in KeyPathParser.Parse(path).Names)
+        {
+            if (value is not HoconObject inner || !inner.Fields.TryGetValue(name, out var field))
+            {
+                value = null;
+                return false;
+            }
+
+            value = field.Value;
+        }
+
+        return true;
+    }
+}

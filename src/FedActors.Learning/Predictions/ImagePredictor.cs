@@ -1,0 +1,76 @@
+namespace FedActors.Learning.Predictions;
+
+/// <summary>Scores the pictures below a folder, in the order of their names. Where a folder is called as a class, the answers are held against it.</summary>
+internal sealed class ImagePredictor : IPredictor
+{
+    private const int BlockFiles = 64;
+
+    private readonly Schema _schema;
+    private readonly PictureShape _shape;
+    private readonly string _root;
+    private readonly string[] _files, _classes;
+    private readonly Action<float[], double[]> _score;
+    private readonly ScoreCounts? _counts;
+
+    /// <param name="schema">The classes, and what the model wants of pictures.</param>
+    /// <param name="path">A folder, or one picture.</param>
+    /// <param name="score">Writes the probability of each class for each picture.</param>
+    public ImagePredictor(Schema schema, string path, Action<float[], double[]> score)
+    {
+        (_schema, _shape, _score) = (schema, schema.Picture ?? throw new ArgumentException("The model was trained on no pictures.", nameof(schema)), score);
+        _root = Directory.Exists(path) ? path : Path.GetDirectoryName(Path.GetFullPath(path))!;
+        _files = Directory.Exists(path) ? [.. ImageFolder.PicturesBelow(path)] : [path];
+        _classes = [.. schema.Label.Classes.Select(CategoryKey.Of)];
+        _counts = schema.OutputCount > ScoreCounts.ClassesMax ? null : ScoreCounts.ForClasses(schema.OutputCount);
+        if (_files.Length == 0)
+        {
+            throw new MalformedInputException(path, "there is no picture in it; wanted are PNG or JPEG files, in any folders.");
+        }
+    }
+
+    public long Rows { get; private set; }
+
+    public long Unscored { get; private set; }
+
+    public IReadOnlyList<string> Notes => [];
+
+    public ModelMetrics? Metrics => _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _schema.Label.Classes) : null;
+
+    public IEnumerable<Prediction> Run()
+    {
+        int classes = _schema.OutputCount;
+        foreach (string[] block in _files.Chunk(BlockFiles))
+        {
+            var pixels = new float[block.Length * _shape.Length];
+            var scores = new double[block.Length * classes];
+            var flaws = new string?[block.Length];
+            new PoolRangeRunner(Environment.ProcessorCount).Run(block.Length, i => flaws[i] = ImageFile.FlawOf(block[i], _shape, pixels.AsSpan(i * _shape.Length, _shape.Length)));
+            _score(pixels, scores);
+            for (int i = 0; i < block.Length; i++)
+            {
+                yield return Answer(block[i], flaws[i], scores[(i * classes)..((i + 1) * classes)]);
+            }
+        }
+    }
+
+    private Prediction Answer(string file, string? flaw, double[] scores)
+    {
+        string name = Path.GetRelativePath(_root, file);
+        var answer = new Prediction(++Rows, [name]);
+        if (flaw is not null || scores.Any(score => !double.IsFinite(score)))
+        {
+            Unscored++;
+            return answer with { Problem = flaw ?? "the model gives no number: it has diverged in training" };
+        }
+
+        // The nearest folder counts.
+        int truth = name.Split(Path.DirectorySeparatorChar)[..^1].Reverse()
+            .Select(folder => Array.IndexOf(_classes, CategoryKey.Of(folder))).FirstOrDefault(found => found >= 0, -1);
+        if (truth >= 0)
+        {
+            _counts?.Add(truth, scores);
+        }
+
+        return answer with { Scores = scores, Class = Array.IndexOf(scores, scores.Max()) };
+    }
+}

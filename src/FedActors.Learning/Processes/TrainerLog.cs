@@ -1,0 +1,123 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Learning.Processes;
+
+/// <summary>What a trainer process prints: each line is passed on, and the last ones are kept to say why it ended.</summary>
+internal sealed partial class TrainerLog
+{
+    // A script may print a gigabyte without a line break.
+    private const int LineMax = 400, LinesMax = 12;
+
+    private readonly Queue<string> _last = new();
+    private readonly Thread _reader;
+    private readonly string? _directory;
+    private string _place = "";
+
+    /// <param name="printed">Told each line; null where nobody wants it.</param>
+    /// <param name="directory">Where the script lies; null where there is none.</param>
+    public TrainerLog(StreamReader source, Action<string>? printed, string? directory)
+    {
+        _directory = directory;
+        _reader = new Thread(() => Read(source, printed)) { IsBackground = true, Name = "trainer-words" };
+        _reader.Start();
+    }
+
+    /// <summary>The last lines of a process that has ended, in one; empty where it has said nothing.</summary>
+    public string Last()
+    {
+        // What it said last is still on its way, but others may hold its streams open.
+        _reader.Join(TimeSpan.FromSeconds(2));
+        lock (_last)
+        {
+            // Python's tracebacks end with what matters, and have named the place before that.
+            return _last.LastOrDefault(line => !string.IsNullOrWhiteSpace(line)) is { } line ? $"{line.Trim().TrimEnd('.')}{_place}" : "";
+        }
+    }
+
+    private void Read(StreamReader source, Action<string>? printed)
+    {
+        var line = new StringBuilder();
+        var buffer = new char[4096];
+        try
+        {
+            while (source.Read(buffer) is > 0 and var count)
+            {
+                foreach (char c in buffer.AsSpan(0, count))
+                {
+                    if (c == '\n')
+                    {
+                        Take(line, printed);
+                    }
+                    else if (line.Length < LineMax)
+                    {
+                        line.Append(char.IsControl(c) ? ' ' : c);
+                    }
+                }
+            }
+        }
+        catch (Exception error) when (error is IOException or ObjectDisposedException)
+        {
+            // The process is gone, and so is what it wanted to say.
+        }
+
+        source.Dispose();
+
+        if (line.Length > 0)
+        {
+            Take(line, printed);
+        }
+    }
+
+    private void Take(StringBuilder line, Action<string>? printed)
+    {
+        string text = line.ToString();
+        line.Clear();
+        lock (_last)
+        {
+            if (text.StartsWith("Traceback", StringComparison.Ordinal))
+            {
+                _place = "";
+            }
+            else if (PlaceIn().Match(text) is { Success: true } place && Path.GetDirectoryName(place.Groups[1].Value) == _directory)
+            {
+                _place = $" ({Path.GetFileName(place.Groups[1].Value)}, line {place.Groups[2].Value})";
+            }
+
+            _last.Enqueue(text);
+            if (_last.Count > LinesMax)
+            {
+                _last.Dequeue();
+            }
+        }
+
+        printed?.Invoke(text);
+    }
+
+    [GeneratedRegex("^  File \"(.+)\", line ([0-9]+)")]
+    private static partial Regex PlaceIn();
+}
+
+/// <summary>How <see cref="TrainerMessage"/> becomes JSON, at either end.</summary>
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.SnakeCaseLower, RespectNullableAnnotations = true, Converters = [typeof(OptimizerConverter), typeof(MechanismConverter)])]
+[JsonSerializable(typeof(TrainerMessage.Start))]
+[JsonSerializable(typeof(TrainerMessage.Ready))]
+[JsonSerializable(typeof(TrainerMessage.Examples))]
+[JsonSerializable(typeof(TrainerMessage.Taken))]
+[JsonSerializable(typeof(TrainerMessage.Part))]
+[JsonSerializable(typeof(TrainerMessage.Train))]
+[JsonSerializable(typeof(TrainerMessage.Progress))]
+[JsonSerializable(typeof(TrainerMessage.Trained))]
+[JsonSerializable(typeof(TrainerMessage.Evaluate))]
+[JsonSerializable(typeof(TrainerMessage.Evaluated))]
+[JsonSerializable(typeof(TrainerMessage.Fork))]
+[JsonSerializable(typeof(TrainerMessage.Forked))]
+[JsonSerializable(typeof(TrainerMessage.Stop))]
+[JsonSerializable(typeof(TrainerMessage.Failed))]
+internal sealed partial class TrainerJson : JsonSerializerContext
+{
+    /// <summary>sgd, adam.</summary>
+    internal sealed class OptimizerConverter() : JsonStringEnumConverter<LocalOptimizer>(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false);
+
+    /// <summary>sgd, ftrl.</summary>
+    internal sealed class MechanismConverter() : JsonStringEnumConverter<ExampleMechanism>(JsonNamingPolicy.SnakeCaseLower, allowIntegerValues: false);
+}

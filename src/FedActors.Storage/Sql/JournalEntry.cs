@@ -1,0 +1,46 @@
+namespace FedActors.Storage.Sql;
+
+/// <summary>A committed round as the store holds it, unchecked: for status and for the audit.</summary>
+/// <param name="Holder">Who committed it: <see cref="Core.Leadership.SeedIncarnation"/> as text.</param>
+/// <param name="CommittedAt">When it was committed, by the store's clock.</param>
+internal sealed record JournalEntry(
+    string RunId,
+    RoundNumber Round,
+    Epoch Epoch,
+    string Holder,
+    Sha256Digest Hash,
+    Sha256Digest Previous,
+    ReadOnlyMemory<byte> Json,
+    DateTimeOffset CommittedAt)
+{
+    /// <summary>Reads the record after checking it against its hash.</summary>
+    /// <param name="store">How messages name the store.</param>
+    /// <exception cref="MalformedInputException">The record was changed after it was committed.</exception>
+    public RoundRecord Open(string store)
+    {
+        string place = $"{store}: run {RunId}: round {Round}";
+        (RoundRecord? record, Sha256Digest found, MalformedInputException? damage) = Read(place);
+        if (found != Hash)
+        {
+            throw new MalformedInputException(
+                place, $"the record has the hash {found.Short}; {Hash.Short} was committed. It was changed or damaged afterwards: restore the "
+                    + "store from a backup. `fedactors verify` lists all that is wrong.");
+        }
+
+        return record ?? throw damage!;
+    }
+
+    /// <summary>Reads the record and computes its hash; of bytes that are none, their own.</summary>
+    internal (RoundRecord? Record, Sha256Digest Hash, MalformedInputException? Damage) Read(string place)
+    {
+        try
+        {
+            RoundRecord record = RoundRecordJson.Read(Json, place);
+            return (record, record.HashOf(Json.Span), null);
+        }
+        catch (MalformedInputException error)
+        {
+            return (null, Sha256Digest.Of(Json.Span), error);
+        }
+    }
+}
