@@ -8,7 +8,8 @@ internal static class FederationReader
 {
     private static readonly string[] ScriptTraining = ["learning-rate", "epochs", "batch-size"];
 
-    public static IReadOnlyList<string> SimulatorSections { get; } = ["cluster", "devices", "network", "membership", "faults", "table"];
+    public static IReadOnlyList<string> SimulatorSections { get; } =
+        ["cluster", "devices", "network", "membership", "faults", "concurrent", "table"];
 
     /// <summary>Reads a configuration that no one else reads: the simulator's sections are passed over, unknown settings are refused.</summary>
     public static FederationOptions ReadAlone(ConfigSection root)

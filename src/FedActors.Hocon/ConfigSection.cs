@@ -29,6 +29,9 @@ internal sealed partial class ConfigSection
     /// <summary>The full path of this section, an empty text at the root.</summary>
     public string Path => KeyPath.Show(_path);
 
+    /// <summary>The section as it was parsed.</summary>
+    public HoconObject Value => _object;
+
     /// <summary>The inner section of that name; where it is absent, one without settings, so that defaults apply.</summary>
     public ConfigSection Section(string name)
     {

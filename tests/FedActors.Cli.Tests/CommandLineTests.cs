@@ -19,6 +19,7 @@ public sealed class CommandLineTests
     [InlineData("simulate nope.conf", "late-joiners.conf")]
     [InlineData("simulate stragglrs.conf", "stragglers.conf?")]
     [InlineData("chaos --seed 9223372036854775807 --seeds 3", "beyond 9223372036854775807")]
+    [InlineData("chaos --runs 5", "1 to 4 runs")]
     [InlineData("model", "wants one of: show")]
     [InlineData("data fashon-mnist", "Did you mean fashion-mnist?")]
     [InlineData("settings run.cohrt", "Did you mean run.cohort?")]

@@ -93,6 +93,15 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Equal(0, json.RootElement.GetProperty("failures").GetArrayLength());
     }
 
+    [Fact]
+    public void Concurrent_runs_each_have_a_result_and_a_report()
+    {
+        JsonElement[] runs = [.. Json("concurrent-runs", "--rounds", "2", "--report", "report").GetProperty("runs").EnumerateArray()];
+        Assert.Equal([2, 20, 2], runs.Select(run => run.GetProperty("committedRounds").GetInt32()));
+        Assert.All(runs, run => Assert.Equal(
+            run.GetRawText(), File.ReadAllText(_directory[$"report/{run.GetProperty("scenario").GetString()}/summary.json"]).TrimEnd()));
+    }
+
     private JsonElement Json(string scenario, params string[] arguments)
     {
         CliOutcome run = CliProcess.Run(_directory.Path, ["simulate", Scenario(scenario), "--json", .. arguments]);

@@ -11,6 +11,7 @@ internal static class SimulateCommand
         return new DocumentedCommand("simulate", "Simulate a federated run in virtual time, from one seed number.",
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",
+            "fedactors simulate hocon/scenarios/concurrent-runs.conf",
             "fedactors simulate hocon/scenarios/byzantine.conf --report runs/byzantine")
         {
             file, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard,
@@ -24,17 +25,28 @@ internal static class SimulateCommand
                 throw new UsageException($"--tensorboard is {directory}, and {path} is a table of runs, of which only the ends are kept. Give a single run, or see --report.");
             }
 
-            return table is not null
-                ? new ComparisonSession(parsed).Execute(table, path, overrides, CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]))
+            string repeat = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
+            return table is not null ? new ComparisonSession(parsed).Execute(table, path, overrides, repeat)
+                : ConfigurationLoader.Load(path, overrides.Settings).SectionList("concurrent.runs").Count > 0
+                ? new ConcurrentSession(parsed).Execute(() => Load(path, overrides), repeat)
                 : new TrainingSession(parsed).Execute(() => Load(path, overrides, parsed.GetValue(Options.Contributions)));
         });
     }
 
-    private static TrainingJob Load(string path, ScenarioOverrides overrides, bool wantsContributions)
+    private static Scenario Load(string path, ScenarioOverrides overrides)
     {
         SettingWarnings.Print(Scenario.Ineffective(path, overrides));
-        FetchedPictures.Require(Scenario.ReadOptions(path, overrides).Options.Data, overrides.DataDirectory);
-        Scenario scenario = Scenario.Load(path, overrides);
+        foreach (ScenarioRunOptions run in Scenario.ReadRuns(path, overrides))
+        {
+            FetchedPictures.Require(run.Options.Data, overrides.DataDirectory);
+        }
+
+        return Scenario.Load(path, overrides);
+    }
+
+    private static TrainingJob Load(string path, ScenarioOverrides overrides, bool wantsContributions)
+    {
+        Scenario scenario = Load(path, overrides);
         string[] asked = wantsContributions ? ["--contributions"] : [];
         string Repeat(ulong? seed, params string[] more) => CommandText.Of(["simulate", path, .. CommandText.Changes(overrides with { Seed = seed ?? overrides.Seed }), .. asked, .. more]);
         return new TrainingJob

@@ -113,9 +113,9 @@ internal static class RunEnding
     }
 
     /// <summary>What centres were worth, the most first; null where nobody asked.</summary>
-    private static FittedTable? ContributionsTable(CentresSummary centres)
+    public static FittedTable? ContributionsTable(CentresSummary? centres)
     {
-        CentreRow[] rows = [.. centres.Rows.Where(row => row.LossGain is not null).OrderByDescending(row => row.LossGain)];
+        CentreRow[] rows = [.. (centres?.Rows ?? []).Where(row => row.LossGain is not null).OrderByDescending(row => row.LossGain)];
         if (rows.Length == 0)
         {
             return null;

@@ -36,6 +36,9 @@ internal sealed record ClusterOptions
     /// <summary>Real threads for training and evaluation; changes nothing but the wall clock.</summary>
     public int Threads { get; init; } = 1;
 
+    /// <summary>The concurrent runs as a scenario describes them.</summary>
+    public IReadOnlyList<ScriptedRun> ScriptedRuns { get; init; } = [];
+
     /// <summary>How many tasks of concurrent runs a site trains at once.</summary>
     public int TrainingSlots { get; init; } = 1;
 

@@ -24,6 +24,9 @@ internal sealed record ScriptedFault
     /// <summary>Whose seeds or store it strikes, or which region as the centre that it is for the run; null for none.</summary>
     public int? Region { get; init; }
 
+    /// <summary>The name of the run that it strikes; null for the scenario's own.</summary>
+    public string? Run { get; init; }
+
     internal static SettingSection<ScriptedFault> Settings { get; } = new SettingSection<ScriptedFault>()
         .Set("at", Span, o => o.At, (o, v) => o with { At = v }, "When it strikes.")
         .Set("kind", OneOf<FaultKind>() with { Read = (section, name, _) => section.RequiredChoice<FaultKind>(name) }, o => o.Kind, (o, v) => o with { Kind = v }, "One of the kinds above; required.", usual: "")
@@ -33,7 +36,21 @@ internal sealed record ScriptedFault
         .Set("seed", Whole(), o => o.Seed, (o, v) => o with { Seed = v }, "The seed that a fault of seeds strikes, counted from 0.")
         .Set("region", Whole().OrNull(0), o => o.Region, (o, v) => o with { Region = v },
             "With cluster.regions: the region, counted from 0, whose seeds or store it strikes in the place of the run's own; a fault of centres strikes the region's own link to the run.", usual: "")
-        .Then(RefuseTarget);
+        .Set("run", TextOrNull, o => o.Run, "The name of the run that a fault of runs strikes; the scenario's own unless given.", usual: "")
+        .Then(RefuseTarget)
+        .Then(RefuseRunSettings);
+
+    private static ScriptedFault RefuseRunSettings(ConfigSection entry, ScriptedFault fault)
+    {
+        (string? setting, string reason) = fault switch
+        {
+            { Run: not null } when !fault.Kind.StrikesRun() => ("run", "strikes no single run"),
+            { Region: not null } when fault.Kind.StrikesRun() => ("region", "strikes a whole run"),
+            _ when fault.Kind.IsFinal() && entry.HasValue("duration") => ("duration", "ends its run for good"),
+            _ => (null, ""),
+        };
+        return setting is null ? fault : throw entry.Error(setting, $"a fault of kind {Kebab(fault.Kind)} {reason}; remove this setting.");
+    }
 
     /// <summary>A fault of centres strikes one or a share of them, a fault of seeds one; any other fault strikes nobody in particular.</summary>
     private static ScriptedFault RefuseTarget(ConfigSection entry, ScriptedFault fault)

@@ -49,6 +49,14 @@ internal sealed class Scenario
 
     public RunOptions Run => Cluster.Run;
 
+    /// <summary>When the run starts; zero for the scenario's own.</summary>
+    public TimeSpan StartsAt { get; private init; }
+
+    /// <summary>The runs beside the scenario's own, in the order of their starts; each is the scenario of that run alone.</summary>
+    public IReadOnlyList<Scenario> Concurrent { get; private init; } = [];
+
+    public IReadOnlyList<Scenario> Runs => field ??= [this, .. Concurrent];
+
     /// <summary>Each task has a stream of its own, so that neither threads nor the order of training change a bit. Protects nothing.</summary>
     private static TrainingSecrets Seeded { get; } = new(
         task => new SeededSecrets(task.RunSeed, task.Round.Value, task.Client.Value));
@@ -59,10 +67,17 @@ internal sealed class Scenario
     /// <exception cref="Core.MalformedInputException">The data is missing or damaged.</exception>
     public static Scenario Load(string path, ScenarioOverrides overrides, Scenario? like = null)
     {
-        (FederationOptions options, ClusterOptions cluster) = ReadOptions(path, overrides);
-        return new Scenario(options, cluster, like is not null && DataOf(options) == DataOf(like.Options)
-            ? like.Federated.WithStrategyOf(options)
-            : FederatedTaskFactory.Create(options, overrides.DataDirectory, Seeded));
+        IReadOnlyList<ScenarioRunOptions> runs = ReadRuns(path, overrides);
+        Scenario Create(int index, params IReadOnlyList<Scenario> concurrent)
+        {
+            FederationOptions options = runs[index].Options;
+            FederatedTask task = like?.Runs.ElementAtOrDefault(index) is { } same && DataOf(options) == DataOf(same.Options)
+                ? same.Federated.WithStrategyOf(options)
+                : FederatedTaskFactory.Create(options, overrides.DataDirectory, Seeded);
+            return new Scenario(options, runs[index].Cluster, task) { StartsAt = runs[index].StartsAt, Concurrent = concurrent };
+        }
+
+        return Create(0, [.. Enumerable.Range(1, runs.Count - 1).Select(index => Create(index))]);
     }
 
     /// <summary>All that decides examples, model and measure, as text.</summary>
@@ -73,24 +88,47 @@ internal sealed class Scenario
             .Select(path => settings.TryFind(path, out HoconValue? value) ? value.ToString() : ""));
     }
 
-    /// <summary>Reads and checks the settings without loading any data.</summary>
-    public static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ScenarioOverrides overrides) =>
-        ReadOptions(path, ConfigurationLoader.Load(path, SettingsOf(overrides)));
+    /// <summary>Reads and checks the settings without loading any data; gives those of the scenario's own run.</summary>
+    public static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ScenarioOverrides overrides)
+    {
+        ScenarioRunOptions own = ReadRuns(path, overrides)[0];
+        return (own.Options, own.Cluster);
+    }
 
-    /// <summary>What the file and the overrides set without effect in that place.</summary>
+    /// <summary>The settings of all runs, in the order of their starts.</summary>
+    public static IReadOnlyList<ScenarioRunOptions> ReadRuns(string path, ScenarioOverrides overrides)
+    {
+        ScenarioRunOptions own = Read(path, ConfigurationLoader.Load(path, SettingsOf(overrides)), TimeSpan.Zero);
+        ScenarioRunOptions[] concurrent = [.. own.Root.SectionList("concurrent.runs").Zip(own.Cluster.ScriptedRuns)
+            .Select(run => Read(path, ScriptedRun.Configuration(own.Root, run.First), run.Second.At)).OrderBy(run => run.StartsAt)];
+        int sites = own.Options.Data.Centres;
+        return concurrent.FirstOrDefault(run => run.Options.Data.Centres != sites) is { } other
+            ? throw other.Root.Error(
+                "data.centres", $"found {other.Options.Data.Centres} in run {other.Options.Name}; all runs have the same {sites} sites. "
+                    + "Use run.cohort to ask fewer.")
+            : [own, .. concurrent];
+    }
+
+    /// <summary>What the file and the overrides set without effect in that place, for all the runs that have it.</summary>
     /// <exception cref="HoconException">A setting is wrong, unknown, or refused there.</exception>
     public static IneffectiveSetting[] Ineffective(string path, ScenarioOverrides overrides, SettingPlace place = SettingPlace.Simulate)
     {
-        ConfigSection root = ConfigurationLoader.Load(path, SettingsOf(overrides));
-        return IneffectiveSettings.In(place, root, ReadOptions(path, root).Options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null);
+        SettingFile? world = place == SettingPlace.Simulate ? ScenarioSettings.Reference : null;
+        (ConfigSection Root, IneffectiveSetting[] Found)[] runs =
+            [.. ReadRuns(path, overrides).Select(run => (run.Root, IneffectiveSettings.In(place, run.Root, run.Options, world)))];
+        return
+        [
+            .. runs.SelectMany(run => run.Found).DistinctBy(setting => (setting.Path, setting.Origin)).Where(setting => runs.All(
+                run => run.Root.OriginOf(setting.Path) != setting.Origin || run.Found.Any(found => found.Path == setting.Path))),
+        ];
     }
 
-    private static (FederationOptions Options, ClusterOptions Cluster) ReadOptions(string path, ConfigSection root)
+    private static ScenarioRunOptions Read(string path, ConfigSection root, TimeSpan startsAt)
     {
         FederationOptions options = FederationReader.Read(root);
         ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".");
         HostSettings.RejectUnknown(root);
-        return (options, cluster with { Run = cluster.Run.Validated() });
+        return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
 
     private static List<string> SettingsOf(ScenarioOverrides overrides)
@@ -99,6 +137,9 @@ internal sealed class Scenario
         return [.. overrides.Settings, .. own.Where(setting => setting.Value != "").Select(setting => $"{setting.Name}={setting.Value}")];
     }
 }
+
+/// <summary>One run of a scenario file, read and checked.</summary>
+internal sealed record ScenarioRunOptions(ConfigSection Root, FederationOptions Options, ClusterOptions Cluster, TimeSpan StartsAt);
 
 /// <summary>What the command line changes about a scenario's file.</summary>
 internal sealed record ScenarioOverrides

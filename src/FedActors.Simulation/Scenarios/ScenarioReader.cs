@@ -2,7 +2,7 @@ using FedActors.Hocon;
 
 namespace FedActors.Simulation.Scenarios;
 
-/// <summary>Reads the simulator's own sections of a scenario file: devices, network, membership, faults.</summary>
+/// <summary>Reads the simulator's own sections of a scenario file: devices, network, membership, faults, concurrent runs.</summary>
 internal static class ScenarioReader
 {
     private const int ModelsKeptOfRounds = 4, ModelsKeptOfVersions = 64;
@@ -21,13 +21,14 @@ internal static class ScenarioReader
         ClusterOptions read = ScenarioSettings.Section.Read(root, ScenarioSettings.Defaults);
         // The greatest value is known only here.
         int initial = root.Section("membership").Int("initial", centres, min: 1, max: centres);
+        string[] runs = RunNames(root.Section("concurrent"), read, options.Name);
         var cluster = read with
         {
             Run = WithMembersMin(root, options, initial, read.OnDemand),
             Client = read.OnDemand ? options.Clients with { HeartbeatInterval = TimeSpan.Zero } : options.Clients,
             Devices = read.Devices with { Trace = ReadTrace(root.Section("devices"), read.Devices, centres, baseDirectory) },
             Membership = initial == centres && read.Membership!.LeaveShare == 0 ? null : read.Membership! with { Initial = initial },
-            Faults = FaultsOf(root.Section("faults").SectionList("script"), read, centres, options.Seed),
+            Faults = FaultsOf(root.Section("faults").SectionList("script"), read, runs, centres, options.Seed),
             Leadership = (read.Seeds == 1 ? AloneLease : new LeadershipOptions()) with { ResignedWait = read.Leadership.ResignedWait, ResignedWaitMax = TimeSpan.FromHours(1) },
             // Versions follow each other faster than a model reaches whoever was asked for it.
             ModelsKept = options.Run.Versions is null ? ModelsKeptOfRounds : ModelsKeptOfVersions,
@@ -37,6 +38,33 @@ internal static class ScenarioReader
         RefuseContradictions(root, cluster);
         RefuseRegions(root.Section("cluster"), cluster, centres);
         return cluster;
+    }
+
+    /// <summary>The names of all runs, in the order of their starts.</summary>
+    private static string[] RunNames(ConfigSection section, ClusterOptions cluster, string own)
+    {
+        IReadOnlyList<ScriptedRun> runs = cluster.ScriptedRuns;
+        string? problem = runs.Count == 0 ? null
+            : runs.Count >= ScriptedRun.RunsMax ? $"a cluster leads at most {ScriptedRun.RunsMax}, the scenario's own included"
+            : cluster.Regions > 0 ? "regions take part in one run at a time; remove them or cluster.regions"
+            : cluster.OnDemand ? "sites that exist only for a task have no training queue; remove them or membership.on-demand"
+            : null;
+        if (problem is not null)
+        {
+            throw section.Error("runs", $"found {runs.Count} concurrent runs, but {problem}.");
+        }
+
+        // Names become report directories, and some file systems ignore case.
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase) { own };
+        foreach ((ConfigSection entry, ScriptedRun run) in section.SectionList("runs").Zip(runs))
+        {
+            if (!names.Add(run.Name))
+            {
+                throw entry.Error("name", $"found \"{run.Name}\", but another run has that name; give each run its own.");
+            }
+        }
+
+        return [own, .. runs.OrderBy(run => run.At).Select(run => run.Name)];
     }
 
     /// <summary>Unless told otherwise, the first round waits until a whole cohort is there.</summary>
@@ -104,7 +132,7 @@ internal static class ScenarioReader
     }
 
     /// <summary>Each entry of the script strikes one centre, or a random share of them, or the aggregator.</summary>
-    private static List<Fault> FaultsOf(IReadOnlyList<ConfigSection> entries, ClusterOptions cluster, int centres, ulong worldSeed)
+    private static List<Fault> FaultsOf(IReadOnlyList<ConfigSection> entries, ClusterOptions cluster, string[] runs, int centres, ulong worldSeed)
     {
         var faults = new List<Fault>();
         foreach ((ConfigSection entry, ScriptedFault fault) in entries.Zip(cluster.Script))
@@ -114,6 +142,15 @@ internal static class ScenarioReader
             if (fault.Region >= cluster.Regions)
             {
                 throw entry.Error("region", $"found {fault.Region}; cluster.regions = {cluster.Regions} {(cluster.Regions == 0 ? "gives the run none" : $"numbers them from 0 to {cluster.Regions - 1}")}.");
+            }
+
+            if (fault.Kind.StrikesRun())
+            {
+                int run = Array.IndexOf(runs, fault.Run ?? runs[0]);
+                faults.Add(run >= 0
+                    ? new Fault(fault.At, fault.Kind, run, fault.Duration)
+                    : throw entry.Error("run", $"found \"{fault.Run}\"; the runs are {string.Join(", ", runs)}."));
+                continue;
             }
 
             if (fault.Share is not { } share)

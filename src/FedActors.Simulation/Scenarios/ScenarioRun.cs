@@ -2,76 +2,48 @@ namespace FedActors.Simulation.Scenarios;
 
 internal static class ScenarioRun
 {
-    /// <summary>A run in which nothing was committed and nothing failed for so long, or for fifty deadlines, is stuck.</summary>
+    /// <summary>A cluster in which nothing was committed and nothing failed for so long, or for fifty deadlines, is stuck.</summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromHours(48);
 
-    /// <summary>Runs it to its end, or until asked to stop; what was committed by then is in the result.</summary>
+    /// <summary>Runs the scenario until its own run ends, or until asked to stop; the result has what was committed by then.</summary>
     /// <param name="log">Collects events; its observer shows progress.</param>
-    /// <param name="wantsContributions">Whether to say what each centre's updates were worth: see <see cref="ContributionMeter"/> for what that costs.</param>
+    /// <param name="wantsContributions">Whether to measure what each centre's updates were worth: see <see cref="ContributionMeter"/>.</param>
     /// <param name="surveysCentres">Whether to measure the last model on every centre's examples.</param>
-    /// <exception cref="Core.MalformedInputException">Contributions are asked for that cannot be measured.</exception>
-    public static SimulationResult Run(Scenario scenario, RunLog log, CancellationToken stop, bool wantsContributions = false, bool surveysCentres = true)
+    /// <exception cref="MalformedInputException">Contributions are asked for that cannot be measured.</exception>
+    public static SimulationResult Run(
+        Scenario scenario, RunLog log, CancellationToken stop, bool wantsContributions = false, bool surveysCentres = true) =>
+        RunAll(scenario, [log], stop, wantsContributions, surveysCentres)[0];
+
+    /// <summary>As <see cref="Run"/>, until every run that has a log has ended.</summary>
+    /// <param name="logs">A log for each of the first <see cref="Scenario.Runs"/>.</param>
+    public static SimulationResult[] RunAll(
+        Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions = false, bool surveysCentres = true)
     {
         if (wantsContributions && scenario.Cluster.Regions > 0)
         {
-            throw new Core.MalformedInputException("contributions", "the run sees no centre's update where regions add them up; set cluster.regions = 0.");
+            throw new MalformedInputException("contributions", "the run sees no centre's update where regions add them up; set cluster.regions = 0.");
         }
 
-        MemoryModelStore? models = null;
-        ContributionMeter? meter = wantsContributions ? ContributionMeter.For(scenario.Options, scenario.Federated, digest => models!.Find(digest)) : null;
-        using var cluster = new SimulatedCluster(meter is null ? scenario.Task : scenario.Task with { Evaluator = meter }, scenario.Cluster);
-        models = cluster.FirstRun.Models;
-        cluster.FirstRun.Folded = meter is null ? null : (_, order, update) => meter.Take(order, update);
-        log.SetOrigin(new Instant(0));
-        if (scenario.Cluster.OnDemand)
+        RunRecorder[] recorders = [.. scenario.Runs.Zip(logs, (run, log) => new RunRecorder(run, log, wantsContributions))];
+        ClusterTask TaskOf(int run) => run < recorders.Length ? recorders[run].Task : scenario.Runs[run].Task;
+        RunSetup[] concurrent = [.. scenario.Concurrent.Select((run, index) =>
+            new RunSetup(TaskOf(index + 1), run.Run, run.Cluster.Client, run.Cluster.ModelsKept) { StartsAt = run.StartsAt })];
+        using var cluster = new SimulatedCluster(TaskOf(0), scenario.Cluster, concurrent);
+        long progressAt = (long)scenario.Runs[^1].StartsAt.TotalMicroseconds;
+        int ended = 0;
+        foreach (SimulatedRun run in cluster.Runs)
         {
-            log.SetMembers(scenario.Task.Centres);
+            run.Observed = (_, now, happened) =>
+                progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed ? Math.Max(progressAt, now.Microseconds) : progressAt;
+            run.Ended = _ => ended += run.Index < recorders.Length ? 1 : 0;
+            recorders.ElementAtOrDefault(run.Index)?.Watch(run);
         }
 
-        long progressAt = 0;
-        cluster.FirstRun.Observed = (process, now, happened) =>
-        {
-            progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed ? now.Microseconds : progressAt;
-            meter?.Observe(happened);
-            log.Observe(now, happened);
-        };
-        TimeSpan stall = scenario.Run.Deadline * 50 > StallMin ? scenario.Run.Deadline * 50 : StallMin;
+        long stall = scenario.Runs.Select(run => run.Run.Deadline * 50).Append(StallMin).Max().Ticks / TimeSpan.TicksPerMicrosecond;
         cluster.Start();
-        cluster.Run(
-            TimeSpan.MaxValue,
-            () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall.Ticks / TimeSpan.TicksPerMicrosecond);
-        RunEnd end = cluster.FirstRun.End ?? EndEarly(cluster, scenario, stop.IsCancellationRequested, progressAt);
-        RunSummary summary = log.Summarise(scenario.Name, scenario.Run, end, cluster.Loop.Events, scenario.Threads);
-        ModelVector? model = stop.IsCancellationRequested ? null : models.Find(log.Best?.Model ?? end.Model);
-        summary = FinalMetrics.AddTo(log, summary, scenario.Federated, surveysCentres ? model : null) with { UploadedBytes = cluster.FirstRun.UploadedBytes, DownloadedBytes = cluster.FirstRun.DownloadedBytes };
-
-        // Where there is no global model, nothing else says how good the run was.
-        summary = !surveysCentres && scenario.Federated.Strategy.HasGlobalModel ? summary : summary.With(CentreSurvey.Take(
-            scenario.Federated, scenario.Cluster.Regions == 0 ? log.Participation : cluster.ParticipationInRegions(), model, meter, scenario.Threads, new PersonalModels(scenario.Run, end.CommittedRounds, MemoryOf)));
-        return new SimulationResult(end, summary.CheckedForLeak(scenario.Federated.Card, model));
-
-        // Centres are measured at the same time, and the disk of one that was never asked is made now.
-        ICentreMemory MemoryOf(ClientId client)
-        {
-            lock (cluster)
-            {
-                return cluster.WorldOf(client).FirstRun.DiskOf(client).Memory;
-            }
-        }
-    }
-
-    private static RunEnd EndEarly(SimulatedCluster cluster, Scenario scenario, bool stopped, long progressAt)
-    {
-        if (cluster.Failure is { } failure)
-        {
-            throw new Core.InvariantBrokenException($"The simulated run failed: {failure.Message}");
-        }
-
-        IReadOnlyList<RoundRecord> committed = cluster.FirstRun.Journal.ReadDisk();
-        Sha256Digest model = committed.Count == 0 ? ModelFile.Digest(scenario.Task.InitialModel) : committed[^1].NextModel;
-        return stopped
-            ? new RunEnd(RunEndReason.Stopped, committed.Count, model, $"stopped on request after {committed.Count} committed rounds")
-            : new RunEnd(RunEndReason.Failed, committed.Count, model, $"stuck: no round was committed since second {progressAt / 1e6:0.#} of the run; {cluster.FirstRun.Leader?.Machine.Roster.Count ?? 0} members, {Math.Max(scenario.Run.MembersMin, scenario.Run.UploadsMin)} needed to start a round");
+        cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall
+            || (cluster.HasConcurrentRuns && ended == recorders.Length));
+        return [.. recorders.Select(recorder => recorder.Result(stop.IsCancellationRequested, surveysCentres))];
     }
 }
 

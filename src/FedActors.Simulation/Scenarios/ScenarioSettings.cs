@@ -177,6 +177,15 @@ internal static class ScenarioSettings
             + "  run-stop          an operator stops it\n"
             + "  run-failure       its trainer fails at every site from then on, so the run fails when its attempts are used up");
 
+    private static readonly SettingSection<ClusterOptions> Concurrent = new SettingSection<ClusterOptions>()
+        .Set("training-slots", Whole(1, ScriptedRun.RunsMax), o => o.TrainingSlots,
+            "How many tasks a site trains at once, as node.training-slots; each at the full speed of its device. The others wait in "
+            + "a queue that is fair between runs.")
+            .In(SettingScope.When("concurrent.runs", use => use.Root.SectionList("concurrent.runs").Count > 0))
+        .List("runs", ScriptedRun.Settings, new ScriptedRun(), o => o.ScriptedRuns,
+            "The runs, for example { name = quick, at = 30 s, settings { run.rounds = 5 } }; at most 15. Runs with the same "
+            + "privacy.population take turns.");
+
     private static readonly SettingSection<TableAxis> Axis = new SettingSection<TableAxis>()
         .Set("setting", Text, o => o.Setting, (o, v) => o with { Setting = v }, "The setting's path, for example aggregation.rule; empty runs the scenario once, as it is.")
         .Set("values", Texts, o => o.Values, (o, v) => o with { Values = v }, "Its values, for example [mean, median].")
@@ -205,6 +214,8 @@ internal static class ScenarioSettings
             "The network between aggregator and centres. Losses and duplicates strike control messages, which are then sent again or recognised.")
         .Section("membership", Membership, o => o, (_, v) => v, "Who is there from the beginning, who joins and who leaves; at most data.centres in all.")
         .Section("faults", Faults, o => o, (_, v) => v, "What goes wrong.")
+        .Section("concurrent", Concurrent, o => o, (_, v) => v,
+            "Runs that start beside the scenario's own, as with `fedactors start --now`. They share seeds, sites, network and faults.")
         .Section("table", Table, _ => ScenarioTable.None, (o, _) => o,
             "Run the scenario once for every pair of two settings' values, and print the accuracies of the last models: a table in the place of a run. Data are "
             + "loaded once where neither setting changes them.");

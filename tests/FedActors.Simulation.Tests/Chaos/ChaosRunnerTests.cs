@@ -73,6 +73,39 @@ public sealed class ChaosRunnerTests
     }
 
     [Fact]
+    public void Half_of_the_worlds_have_concurrent_runs_and_the_others_are_those_with_a_single_run()
+    {
+        ChaosWorld[] worlds = [.. Enumerable.Range(1, 400).Select(seed => ConcurrentWorlds.Draw((ulong)seed))];
+        Assert.InRange(worlds.Count(world => world.Concurrent.Count > 0), 170, 230);
+        Assert.Equal([0, 1, 2, 3], worlds.Select(world => world.Concurrent.Count).Distinct().Order());
+        Assert.All(worlds, world =>
+        {
+            Assert.Equal(ChaosWorld.Draw(world.Seed).Describe(), ConcurrentWorlds.Draw(world.Seed, runs: 1).Describe());
+            Assert.Equal(world.Describe(), ConcurrentWorlds.Draw(world.Seed, world.Concurrent.Count + 1).Describe());
+        });
+    }
+
+    [Fact]
+    public void Concurrent_worlds_have_masked_buffered_and_private_runs_and_shared_budgets()
+    {
+        var runs = Enumerable.Range(1, 100).SelectMany(seed => ConcurrentWorlds.Draw((ulong)seed, runs: 3).Concurrent)
+            .Select(setup => setup.Run).ToList();
+        Assert.Contains(runs, run => run.Encryption is not null);
+        Assert.Contains(runs, run => run.Versions is not null);
+        Assert.Contains(runs, run => run.Privacy?.Population == run.RunId);
+        Assert.Contains(runs, run => run.Privacy?.Population == "shared");
+    }
+
+    [Fact]
+    public void A_world_with_concurrent_runs_replays_exactly_and_names_the_run_of_each_event()
+    {
+        var lines = new List<string>();
+        ChaosVerdict quiet = ChaosRun.Of(ConcurrentWorlds.Draw(7, runs: 4)), told = ChaosRun.Of(ConcurrentWorlds.Draw(7, runs: 4), lines.Add);
+        Assert.Equal((null, quiet.StateHash), (told.Violation, told.StateHash));
+        Assert.All(Enumerable.Range(0, 4), run => Assert.Contains(lines, line => line.Contains($"run-{run}, aggregator")));
+    }
+
+    [Fact]
     public void A_failing_seed_fails_the_same_way_when_it_is_replayed()
     {
         // A world that cannot do what is asked of it: too little time for even one round after the healing.

@@ -60,6 +60,7 @@ internal sealed class SettingTrials : IDisposable
         ["model.settings"] = ["{ gamma = 2 }"], ["trainer.settings"] = ["{ gamma = 2 }"],
         ["data.source"] = ["none, model.kind = none"], ["model.kind"] = ["mlp, model.hidden = [4]"],
         ["run.best-by"] = ["loss", "auc", "r2"], ["run.best-direction"] = ["min, run.best-by = loss"], ["run.target"] = ["50, run.best-by = loss"],
+        ["concurrent.runs"] = ["[{ name = b, settings.training.epochs = 50 }]"],
         ["faults.script"] = ["[{ at = 0 s, kind = centre-cut, share = 0.5, duration = 9 s }]"],
     };
 
@@ -97,6 +98,7 @@ internal sealed class SettingTrials : IDisposable
             .Select(entry => $"strategy.name = {entry.Name}, model {{ kind = mlp, hidden = [4, 4], normalisation = layer }}"),
         .. Each("log-normal pareto", kind => string.Join(", ", Each("compute upload download", device => $"devices.{device} {{ distribution = {kind}, slow-share = 0.5 }}"))),
         "devices { availability = day-night, period = 2 s }", "membership.initial = 2", "faults.vanish.probability = 0.5", "faults.attack.kind = sign-flip",
+        "concurrent.runs = [{ name = b, settings.training.epochs = 50 }]",
         $"{Masks}, aggregation.encryption = paillier", .. Unrun,
     ];
 

@@ -24,8 +24,8 @@ public sealed class SimulationReferenceTests
 
         // Lists compare by identity; the two of them have been compared above.
         Assert.Equal(
-            builtIn with { Faults = [], Script = [], Devices = builtIn.Devices with { Trace = [] } },
-            written with { Faults = [], Script = [], Devices = written.Devices with { Trace = [] } });
+            builtIn with { Faults = [], Script = [], ScriptedRuns = [], Devices = builtIn.Devices with { Trace = [] } },
+            written with { Faults = [], Script = [], ScriptedRuns = [], Devices = written.Devices with { Trace = [] } });
     }
 
     [Fact]

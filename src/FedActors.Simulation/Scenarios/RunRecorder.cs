@@ -1,0 +1,96 @@
+namespace FedActors.Simulation.Scenarios;
+
+/// <summary>Writes the events of one simulated run to its log, and makes its summary at the end.</summary>
+internal sealed class RunRecorder
+{
+    private readonly Scenario _scenario;
+    private readonly RunLog _log;
+    private readonly ContributionMeter? _meter;
+    private SimulatedRun _run = null!;
+    private long _progressAt;
+
+    /// <exception cref="MalformedInputException">Contributions are asked for that cannot be measured.</exception>
+    public RunRecorder(Scenario scenario, RunLog log, bool wantsContributions)
+    {
+        (_scenario, _log) = (scenario, log);
+        _meter = wantsContributions ? ContributionMeter.For(scenario.Options, scenario.Federated, digest => _run.Models.Find(digest)) : null;
+    }
+
+    /// <summary>The task to simulate: the scenario's, evaluated through the meter if there is one.</summary>
+    public ClusterTask Task => _meter is null ? _scenario.Task : _scenario.Task with { Evaluator = _meter };
+
+    /// <summary>Begins to record; the log counts time from the run's start.</summary>
+    public void Watch(SimulatedRun run)
+    {
+        _run = run;
+        var origin = new Instant((long)run.StartsAt.TotalMicroseconds);
+        _log.SetOrigin(origin);
+        if (_scenario.Cluster.OnDemand)
+        {
+            _log.SetMembers(_scenario.Task.Centres);
+        }
+
+        run.Folded = _meter is null ? null : (_, order, update) => _meter.Take(order, update);
+        run.Observed += (_, now, happened) =>
+        {
+            _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed ? now.Microseconds - origin.Microseconds : _progressAt;
+            _meter?.Observe(happened);
+            _log.Observe(now, happened);
+        };
+    }
+
+    public SimulationResult Result(bool isInterrupted, bool surveysCentres)
+    {
+        SimulatedCluster cluster = _run.Cluster;
+        FederatedTask task = _scenario.Federated;
+        RunEnd end = _run.End ?? EndEarly(isInterrupted);
+        RunSummary summary = _log.Summarise(_scenario.Name, _scenario.Run, end, cluster.Loop.Events, _scenario.Threads);
+        ModelVector? model = isInterrupted ? null : _run.Models.Find(_log.Best?.Model ?? end.Model);
+        summary = FinalMetrics.AddTo(_log, summary, task, surveysCentres ? model : null) with
+        {
+            UploadedBytes = _run.UploadedBytes,
+            DownloadedBytes = _run.DownloadedBytes,
+        };
+
+        // Without a global model, only the survey says how good the run was.
+        if (surveysCentres || !task.Strategy.HasGlobalModel)
+        {
+            ParticipationBook participation = cluster.Regions.Count == 0 ? _log.Participation : cluster.ParticipationInRegions();
+            var personal = new PersonalModels(_scenario.Run, end.CommittedRounds, MemoryOf);
+            summary = summary.With(CentreSurvey.Take(task, participation, model, _meter, _scenario.Threads, personal));
+        }
+
+        return new SimulationResult(end, summary.CheckedForLeak(task.Card, model));
+    }
+
+    /// <summary>Sites are measured in parallel, and the disk of a site that was never asked is created here.</summary>
+    private ICentreMemory MemoryOf(ClientId site)
+    {
+        lock (_run)
+        {
+            return _run.Cluster.WorldOf(site).Runs[_run.Index].DiskOf(site).Memory;
+        }
+    }
+
+    private RunEnd EndEarly(bool isInterrupted)
+    {
+        if (_run.Cluster.Failure is { } failure)
+        {
+            throw new InvariantBrokenException($"The simulated run failed: {failure.Message}");
+        }
+
+        IReadOnlyList<RoundRecord> committed = _run.Journal.ReadDisk();
+        Sha256Digest model = committed.Count == 0 ? ModelFile.Digest(_scenario.Task.InitialModel) : committed[^1].NextModel;
+        if (isInterrupted)
+        {
+            return new RunEnd(RunEndReason.Stopped, committed.Count, model, $"stopped on request after {committed.Count} committed rounds");
+        }
+
+        int members = _run.Leader?.Machine.Roster.Count ?? 0, needed = Math.Max(_run.Options.MembersMin, _run.Options.UploadsMin);
+        string cause = _run.DesiredState == RunWish.Pause ? "it is still paused"
+            : _run.WaitsFor is { } holder ? $"it waits for run {holder.RunId}, which has the same privacy population"
+            : $"{members} members, {needed} needed to start a round";
+        return new RunEnd(
+            RunEndReason.Failed, committed.Count, model, $"stuck: no round was committed since second {_progressAt / 1e6:0.#} of the run; {cause}");
+    }
+}

@@ -1,0 +1,60 @@
+using FedActors.Hocon;
+using static FedActors.Federation.Configuration.SettingType;
+
+namespace FedActors.Simulation.Workloads;
+
+/// <summary>An entry of <c>concurrent.runs</c>: a run that starts beside the scenario's own.</summary>
+internal sealed record ScriptedRun
+{
+    /// <summary>The most runs of a scenario, its own included: what a seed allows by default.</summary>
+    public const int RunsMax = 16;
+
+    private static readonly SettingType<string> RunName = Text with
+    {
+        Read = (section, name, _) => section.RequiredString(name) is var text && IsName(text) ? text : throw section.Error(
+            name, $"found \"{text}\"; wanted are 1 to 64 letters, digits, '-' or '_', for example name = quick."),
+    };
+
+    public string Name { get; init; } = "";
+
+    public TimeSpan At { get; init; }
+
+    /// <summary>The settings that differ from those of the scenario's own run, as JSON.</summary>
+    public string Changes { get; init; } = "{}";
+
+    public static SettingSection<ScriptedRun> Settings { get; } = new SettingSection<ScriptedRun>()
+        .Set("name", RunName, o => o.Name, "The run's name: letters, digits, '-' and '_'; required.", usual: "")
+        .Set("at", Duration(TimeSpan.Zero, TimeSpan.FromDays(3650)), o => o.At, "When it starts.")
+        .Set("settings", ModelSettings.FreeSection, o => o.Changes,
+            "The settings of reference.conf in which it differs from the scenario's own run, but for data.centres and threads.");
+
+    /// <summary>The configuration of an entry's run as if it were alone in the scenario's world, without scripted faults.</summary>
+    /// <exception cref="HoconException">The entry changes something that all runs share.</exception>
+    public static ConfigSection Configuration(ConfigSection root, ConfigSection entry)
+    {
+        var changes = entry.Value.Fields.GetValueOrDefault("settings").Value as HoconObject ?? HoconObject.Empty;
+        if (FederationReader.SimulatorSections.Append("threads").FirstOrDefault(changes.Fields.ContainsKey) is { } shared)
+        {
+            throw entry.Error($"settings.{shared}", "found a setting that all runs share; move it to the top level of the scenario.");
+        }
+
+        HoconObject alone = HoconDocument.ParseText($"name = \"{entry.RequiredString("name")}\", concurrent.runs = [], faults.script = []");
+        return new ConfigSection(Overlay(Overlay(root.Value, changes), alone));
+    }
+
+    private static bool IsName(string text) => text.Length is > 0 and <= 64 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+
+    /// <summary>Merges as HOCON does. Every value keeps its place in the file, for error messages.</summary>
+    private static HoconObject Overlay(HoconObject under, HoconObject over)
+    {
+        var fields = new OrderedDictionary<string, HoconField>(under.Fields);
+        foreach ((string name, HoconField field) in over.Fields)
+        {
+            fields[name] = (fields.GetValueOrDefault(name).Value, field.Value) is (HoconObject lower, HoconObject upper)
+                ? field with { Value = Overlay(lower, upper) }
+                : field;
+        }
+
+        return new HoconObject(fields, under.Origin);
+    }
+}
