@@ -29,6 +29,7 @@ public sealed class PlantedBugTests(ITestOutputHelper output) : IDisposable
     [InlineData("OneSlotTooMany", "slots-not-exceeded")]
     [InlineData("BusiestRunFirst", "no-run-starves")]
     [InlineData("PrivacyTurnsIgnored", "population-takes-turns")]
+    [InlineData("LedgerForgetsOtherRuns", "shared-budget-holds")]
     [InlineData("EpochNotFenced", "stale-leader-fenced")]
     [InlineData("ResumeForgetsModel", "models-follow-each-other")]
     public void A_planted_bug_is_found_in_worlds_with_concurrent_runs(string bug, string invariant) => Find(bug, invariant, runs: 3);

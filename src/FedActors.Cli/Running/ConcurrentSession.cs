@@ -111,7 +111,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
         foreach (RunSummary summary in summaries)
         {
             Say($"{summary.Scenario}: model {summary.Best?.ModelDigest ?? summary.ModelDigest}");
-            foreach (string warning in new[] { summary.EvaluationProblem, summary.Leak }.OfType<string>())
+            foreach (string warning in new[] { summary.EvaluationProblem, summary.Leak?.ToString() }.OfType<string>())
             {
                 Say($"{summary.Scenario}: warning: {warning}");
             }

@@ -54,6 +54,9 @@ internal sealed class PrivacyLedger
     {
         (double, double) kind = (draw.NoiseMultiplier, draw.SamplingRate);
         _spent[kind] = _spent.GetValueOrDefault(kind) + 1;
+#if FEDACTORS_PLANTED_BUG
+        if (PlantedBugs.Selected == PlantedBug.LedgerForgetsOtherRuns && draw.RunId != _runId) _spent.Remove(kind);
+#endif
         Standing = Standing with { Version = draw.Version };
     }
 

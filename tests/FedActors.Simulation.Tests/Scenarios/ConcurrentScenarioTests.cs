@@ -25,7 +25,7 @@ public sealed class ConcurrentScenarioTests : IDisposable
     [Theory]
     [InlineData(1, "")]
     [InlineData(2, "cluster.seeds = 3, faults.script = [{ at = 100 s, kind = aggregator-crash }, { at = 70 s, kind = centre-crash, centre = 1 }]")]
-    [InlineData(3, "network { loss = 0.1, duplication = 0.2, reorder = 0.2 }")]
+    [InlineData(3, "run.attempts-max = 100, network { loss = 0.1, duplication = 0.2, reorder = 0.2 }")]
     public void Each_run_ends_with_the_model_that_it_has_alone(int slots, string world)
     {
         string[] changes = ["seed = 5", "training.clip-norm = 10, aggregation.encryption = secagg", "strategy.name = scaffold"];
