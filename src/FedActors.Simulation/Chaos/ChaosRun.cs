@@ -43,18 +43,7 @@ internal sealed class ChaosRun
         _cluster.Run(_world.FaultSpan, () => _violations.Count > 0);
         if (IsIntact)
         {
-            _narrate?.Invoke($"{ChaosText.At(_cluster)}  everything is healed");
-            _cluster.Heal();
-            Converge(_runs);
-        }
-
-        // The other runs have shown that they advance beside the paused ones.
-        LivenessChecker[] paused = Array.FindAll(_runs, run => run.IsPaused);
-        if (IsIntact && paused.Length > 0)
-        {
-            _narrate?.Invoke($"{ChaosText.At(_cluster)}  paused runs resume");
-            Array.ForEach(paused, run => run.Resume());
-            Converge(paused);
+            Heal();
         }
 
         foreach (WorldChecker checker in checkers)
@@ -63,6 +52,28 @@ internal sealed class ChaosRun
         }
 
         return Verdict();
+    }
+
+    /// <summary>Every run must advance: first beside the paused runs, then after they resume, then as privacy turns pass on.</summary>
+    private void Heal()
+    {
+        _narrate?.Invoke($"{ChaosText.At(_cluster)}  everything is healed");
+        _cluster.Heal();
+        List<LivenessChecker> left = [.. _runs];
+        LivenessChecker[] next = [.. left.Where(run => run.CanAdvance)];
+        do
+        {
+            Converge(next);
+            left.RemoveAll(next.Contains);
+            foreach (SimulatedRun run in _cluster.RunsUnderWay.Where(run => run.DesiredState == RunWish.Pause))
+            {
+                _narrate?.Invoke($"{ChaosText.At(_cluster)}  {run.Name} is resumed");
+                run.Request(RunWish.Run);
+            }
+
+            next = [.. left.Where(run => run.CanAdvance)];
+        }
+        while (IsIntact && next.Length > 0);
     }
 
     /// <summary>Without faults, these runs must advance by themselves.</summary>

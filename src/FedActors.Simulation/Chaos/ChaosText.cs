@@ -69,6 +69,7 @@ internal static class ChaosText
         RunEvent.MemberJoined joined => $"{joined.Client} {joined.Incarnation} joined; {joined.Members} members",
         RunEvent.MemberLeft left => $"{left.Client} {left.Incarnation} left: {left.Reason}; {left.Members} members",
         RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} members free, {waiting.Needed} needed",
+        RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has asked {invited.Plan.Slots.Count} sites",
         RunEvent.UpdateLate late => $"late update of {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",
         _ => happened.ToString(),
     };

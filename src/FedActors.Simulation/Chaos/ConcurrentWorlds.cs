@@ -43,18 +43,19 @@ internal static class ConcurrentWorlds
             ShareBudget(setups, random);
         }
 
-        // Machines are fast enough for every run to meet its deadline although its tasks wait for those of the others.
+        // Deadlines allow for the time that a task waits for those of the other runs.
         int slots = 1 + random.NextInt(random.NextBool(0.5) ? 1 : count);
-        SpeedOptions compute = cluster.Devices.Compute with { Median = cluster.Devices.Compute.Median * count / slots };
+        double load = (double)count / slots;
+        setups = Array.ConvertAll(setups, setup => setup with { Run = setup.Run with { Deadline = setup.Run.Deadline * load } });
         return world with
         {
             Strategy = setups[0].Task.Strategy,
             Concurrent = setups[1..],
+            LivenessLimit = world.LivenessLimit * load,
             Cluster = cluster with
             {
                 Run = setups[0].Run,
                 TrainingSlots = slots,
-                Devices = cluster.Devices with { Compute = compute },
                 Faults = [.. faults.OrderBy(fault => fault.At)],
             },
         };
@@ -76,7 +77,11 @@ internal static class ConcurrentWorlds
 
     /// <summary>Each run has a privacy population of its own, unless <see cref="ShareBudget"/> changes that.</summary>
     private static RunOptions Named(RunOptions run, string name) =>
-        run with { RunId = name, Privacy = run.Privacy is { } privacy ? privacy with { Population = name } : null };
+        run with { RunId = name, Privacy = run.Privacy is { } privacy ? InPopulation(privacy, name) : null };
+
+    /// <summary>The noise multiplier is rounded: the accountant caches its costly first computation for each value.</summary>
+    private static ClientPrivacy InPopulation(ClientPrivacy privacy, string population) =>
+        privacy with { Population = population, NoiseMultiplier = Math.Round(privacy.NoiseMultiplier * 2) / 2 };
 
     /// <summary>A run may be paused, briefly or beyond healing; and it may finish its rounds, be stopped, or fail.</summary>
     private static RunOptions DrawEnd(RunOptions run, int index, TimeSpan start, TimeSpan span, SeededRandom random, List<Fault> faults)
@@ -111,9 +116,8 @@ internal static class ConcurrentWorlds
             int centres = setup.Task.Centres;
             RunOptions plain = setup.Run with { Rule = null, Versions = null, Population = 0, Local = new LocalTraining() };
             RunOptions run = RunDraws.WithPrivacy(plain, random, centres);
-            ClientPrivacy privacy = run.Privacy! with
+            ClientPrivacy privacy = InPopulation(run.Privacy!, "shared") with
             {
-                Population = "shared",
                 Mechanism = run.Encryption is null ? PrivacyMechanism.Central : PrivacyMechanism.Distributed,
             };
             budget ??= privacy.CreateAccountant().Epsilon([privacy.Releases(run.CohortSize, 3 + random.NextInt(8))], privacy.Delta) + 0.01;

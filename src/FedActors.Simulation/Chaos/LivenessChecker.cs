@@ -1,8 +1,7 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// After healing a run commits rounds by itself, whatever has become of the other runs. It may rest only if it is paused or waits
-/// for its privacy population, and end only for a reason of its own.
+/// After healing a run commits rounds by itself, whatever has become of the other runs. It may end only for a reason of its own.
 /// </summary>
 internal sealed class LivenessChecker : WorldChecker
 {
@@ -29,11 +28,10 @@ internal sealed class LivenessChecker : WorldChecker
     /// <summary>Whether the run stood still at the end because of the sites' limit on unmasking.</summary>
     public bool IsSpent { get; private set; }
 
-    public bool IsPaused => Run is { DesiredState: RunWish.Pause, End: null };
+    /// <summary>Whether rounds can be expected: it is not paused, does not wait for its privacy population, and its trainer works.</summary>
+    public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
-    public bool IsSatisfied => Committed >= _goal || Run.IsClosed || IsPaused || (!Run.HasBegun && Run.WaitsFor is not null);
-
-    public void Resume() => Run.Request(RunWish.Run);
+    public bool IsSatisfied => Committed >= _goal || Run.IsClosed;
 
     public void Expect(int rounds) => (_from, _goal) = (Committed, Committed + rounds);
 

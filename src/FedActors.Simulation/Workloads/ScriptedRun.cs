@@ -1,5 +1,5 @@
 using FedActors.Hocon;
-using static FedActors.Federation.Configuration.SettingType;
+using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Workloads;
 
