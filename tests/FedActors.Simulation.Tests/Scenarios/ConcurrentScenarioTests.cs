@@ -1,5 +1,5 @@
 using Contracts;
-using FedActors.Federation.Reports;
+using FedActors.Reports.Summaries;
 using FedActors.Hocon;
 using FedActors.Simulation.Scenarios;
 
