@@ -15,7 +15,7 @@ public sealed class ReducedAssemblies : IDisposable
     [
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",
         "FedActors.Core.Strategies.IStrategySettings", "FedActors.Core.Edges.ITrainer", "FedActors.Core.Edges.IPrivateTrainer",
-        "FedActors.Cluster.Membership.AggregatorProxy", "FedActors.Cluster.Messages.GetRunState",
+        "FedActors.Cluster.Membership.AggregatorProxy", "FedActors.Cluster.Membership.ClientSupervisor", "FedActors.Cluster.Messages.",
     ];
 
     private readonly List<AssemblyDefinition> _assemblies;

@@ -10,13 +10,13 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
     private readonly Dictionary<IRunMailbox, Entry> _byMailbox = [];
     private readonly Lock _lock = new();
     private IActorRef? _supervisor;
-    private volatile IActorRef? _listener;
+    private volatile Listener? _listener;
     private int _duplicates;
 
     public SupervisorStrategy Strategy => strategy;
 
-    /// <summary>Receives each event of these runs as <see cref="Published"/>. Without a listener, events cost nothing.</summary>
-    public IActorRef? Listener { set => _listener = value; }
+    /// <summary>Sends that actor the wanted events as <see cref="Published"/>. Without a listener, events cost nothing.</summary>
+    public void Listen(IActorRef actor, Predicate<object> wants) => _listener = new Listener(actor, wants);
 
     public void Add(string run, IRunMailbox mailbox, Props props)
     {
@@ -78,7 +78,7 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
 
     public void Publish(IRunMailbox mailbox, object happened)
     {
-        if (_listener is not { } listener)
+        if (_listener is not { } listener || !listener.Wants(happened))
         {
             return;
         }
@@ -87,10 +87,12 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
         {
             if (_byMailbox.TryGetValue(mailbox, out Entry? entry))
             {
-                listener.Tell(new Published(entry.Run, happened), ActorRefs.NoSender);
+                listener.Actor.Tell(new Published(entry.Run, happened), ActorRefs.NoSender);
             }
         }
     }
+
+    private sealed record Listener(IActorRef Actor, Predicate<object> Wants);
 
     /// <param name="Name">The last element of the actor's path.</param>
     internal sealed record Entry(string Run, string Name, IRunMailbox Mailbox, Props Props);

@@ -5,5 +5,6 @@ global using FedActors.Cluster.Members;
 global using FedActors.Cluster.Membership;
 global using FedActors.Cluster.Messages;
 global using FedActors.Cluster.Relaying;
+global using FedActors.Cluster.Subscriptions;
 global using FedActors.Cluster.Transport;
 global using FedActors.Cluster.Trust;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Hosting;
+using FedActors.Cluster.Membership;
 using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Hosting;
@@ -7,6 +8,9 @@ namespace FedActors.Hosting;
 /// <summary>What <c>services.AddAkka</c> would register for one actor system; everything else comes from the program's own services, so that its actors can have them.</summary>
 internal sealed class ActorServices : IServiceProvider
 {
+    /// <summary>The internal method that <see cref="StartAsync"/> calls.</summary>
+    public static readonly AkkaBinding StartMethod = new("Akka.Hosting.AkkaConfigurationBuilder, Akka.Hosting", "StartAsync", typeof(ActorSystem));
+
     private readonly Dictionary<Type, Func<IServiceProvider, object>> _factories;
     private readonly Dictionary<Type, object> _made = [];
     private readonly IServiceProvider _program;
@@ -14,6 +18,7 @@ internal sealed class ActorServices : IServiceProvider
     /// <summary>Services for an actor system that is yet to be made.</summary>
     public ActorServices(IServiceProvider program, string system, Action<AkkaConfigurationBuilder, IServiceProvider> configure)
     {
+        AkkaInternals.Require(StartMethod);
         _program = program;
         var akka = new ServiceCollection();
         akka.AddAkka(system, configure);

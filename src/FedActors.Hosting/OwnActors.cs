@@ -68,6 +68,11 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
     {
         ActorServices services = _services!;
         services.Registry.Register<AggregatorProxy>(await system.ActorSelection(AggregatorProxy.Path).ResolveOne(TimeSpan.FromMinutes(2)));
+        if (await system.ActorSelection(ClientSupervisor.Path).Ask<ActorIdentity>(new Identify(null), TimeSpan.FromMinutes(2)) is { Subject: { } client })
+        {
+            services.Registry.Register<ClientSupervisor>(client);
+        }
+
         Task starting = services.StartAsync();
         if (await Task.WhenAny(starting, Task.Delay(StartUsual)) != starting)
         {

@@ -1,111 +1,128 @@
 using Akka.Actor;
+using Akka.Event;
 
 namespace FedActors.Cluster.Membership;
 
 /// <summary>
-/// Stands for the aggregator in every member's actor system, wherever the store's lease has put it. It answers <see cref="GetRunState"/>, and asks again while
-/// the lead changes, for half a minute: the answer comes late then, and is not lost. Where no seed answers in that time, the question fails.
+/// <c>/user/aggregator</c> in every member. On the seed that holds the lease it is the singleton, and supervises one
+/// <c>AggregatorActor</c> per run. Elsewhere it stands in for that singleton. It takes <see cref="GetRunState"/>, <see cref="ListRuns"/>,
+/// <see cref="SubscribeToRuns"/> and <see cref="UnsubscribeFromRuns"/>. A question is repeated while the leader changes, and fails
+/// after half a minute without an answer.
 /// </summary>
 public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 {
     /// <summary>Where it is in each actor system.</summary>
     public const string Path = "/user/aggregator";
-    private const int AskingMax = 1000, AttemptsMax = 60;
-    private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500);
 
-    private readonly Queue<IActorRef> _asking = new();
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(500);
+
     private readonly Func<Address?> _seed;
     private readonly SupervisedRuns _runs;
-    private int _attempts;
+    private readonly RunFeed? _feed;
+    private readonly Subscribers _subscribers;
+    private readonly PendingQuestion _state, _list;
 
-    /// <summary>The proxy of a member.</summary>
-    /// <param name="seed">Which seed is said to lead; null where that is not known.</param>
-    /// <param name="aggregator">How the run stands that this member leads; null where it leads none.</param>
+    /// <summary>A proxy that supervises no runs.</summary>
+    /// <param name="seed">The address of the leading seed; null if it is not known.</param>
+    /// <param name="aggregator">The state of the run that this member leads; null if it leads none.</param>
     public AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator)
-        : this(seed, aggregator, new ActorTree().Aggregators)
+        : this(seed, aggregator, new ActorTree().Aggregators, history: null)
     {
     }
 
-    internal AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator, SupervisedRuns runs)
+    /// <param name="history">Null on a node.</param>
+    internal AggregatorProxy(Func<Address?> seed, Func<RunState?> aggregator, SupervisedRuns runs, IRunHistory? history)
     {
         (_seed, _runs) = (seed, runs);
-        Receive<GetRunState>(_ =>
-        {
-            if (aggregator() is { } state)
-            {
-                Sender.Tell(state);
-                return;
-            }
+        var children = new RunSupervision(runs, Context);
+        _feed = history is null ? null : new RunFeed(history, runs, Self);
+        _subscribers = new Subscribers(Context, () => _feed?.IsLeading == true ? Self : RemoteLeader());
+        _state = new PendingQuestion(Self, () => AskState(aggregator()), NoAnswer);
+        _list = new PendingQuestion(Self, AskList, NoAnswer);
 
-            if (_asking.Count == AskingMax)
-            {
-                _asking.Dequeue();
-            }
+        Receive<GetRunState>(_ => _state.Add(Sender));
+        Receive<ListRuns>(_ => _list.Add(Sender));
+        Receive<RunState>(_state.Answer, _ => IsFromSeed());
+        Receive<RunList>(_list.Answer, _ => IsFromSeed());
 
-            _asking.Enqueue(Sender);
-            if (_asking.Count == 1)
-            {
-                _attempts = 0;
-                Ask();
-                Timers.StartPeriodicTimer(nameof(Again), new Again(), AskAgain);
-            }
-        });
-        Receive<RunState>(Answer);
-        Receive<Again>(_ =>
-        {
-            // The lead may have come here meanwhile.
-            if (aggregator() is { } state)
-            {
-                Answer(state);
-            }
-            else if (++_attempts < AttemptsMax)
-            {
-                Ask();
-            }
-            else
-            {
-                Timers.CancelAll();
-                GiveUp();
-            }
-        });
-        Receive<object>(new RunSupervision(runs, Context).Receive);
+        Receive<SubscribeToRuns>(wanted => _subscribers.Add(wanted, Sender));
+        Receive<UnsubscribeFromRuns>(ended => _subscribers.Remove(ended.Subscriber));
+        Receive<FeedRequest>(request => _feed?.Answer(request, Sender));
+        Receive<FeedReply>(_subscribers.Take, _ => IsFromSeed());
+
+        Receive<Tick>(_ => OnTick());
+        Receive<object>(message => children.Receive(message) || _feed?.Receive(message) == true);
+        Receive<Terminated>(stopped => _subscribers.Remove(stopped.ActorRef));
     }
 
     /// <inheritdoc/>
     public ITimerScheduler Timers { get; set; } = null!;
 
+    /// <summary>An idle member has no timer running.</summary>
+    private bool NeedsTicks => _state.IsOpen || _list.IsOpen || _subscribers.Any || _feed?.IsActive == true;
+
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => _runs.Strategy;
 
-    private void Ask()
+    /// <inheritdoc/>
+    protected override bool AroundReceive(Receive receive, object message)
     {
-        if (_seed() is { } seed && seed != Akka.Cluster.Cluster.Get(Context.System).SelfAddress)
+        bool isHandled = base.AroundReceive(receive, message);
+        if (NeedsTicks && !Timers.IsTimerActive(Tick.Instance))
         {
-            Context.ActorSelection($"{seed}{Path}").Tell(new GetRunState());
+            Timers.StartSingleTimer(Tick.Instance, Tick.Instance, TickInterval);
         }
+
+        return isHandled;
     }
 
-    private void Answer(RunState state)
+    private void OnTick()
     {
-        Timers.CancelAll();
-        while (_asking.TryDequeue(out IActorRef? who))
-        {
-            who.Tell(state);
-        }
+        _state.Tick();
+        _list.Tick();
+        _subscribers.Tick();
+        _feed?.Tick();
     }
 
-    /// <summary>Other members' proxies ask again by themselves.</summary>
-    private void GiveUp()
+    private void AskState(RunState? own)
+    {
+        if (own is not null)
+        {
+            _state.Answer(own);
+            return;
+        }
+
+        RemoteLeader()?.Tell(new GetRunState(), Self);
+    }
+
+    private void AskList()
+    {
+        if (_feed is { IsLeading: true })
+        {
+            _feed.List(_list.Answer);
+            return;
+        }
+
+        RemoteLeader()?.Tell(new ListRuns(), Self);
+    }
+
+    private ActorSelection? RemoteLeader() =>
+        _seed() is { } seed && seed != ((ExtendedActorSystem)Context.System).Provider.DefaultAddress
+            ? Context.ActorSelection($"{seed}{Path}")
+            : null;
+
+    /// <summary>The relay holds a node to its own name as the sender, but lets it leave the sender out.</summary>
+    private bool IsFromSeed() => !Sender.Equals(Context.System.DeadLetters) && MemberName.Of(Sender.Path.Address) is not { IsSeed: false };
+
+    private TimeoutException NoAnswer()
     {
         string seed = _seed() is { } known ? $"the last one that did was {known.Host}" : "this member has not been connected with any";
-        while (_asking.TryDequeue(out IActorRef? who))
-        {
-            if (who.Path.Address.HasLocalScope)
-            {
-                who.Tell(new Status.Failure(new TimeoutException($"No seed that leads a run has answered for {(AttemptsMax * AskAgain).TotalSeconds:0} s; {seed}.")));
-            }
-        }
+        double seconds = (PendingQuestion.AttemptsMax * TickInterval).TotalSeconds;
+        return new TimeoutException($"No seed that leads a run has answered for {seconds:0} s; {seed}.");
     }
 
-    private sealed record Again;
+    private sealed class Tick : INoSerializationVerificationNeeded, IDeadLetterSuppression
+    {
+        public static readonly Tick Instance = new();
+    }
 }

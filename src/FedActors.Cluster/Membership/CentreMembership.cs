@@ -10,6 +10,7 @@ internal sealed class CentreMembership : IClusterMembership, IAsyncDisposable
 
     public CentreMembership(PeerIdentity identity, Action<string> say, MemberOptions? options = null)
     {
+        AkkaInternals.Require(AkkaInternals.OfCluster);
         var port = new AssociationTable(MemberName.Of(identity)!.Value, new AssociationOptions(), TimeProvider.System)
         {
             Ended = (peer, reason) => say($"the connection with {peer} in the cluster has ended: {reason}"),

@@ -2,17 +2,65 @@ using Akka.Actor;
 
 namespace FedActors.Cluster.Membership;
 
-/// <summary>Supervises a node's <c>ClientActor</c>s, one child per run.</summary>
-internal sealed class ClientSupervisor : ReceiveActor
+/// <summary>
+/// <c>/user/client</c> on a node: it supervises one <c>ClientActor</c> per run. The node's own actors send it
+/// <see cref="SubscribeToRuns"/> to receive <see cref="TrainingStarted"/> and <see cref="TaskEnded"/>.
+/// </summary>
+public sealed class ClientSupervisor : ReceiveActor
 {
+    /// <summary>Where it is in a node's actor system.</summary>
+    public const string Path = "/user/client";
+
+    private readonly HashSet<SubscribeToRuns> _subscriptions = [];
     private readonly SupervisedRuns _runs;
 
     internal ClientSupervisor(SupervisedRuns runs)
     {
         _runs = runs;
+        Receive<SubscribeToRuns>(Subscribe);
+        Receive<UnsubscribeFromRuns>(ended => Unsubscribe(ended.Subscriber));
+        Receive<SupervisedRuns.Published>(published => Deliver(Notification(published.Run, published.Event)));
         Receive<object>(new RunSupervision(runs, Context).Receive);
+        Receive<Terminated>(stopped => Unsubscribe(stopped.ActorRef));
     }
 
     /// <inheritdoc/>
     protected override SupervisorStrategy SupervisorStrategy() => _runs.Strategy;
+
+    private static RunNotification Notification(string run, object effect) => effect switch
+    {
+        ClientEffect.Train train => new TrainingStarted(run, train.Key.Round.Value),
+        ClientEffect.TaskEnded ended =>
+            new TaskEnded(run, ended.Key.Round.Value, ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate, ended.Detail),
+        _ => throw new InvariantBrokenException($"The supervisor did not ask for {effect.GetType().Name}."),
+    };
+
+    private void Subscribe(SubscribeToRuns wanted)
+    {
+        if (wanted.AfterRound is not null)
+        {
+            Sender.Tell(new Status.Failure(new ArgumentException(
+                $"A client keeps no past events. Leave {nameof(wanted.AfterRound)} out, or subscribe at the {nameof(AggregatorProxy)}.")));
+            return;
+        }
+
+        _runs.Listen(Self, effect => effect is ClientEffect.Train or ClientEffect.TaskEnded);
+        _subscriptions.Add(wanted);
+        Context.Watch(wanted.Subscriber);
+        Sender.Tell(new SubscribedToRuns(wanted.Run));
+    }
+
+    private void Unsubscribe(IActorRef subscriber)
+    {
+        _subscriptions.RemoveWhere(known => known.Subscriber.Equals(subscriber));
+        Context.Unwatch(subscriber);
+    }
+
+    private void Deliver(RunNotification happened)
+    {
+        foreach (SubscribeToRuns wanted in _subscriptions.Where(wanted => wanted.Run is null || wanted.Run == happened.Run))
+        {
+            wanted.Subscriber.Tell(happened);
+        }
+    }
 }

@@ -132,6 +132,7 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         try
         {
             system = Create();
+            AkkaInternals.RequireSettings((ExtendedActorSystem)system);
             await (_options.Actors?.StartAsync(system) ?? Task.CompletedTask);
             return system;
         }
@@ -168,7 +169,8 @@ internal sealed class ClusterMember(AssociationTable port, SeedSetup? seed, Acti
         Action putOut = () => _ = PutOutAsync(system);
         system.ActorOf(ActorProps.Of(() => new PutOutListener(putOut, seed)), "put-out");
         system.ActorOf(ActorProps.Of(() => new UndeliveredMessages(say)), "untravelled");
-        system.ActorOf(ActorProps.Of(() => new AggregatorProxy(() => _contact, () => Run(), Tree.Aggregators)), ActorTree.AggregatorName);
+        Props aggregator = ActorProps.Of(() => new AggregatorProxy(() => _contact, () => Run(), Tree.Aggregators, _options.History));
+        system.ActorOf(aggregator, ActorTree.AggregatorName);
         if (seed is null || _options.HasClient)
         {
             system.ActorOf(ActorProps.Of(() => new ClientSupervisor(Tree.Clients)), ActorTree.ClientName);

@@ -15,6 +15,9 @@ internal sealed record MemberOptions
 
     /// <summary>Whether a seed also has <c>/user/client</c>: a region's seed is a client of its parent run. A node always has it.</summary>
     public bool HasClient { get; init; }
+
+    /// <summary>From where a seed answers lists of runs and subscriptions; null on a node.</summary>
+    public IRunHistory? History { get; init; }
 }
 
 /// <summary>A program that has actors of its own in a member's actor system. Both methods are called again where the member has to start anew.</summary>

@@ -19,6 +19,7 @@ internal sealed class SeedMembership : IAsyncDisposable
     /// <param name="options">What an operator or a program adds to the actor system; a program's own actors do not wait for data centres.</param>
     public SeedMembership(PeerIdentity identity, PeerTransport transport, Action<string> say, RefusalHandler refused, TimeSpan? awayMax = null, MemberOptions? options = null)
     {
+        AkkaInternals.Require(AkkaInternals.OfCluster);
         _port = new AssociationTable(MemberName.Of(identity)!.Value, new AssociationOptions(), TimeProvider.System) { Refused = (by, detail) => refused(by, Reasons.WrongRole, $"refused by {by}: {detail}") };
         _relay = new Relay(_port, refused) { CentreSeen = OnCentre, ProcessOf = name => _member!.ProcessOf(name), Greeted = OnGreeting };
         _member = new ClusterMember(_port, new SeedSetup(_relay, _port.Self, () => Leader, awayMax ?? SeedSetup.AwayUsual), say, options) { IsUp = _relay.Greet };

@@ -12,7 +12,16 @@ namespace FedActors.Cluster.Messages;
 /// </summary>
 internal sealed class NamedMessages : SerializerWithStringManifest
 {
-    private static readonly Type[] Ours = [typeof(GetRunState), typeof(RunState)];
+    // Later messages have a prefix, so that they take no name that a program may use already.
+    private static readonly Dictionary<Type, string> Ours = new()
+    {
+        [typeof(GetRunState)] = "GetRunState",
+        [typeof(RunState)] = "RunState",
+        [typeof(ListRuns)] = "fedactors.ListRuns",
+        [typeof(RunList)] = "fedactors.RunList",
+        [typeof(FeedRequest)] = "fedactors.FeedRequest",
+        [typeof(FeedReply)] = "fedactors.FeedReply",
+    };
 
     private static readonly JsonSerializerOptions Strict = new() { RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true };
 
@@ -24,9 +33,9 @@ internal sealed class NamedMessages : SerializerWithStringManifest
         : base(system)
     {
         Option<MessageTypes> own = system.Settings.Setup.Get<MessageTypes>();
-        foreach (Type type in Ours.Concat(own.HasValue ? own.Value.All : []))
+        foreach (Type type in Ours.Keys.Union(own.HasValue ? own.Value.All : []))
         {
-            if (!_types.TryAdd(type.Name, type))
+            if (!_types.TryAdd(NameOf(type), type))
             {
                 throw new ArgumentException($"Two messages are called {type.Name}: {_types[type.Name]} and {type}. Between members a message is known by its name without the namespace; rename one.");
             }
@@ -36,8 +45,8 @@ internal sealed class NamedMessages : SerializerWithStringManifest
     /// <summary>Akka keeps the numbers up to 40 for itself.</summary>
     public override int Identifier => 1500;
 
-    public override string Manifest(object obj) => _types.GetValueOrDefault(obj.GetType().Name) == obj.GetType()
-        ? obj.GetType().Name
+    public override string Manifest(object obj) => _types.GetValueOrDefault(NameOf(obj.GetType())) == obj.GetType()
+        ? NameOf(obj.GetType())
         : throw new SerializationException(
             $"A message of the type {obj.GetType()} does not travel between members. Register it on both sides, for example akka.WithMessages(typeof({obj.GetType().Name})), or send text, numbers or bytes.");
 
@@ -47,7 +56,7 @@ internal sealed class NamedMessages : SerializerWithStringManifest
     {
         if (!_types.TryGetValue(manifest, out Type? type))
         {
-            throw new SerializationException($"No message is registered here as '{ShownText.Shorten(manifest, 100)}'; registered are {string.Join(", ", _types.Keys)}.");
+            throw new SerializationException($"No message is registered here as '{ShownText.Shorten(manifest, 100)}'; registered are {string.Join(", ", _types.Keys.Where(name => !name.Contains('.')))}.");
         }
 
         try
@@ -60,6 +69,8 @@ internal sealed class NamedMessages : SerializerWithStringManifest
             throw new SerializationException($"The message {manifest} is not as it is registered here: {error.Message}");
         }
     }
+
+    private static string NameOf(Type type) => Ours.GetValueOrDefault(type) ?? type.Name;
 }
 
 /// <summary>The messages of a program's own that travel between members: the same on both sides.</summary>

@@ -1,0 +1,76 @@
+using System.Reflection;
+using Akka.Actor;
+using Akka.Cluster;
+
+namespace FedActors.Cluster.Membership;
+
+/// <summary>
+/// The parts of Akka.NET that FedActors uses beyond its public API. A program may bring another version of Akka.NET, so a member
+/// checks them at its start. A missing one would otherwise show much later, for example when a member is first removed.
+/// </summary>
+internal static class AkkaInternals
+{
+    public const string SupportedVersions = "1.5.75";
+
+    private const string Actions = "Akka.Cluster.InternalClusterAction";
+
+    /// <summary>What this project binds to. The messages that the relay lets through by their type names are among them.</summary>
+    public static IEnumerable<AkkaBinding> OfCluster =>
+    [
+        new("Akka.Actor.Internal.ActorSystemImpl, Akka", "Start"),
+        new($"{Actions}+ExitingConfirmed, Akka.Cluster", ConstructorInfo.ConstructorName, typeof(UniqueAddress)),
+        new($"{Actions}+SendGossipTo, Akka.Cluster", ConstructorInfo.ConstructorName, typeof(Address)),
+        new("Akka.Cluster.ClusterEvent+SeenChanged, Akka.Cluster"),
+        new("Akka.Remote.EndpointWriter, Akka.Remote"),
+        new("Akka.Remote.EndpointReader, Akka.Remote"),
+        .. ContentRule.All.Select(rule => Encoding.UTF8.GetString(rule.Manifest))
+            .Where(name => name.Contains(", Akka", StringComparison.Ordinal)).Select(name => new AkkaBinding(name)),
+    ];
+
+    /// <exception cref="MalformedInputException">One of them is missing; the message names it and the supported versions.</exception>
+    public static void Require(params IEnumerable<AkkaBinding> bindings) =>
+        RefuseIfAny([.. bindings.Where(binding => !binding.Exists()).Select(binding => $"{binding}")]);
+
+    /// <summary>Checks that Akka.NET has heeded the settings on which the trust between members rests; it ignores unknown names.</summary>
+    /// <exception cref="MalformedInputException">It has not.</exception>
+    public static void RequireSettings(ExtendedActorSystem system)
+    {
+        var cluster = Akka.Cluster.Cluster.Get(system);
+        (string Setting, bool IsHeeded)[] settings =
+        [
+            ("akka.cluster.downing-provider-class", cluster.DowningProvider is PatientDowning),
+            ("akka.cluster.failure-detector.implementation-class",
+                Type.GetType(cluster.Settings.FailureDetectorImplementationClass) == typeof(ConnectionDetector)),
+            ("akka.remote.enabled-transports", MemberName.Of(cluster.SelfAddress) is not null),
+        ];
+        RefuseIfAny([.. settings.Where(setting => !setting.IsHeeded).Select(setting => $"the setting {setting.Setting}")]);
+    }
+
+    private static void RefuseIfAny(string[] missing)
+    {
+        if (missing.Length > 0)
+        {
+            throw new MalformedInputException(
+                $"Akka.NET {typeof(ActorSystem).Assembly.GetName().Version?.ToString(3)}",
+                $"FedActors needs {string.Join(", ", missing)}, which this version does not have. Supported versions of Akka.NET: "
+                + $"{SupportedVersions}. Use that for all Akka packages of the program.");
+        }
+    }
+}
+
+/// <summary>A type of Akka.NET, or one of its instance methods or constructors.</summary>
+/// <param name="TypeName">With its assembly.</param>
+internal sealed record AkkaBinding(string TypeName, string? Member = null, params Type[] Parameters)
+{
+    private const BindingFlags Any = BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic;
+
+    public bool Exists() => Type.GetType(TypeName) is { } type && Member switch
+    {
+        null => true,
+        ".ctor" => type.GetConstructor(Any, Parameters) is not null,
+        _ => type.GetMethod(Member, Any, Parameters) is not null,
+    };
+
+    public override string ToString() =>
+        TypeName.Split(',')[0] + (Member is null ? "" : $".{Member}({string.Join(", ", Parameters.Select(type => type.Name))})");
+}

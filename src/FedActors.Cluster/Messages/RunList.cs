@@ -1,0 +1,18 @@
+namespace FedActors.Cluster.Messages;
+
+/// <summary>Asks the aggregator for the cluster's runs; <see cref="RunList"/> is the answer.</summary>
+public sealed record ListRuns;
+
+/// <summary>The cluster's runs, the oldest first. Of more than 500, the oldest ended ones are left out.</summary>
+public sealed record RunList(IReadOnlyList<ListedRun> Runs);
+
+/// <summary>One run of a <see cref="RunList"/>.</summary>
+/// <param name="Run">Its name.</param>
+/// <param name="Phase">queued, waiting, collecting, closing, paused, ended or failed.</param>
+/// <param name="Committed">The last committed round; 0 before the first.</param>
+public sealed record ListedRun(string Run, string Phase, int Committed)
+{
+    /// <summary>Whether its phase is ended or failed.</summary>
+    [JsonIgnore]
+    public bool HasEnded => Phase is "ended" or "failed";
+}

@@ -1,0 +1,28 @@
+using Akka.Actor;
+
+namespace FedActors.Cluster.Messages;
+
+/// <summary>
+/// Subscribes an actor to <see cref="RunNotification"/>s until it stops or unsubscribes. Send it to the <c>AggregatorProxy</c> or the
+/// <c>ClientSupervisor</c> of the subscriber's own member. The sender receives <see cref="SubscribedToRuns"/>.
+/// </summary>
+/// <param name="Subscriber">The actor that receives the events.</param>
+/// <param name="Run">The name of one run, which need not exist yet; null for all runs.</param>
+/// <param name="AfterRound">For the aggregator: first replay the commits after this round, 0 for all. Null starts from now.</param>
+public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, int? AfterRound = null)
+    : INoSerializationVerificationNeeded
+{
+    /// <inheritdoc cref="SubscribeToRuns" path="/param[@name='Subscriber']"/>
+    public IActorRef Subscriber { get; } = Subscriber ?? throw new ArgumentNullException(nameof(Subscriber));
+
+    /// <inheritdoc cref="SubscribeToRuns" path="/param[@name='AfterRound']"/>
+    public int? AfterRound { get; } = AfterRound is null or >= 0 ? AfterRound
+        : throw new ArgumentOutOfRangeException(nameof(AfterRound), AfterRound, "Use 0 to replay all rounds, or null to start from now.");
+}
+
+/// <summary>The subscription is in effect. The aggregator confirms it once a leading seed has answered.</summary>
+/// <param name="Run">As in <see cref="SubscribeToRuns"/>.</param>
+public sealed record SubscribedToRuns(string? Run);
+
+/// <summary>Ends all subscriptions of that actor at the receiver.</summary>
+public sealed record UnsubscribeFromRuns(IActorRef Subscriber) : INoSerializationVerificationNeeded;

@@ -1,0 +1,184 @@
+using Akka.Actor;
+using Akka.Event;
+
+namespace FedActors.Cluster.Subscriptions;
+
+/// <summary>
+/// The leading seed's side of subscriptions: the latest events in a ring, and the store for what is older. Subscriptions pull, so
+/// the seed needs no list of them, and a slow one cannot fill its memory. It runs within <c>/user/aggregator</c>.
+/// </summary>
+internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRef self)
+{
+    // A reply stays below the 128,000 bytes of a frame.
+    private const int EventsPerReplyMax = 256, RunsMax = 500;
+    private const int EventsKept = 4096, WaitingMax = 4096, ReadsPerMemberMax = 8, TicksPerEndCheck = 20;
+
+    // A feed also begins again with a new actor system, within one term.
+    private readonly long _firstFeed = Random.Shared.NextInt64(1, long.MaxValue / 2);
+    private readonly Dictionary<(IActorRef Asker, long Id), FeedRequest> _waiting = [];
+    private readonly Dictionary<Address, int> _reads = [];
+    private RunNotification[] _ring = [];
+    private long _count;
+    private HashSet<ListedRun> _ended = [];
+    private string[] _underWay = [];
+    private int _ticksSinceEndCheck;
+
+    public bool IsLeading => history.Term is not null;
+
+    /// <summary>Whether anybody has subscribed. Until then, rounds publish nothing.</summary>
+    public bool IsActive => _ring.Length > 0;
+
+    private long Feed => _firstFeed + history.Term.GetValueOrDefault();
+
+    /// <summary>Handles a message of the hosting actor; false if it is not for the feed.</summary>
+    public bool Receive(object message)
+    {
+        switch (message)
+        {
+            case SupervisedRuns.Published published: Append(Notification(published.Run, (RunEvent)published.Event)); return true;
+            case ReadDone done: done.Continue(); return true;
+            default: return false;
+        }
+    }
+
+    /// <summary>Answers at once, after a read of the store, or when there is news. A seed that does not lead stays silent.</summary>
+    public void Answer(FeedRequest request, IActorRef asker)
+    {
+        if (!IsLeading)
+        {
+            return;
+        }
+
+        Activate();
+        (long feed, long position) = (Feed, _count);
+        if (request is { Run: { } run, CommitsAfter: int round and >= 0 and < int.MaxValue })
+        {
+            Read(asker, () => history.Commits(run, round, EventsPerReplyMax).ToArray<RunNotification>(),
+                commits => asker.Tell(new FeedReply(request.Id, feed, position, commits), self));
+        }
+        else if (request.Feed != feed || request.Position < Math.Max(0, _count - EventsKept) || request.Position > _count)
+        {
+            // The position is taken before the store is read, so that no commit falls between the two.
+            Read(asker, () => Runs(request.Run), list => asker.Tell(new FeedReply(request.Id, feed, position, [], list), self));
+        }
+        else if (request.Position < _count)
+        {
+            asker.Tell(News(request, MemberName.Of(asker.Path.Address)), self);
+        }
+        else if (_waiting.Count < WaitingMax)
+        {
+            _waiting[(asker, request.Id)] = request;
+        }
+    }
+
+    /// <summary>Reads the list of runs, and passes it on within the hosting actor.</summary>
+    public void List(Action<RunList> answer) => Read(self, () => new RunList(Runs(null)), answer);
+
+    /// <summary>Looks for runs that have ended. The store is asked, because a run can also end before it has an aggregator.</summary>
+    public void Tick()
+    {
+        if (!IsActive || !IsLeading)
+        {
+            return;
+        }
+
+        string[] underWay = [.. history.UnderWay];
+        if (++_ticksSinceEndCheck >= TicksPerEndCheck || !underWay.SequenceEqual(_underWay))
+        {
+            (_underWay, _ticksSinceEndCheck) = (underWay, 0);
+            Read(self, () => Runs(null).Where(run => run.HasEnded).ToHashSet(), AppendEnds);
+        }
+    }
+
+    /// <summary>What that member may know of an event: a node learns no other site's name.</summary>
+    internal static RunNotification For(MemberName? member, RunNotification happened) => (member, happened) switch
+    {
+        ({ IsSeed: false } node, SiteStraggled late) when late.Site != node.Name => late with { Site = null },
+        ({ IsSeed: false } node, SiteDroppedOut lost) when lost.Site != node.Name => lost with { Site = null },
+        _ => happened,
+    };
+
+    private void Activate()
+    {
+        if (!IsActive)
+        {
+            _ring = new RunNotification[EventsKept];
+            runs.Listen(self, happened => happened is RunEvent.RoundStarted or RunEvent.RoundCommitted or RunEvent.RoundFailed
+                or RunEvent.SlotEnded { Outcome: SlotOutcome.Straggler or SlotOutcome.DroppedOut or SlotOutcome.Declined });
+        }
+    }
+
+    private RunNotification Notification(string run, RunEvent happened) => happened switch
+    {
+        RunEvent.RoundStarted started => new RoundStarted(run, started.Plan.Round.Value),
+        RunEvent.RoundCommitted { Record: var record } => new ModelCommitted(run, record.Round.Value, $"{record.NextModel}"),
+        RunEvent.RoundFailed failed => new RoundFailed(run, failed.Round.Value),
+        RunEvent.SlotEnded { Outcome: SlotOutcome.Straggler } slot =>
+            new SiteStraggled(run, slot.Key.Round.Value, history.SiteName(run, slot.Client)),
+        RunEvent.SlotEnded slot => new SiteDroppedOut(run, slot.Key.Round.Value, history.SiteName(run, slot.Client)),
+        _ => throw new InvariantBrokenException($"The feed did not ask for {happened.GetType().Name}."),
+    };
+
+    private void AppendEnds(HashSet<ListedRun> ended)
+    {
+        foreach (ListedRun run in ended.Except(_ended))
+        {
+            Append(new RunEnded(run.Run, run.Committed, HasFailed: run.Phase == "failed"));
+        }
+
+        _ended = ended;
+    }
+
+    private void Append(RunNotification happened)
+    {
+        _ring[_count++ % EventsKept] = happened;
+        foreach (((IActorRef asker, _), FeedRequest request) in _waiting)
+        {
+            asker.Tell(News(request, MemberName.Of(asker.Path.Address)), self);
+        }
+
+        _waiting.Clear();
+    }
+
+    private FeedReply News(FeedRequest request, MemberName? member)
+    {
+        int count = (int)Math.Min(_count - request.Position, EventsPerReplyMax);
+        IEnumerable<RunNotification> events = Enumerable.Range(0, count).Select(i => _ring[(request.Position + i) % EventsKept])
+            .Where(happened => request.Run is null || request.Run == happened.Run);
+        return new FeedReply(request.Id, request.Feed, request.Position + count, [.. events.Select(happened => For(member, happened))]);
+    }
+
+    private ListedRun[] Runs(string? name)
+    {
+        ListedRun[] all = [.. history.Runs().Where(run => name is null || run.Run == name)];
+        HashSet<ListedRun> leftOut = [.. all.Where(run => run.HasEnded).Take(all.Length - RunsMax)];
+        return [.. all.Where(run => !leftOut.Contains(run)).Take(RunsMax)];
+    }
+
+    /// <summary>Reads the store outside the actor. A read that is skipped or fails is not answered; the asker repeats its request.</summary>
+    private void Read<T>(IActorRef asker, Func<T> read, Action<T> then)
+    {
+        Address member = asker.Path.Address;
+        if (_reads.GetValueOrDefault(member) == ReadsPerMemberMax)
+        {
+            return;
+        }
+
+        long feed = Feed;
+        _reads[member] = _reads.GetValueOrDefault(member) + 1;
+        _ = Task.Run(read).ContinueWith(task => self.Tell(new ReadDone(() => Finish(task)), ActorRefs.NoSender), TaskScheduler.Default);
+
+        void Finish(Task<T> task)
+        {
+            _reads[member]--;
+
+            // Only the leader knows the phases.
+            if (task.Exception is null && IsLeading && feed == Feed)
+            {
+                then(task.Result);
+            }
+        }
+    }
+
+    private sealed record ReadDone(Action Continue) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

@@ -1,0 +1,130 @@
+namespace FedActors.Cluster.Subscriptions;
+
+/// <summary>
+/// How far one subscriber has read. It remembers the last commit of each run, so that it can drop what a new leader repeats and
+/// fetch from the journal what the old one did not send any more.
+/// </summary>
+/// <param name="deliver">Receives the subscriber's events.</param>
+/// <param name="confirm">Called once, when the starting point is known.</param>
+internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotification> deliver, Action confirm)
+{
+    private const long NoFeed = 0;
+
+    private readonly Dictionary<string, int> _committed = [];
+    private readonly HashSet<string> _ended = [];
+    private Queue<ListedRun> _behind = [];
+    private long _feed = NoFeed, _position;
+
+    public SubscribeToRuns Wanted => wanted;
+
+    public bool IsConfirmed { get; private set; }
+
+    /// <summary>The request that brings the next events.</summary>
+    public FeedRequest Request(long id) => _behind.TryPeek(out ListedRun? run)
+        ? new FeedRequest(id, run.Run, _feed, _position, CommitsAfter: Committed(run.Run))
+        : new FeedRequest(id, wanted.Run, _feed, _position);
+
+    /// <summary>Takes the reply to the last request.</summary>
+    public void Take(FeedReply reply)
+    {
+        if (reply.Runs is { } runs)
+        {
+            (_feed, _position, _behind) = (reply.Feed, reply.Position, new Queue<ListedRun>(runs));
+            Confirm(runs);
+        }
+        else if (_behind.TryPeek(out ListedRun? run))
+        {
+            TakeFromJournal(run, reply.Events);
+        }
+        else
+        {
+            _position = reply.Position;
+            _feed = reply.Events.All(TryDeliver) ? _feed : NoFeed;
+        }
+
+        while (_behind.TryPeek(out ListedRun? run) && run.Committed <= Committed(run.Run))
+        {
+            _behind.Dequeue();
+            if (run.HasEnded)
+            {
+                TryDeliver(new RunEnded(run.Run, run.Committed, HasFailed: run.Phase == "failed"));
+            }
+        }
+    }
+
+    private int Committed(string run) => _committed.GetValueOrDefault(run, wanted.AfterRound ?? 0);
+
+    private void Confirm(IReadOnlyList<ListedRun> runs)
+    {
+        if (IsConfirmed)
+        {
+            return;
+        }
+
+        foreach (ListedRun run in wanted.AfterRound is null ? runs : [])
+        {
+            _committed[run.Run] = run.Committed;
+
+            // An actor that waits for one run is told of its end even if it comes too late.
+            if (run.HasEnded && wanted.Run is null)
+            {
+                _ended.Add(run.Run);
+            }
+        }
+
+        IsConfirmed = true;
+        confirm();
+    }
+
+    /// <summary>What the journal does not have, for example after the store was restored from a backup, is not waited for.</summary>
+    private void TakeFromJournal(ListedRun run, RunNotification[] commits)
+    {
+        int before = Committed(run.Run);
+        if (!commits.All(TryDeliver) || Committed(run.Run) == before)
+        {
+            _committed[run.Run] = Math.Max(run.Committed, Committed(run.Run));
+        }
+    }
+
+    /// <summary>Delivers an event, or drops it if it is old. False if a commit is missing before it.</summary>
+    private bool TryDeliver(RunNotification happened)
+    {
+        int roundsBefore = happened switch
+        {
+            RoundStarted started => started.Round - 1,
+            SiteStraggled straggled => straggled.Round - 1,
+            SiteDroppedOut dropped => dropped.Round - 1,
+            RoundFailed failed => failed.Round - 1,
+            ModelCommitted commit => commit.Round - 1,
+            RunEnded end => end.Committed,
+            _ => -1,
+        };
+        int committed = Committed(happened.Run);
+        if (roundsBefore > committed)
+        {
+            return false;
+        }
+
+        bool isNew = happened switch
+        {
+            RunEnded => _ended.Add(happened.Run),
+
+            // Without rounds, a site may drop out of a task that began several versions ago.
+            SiteStraggled or SiteDroppedOut => true,
+            _ => roundsBefore == committed,
+        };
+        if (isNew)
+        {
+            if (happened is ModelCommitted)
+            {
+                // A run that has ended can be resumed, and then ends again.
+                _committed[happened.Run] = committed + 1;
+                _ended.Remove(happened.Run);
+            }
+
+            deliver(happened);
+        }
+
+        return true;
+    }
+}
