@@ -4,7 +4,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace RowsByHospital;
 
-/// <summary>The seed: it leads the training, and an actor of its own talks to all hospitals.</summary>
+/// <summary>The seed: it leads the training. One actor of its own talks to all hospitals, and another follows the rounds.</summary>
 internal static class Seed
 {
     public static IHost Create(string kit)
@@ -15,7 +15,8 @@ internal static class Seed
             seed.Kit = kit;
             seed.AddAkka(akka => akka
                 .WithMessages(typeof(CountRows), typeof(RowCount))
-                .WithActors((system, registry, services) => registry.Register<Survey>(system.ActorOf(services.Props<Survey>(), "survey"))));
+                .WithActors((system, registry, services) => registry.Register<Survey>(system.ActorOf(services.Props<Survey>(), "survey")))
+                .WithActors((system, registry, services) => registry.Register<Progress>(system.ActorOf(services.Props<Progress>(), "progress"))));
         });
         return builder.Build();
     }

@@ -2,8 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using Akka.Actor;
 using Akka.Hosting;
-using FedActors.Cluster.Membership;
-using FedActors.Cluster.Messages;
 using FedActors.Network.Identity;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -19,7 +17,7 @@ internal static class Trial
 
     public static async Task RunAsync(string directory)
     {
-        // Of what all members log, only what the survey finds.
+        // Of what all members log, only what the sample's own actors find.
         Environment.SetEnvironmentVariable("Logging__LogLevel__Default", "Warning");
         Environment.SetEnvironmentVariable("Logging__LogLevel__RowsByHospital", "Information");
         int port = FreePort();
@@ -69,9 +67,10 @@ internal static class Trial
     {
         await seed.StartAsync(stopping);
         IActorRef survey = await seed.Services.GetRequiredService<IRequiredActor<Survey>>().GetAsync(stopping);
-        IActorRef aggregator = await seed.Services.GetRequiredService<IRequiredActor<AggregatorProxy>>().GetAsync(stopping);
+        IActorRef progress = await seed.Services.GetRequiredService<IRequiredActor<Progress>>().GetAsync(stopping);
         await Task.WhenAll(hospitals.Select(hospital => hospital.StartAsync(stopping)));
-        while (await survey.Ask<int>(new Survey.CountAnswers(), stopping) < hospitals.Count || (await aggregator.Ask<RunState>(new GetRunState(), stopping)).Committed < RoundsMin)
+        while (await survey.Ask<int>(new Survey.CountAnswers(), stopping) < hospitals.Count
+            || await progress.Ask<int>(new Progress.CountRounds(), stopping) < RoundsMin)
         {
             await Task.Delay(TimeSpan.FromMilliseconds(100), stopping);
         }

@@ -15,6 +15,8 @@ internal sealed class RunSupervision
         runs.Attach(context.Self);
     }
 
+    public bool IsChild(IActorRef actor) => _children.TryGetValue(actor.Path.Name, out var child) && child.Actor.Equals(actor);
+
     /// <summary>Handles a message of the supervising actor; false if it is not about its children.</summary>
     public bool Receive(object message)
     {
@@ -31,10 +33,10 @@ internal sealed class RunSupervision
             case SupervisedRuns.Changed changed:
                 StartChild(changed.Name);
                 return true;
-            case Terminated { ActorRef: var actor } when _children.TryGetValue(actor.Path.Name, out var child) && child.Actor.Equals(actor):
+            case Terminated { ActorRef: var actor } when IsChild(actor):
                 // A child that was stopped from outside, for example by a PoisonPill, is replaced.
-                _children.Remove(actor.Path.Name);
-                child.Mailbox.EndIfFailed();
+                _children.Remove(actor.Path.Name, out var stopped);
+                stopped.Mailbox.EndIfFailed();
                 StartChild(actor.Path.Name);
                 return true;
             default: return false;

@@ -1,22 +1,44 @@
 using System.Reflection;
-using System.Text;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Serialization;
+using FedActors.Cluster.Membership;
 using FedActors.Cluster.Trust;
+using FedActors.Core;
 
 namespace FedActors.Cluster.Tests;
 
 /// <summary>What this project uses of Akka beyond its public methods. An update of the packages that changes any of it fails here, and says what to look at.</summary>
 public sealed class AkkaUpdateTests
 {
-    [Theory]
-    [InlineData("InternalClusterAction+ExitingConfirmed", typeof(UniqueAddress), "CoreDaemon.GoOnWithout has the cluster go on without a member that is away")]
-    [InlineData("InternalClusterAction+SendGossipTo", typeof(Address), "CoreDaemon.Inform tells a member the newest state at once")]
-    public void Akka_Clusters_own_actor_takes_a_message(string message, Type content, string use)
+    [Fact]
+    public void The_version_in_use_is_the_supported_one_and_has_all_that_is_bound()
     {
-        ConstructorInfo? found = typeof(Akka.Cluster.Cluster).Assembly.GetType($"Akka.Cluster.{message}")?.GetConstructor(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic, [content]);
-        Assert.True(found is not null, $"This version of Akka.Cluster has no {message}({content.Name}). {use} by it: find what has taken its place in ClusterDaemon.cs of Akka's sources.");
+        Assert.Contains(typeof(ActorSystem).Assembly.GetName().Version!.ToString(3), AkkaInternals.SupportedVersions, StringComparison.Ordinal);
+        AkkaInternals.Require(AkkaInternals.OfCluster);
+    }
+
+    [Theory]
+    [InlineData("Akka.Cluster.Vanished, Akka.Cluster", null, "Akka.Cluster.Vanished,")]
+    [InlineData("Akka.Cluster.Cluster, Akka.Cluster", "Vanished", "Akka.Cluster.Cluster.Vanished(String)")]
+    [InlineData("Akka.Cluster.InternalClusterAction+SendGossipTo, Akka.Cluster", ".ctor", "SendGossipTo..ctor(String)")]
+    public void A_missing_internal_is_named_with_the_supported_versions(string type, string? member, string named)
+    {
+        var error = Assert.Throws<MalformedInputException>(
+            () => AkkaInternals.Require([.. AkkaInternals.OfCluster, new AkkaBinding(type, member, typeof(string))]));
+
+        Assert.Contains(named, error.Message, StringComparison.Ordinal);
+        Assert.Contains($"Supported versions of Akka.NET: {AkkaInternals.SupportedVersions}", error.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_setting_that_Akka_does_not_heed_is_named()
+    {
+        await using TestMember seed = TestMember.Seed("one", "akka.cluster.downing-provider-class = \"Akka.Cluster.NoDowning, Akka.Cluster\"");
+
+        var error = Assert.Throws<MalformedInputException>(() => AkkaInternals.RequireSettings((ExtendedActorSystem)seed.System));
+
+        Assert.Contains("needs the setting akka.cluster.downing-provider-class, which", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -37,15 +59,10 @@ public sealed class AkkaUpdateTests
     }
 
     [Fact]
-    public async Task Messages_between_members_have_the_names_that_the_relay_lets_through()
+    public async Task Akka_Clusters_serializer_has_the_number_that_the_relay_lets_through()
     {
         await using TestMember seed = TestMember.Seed("one");
         int number = new ClusterMessageSerializer((ExtendedActorSystem)seed.System).Identifier;
         Assert.True(number == new SeedSerializer((ExtendedActorSystem)seed.System).Identifier, $"Akka.Cluster's serializer has the number {number} now. Change SeedSerializer, ContentRule and AkkaMessage.");
-
-        foreach (string name in ContentRule.All.Select(rule => Encoding.UTF8.GetString(rule.Manifest)).Where(name => name.Contains(", Akka", StringComparison.Ordinal)))
-        {
-            Assert.True(Type.GetType(name) is not null, $"This version of Akka has no type {name}. ContentRule lets messages of that name through, and refuses what has taken its place.");
-        }
     }
 }

@@ -119,7 +119,7 @@ public sealed class CertificateTests
         Assert.True(server.Sessions.RefusedOf(federation.Load("hospital-b").Identity.Client!.Value).Count > 0);
         Assert.Equal(0, server.Sessions.RefusedOf(federation.Load("hospital-a").Identity.Client!.Value).Count);
         await member.SeesAsync("up", "up");
-        Assert.All([revoked, expired, foreign], node => Assert.Null(node.Member.System));
+        Assert.All([revoked, expired, foreign], node => Assert.Empty(node.Member.Members));
         Assert.DoesNotContain(seed.Member.Members, row => row.Name == new MemberName(Network.Identity.PeerRole.Node, "hospital-b"));
     }
 

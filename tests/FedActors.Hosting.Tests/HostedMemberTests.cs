@@ -70,6 +70,32 @@ public sealed class HostedMemberTests
     }
 
     [Fact]
+    public async Task A_nodes_actors_follow_a_run_from_its_first_commit_to_its_end_and_list_it()
+    {
+        await using var federation = new Federation(Federation.Trial + "run { rounds = 3, uploads-min = 2 }\n");
+        await federation.SeedAsync(_ => { });
+        IHost anna = await federation.NodeAsync("anna", 0, member => member.AddAkka(WithPorter));
+        IActorRef aggregator = await ActorAsync<AggregatorProxy>(anna), client = await ActorAsync<ClientSupervisor>(anna);
+        ActorSystem system = await (await ActorAsync<Porter>(anna)).Ask<ActorSystem>(new GetSystem(), Patience, Cancellation);
+        using Inbox rounds = Inbox.Create(system), tasks = Inbox.Create(system);
+        await aggregator.Ask<SubscribedToRuns>(new SubscribeToRuns(rounds.Receiver, "trial"), Patience, Cancellation);
+        await client.Ask<SubscribedToRuns>(new SubscribeToRuns(tasks.Receiver), Patience, Cancellation);
+
+        await federation.NodeAsync("ben", 1, _ => { });
+
+        Assert.Equal(new TrainingStarted("trial", 1), await tasks.ReceiveAsync(Patience));
+        List<object> heard = [];
+        while (heard.LastOrDefault() is not RunEnded)
+        {
+            heard.Add(await rounds.ReceiveAsync(Patience));
+        }
+
+        Assert.Equal([1, 2, 3], heard.OfType<ModelCommitted>().Select(commit => commit.Round));
+        await federation.SaysAsync($"model {heard.OfType<ModelCommitted>().Last().Model}");
+        Assert.Equal([new ListedRun("trial", "ended", 3)], (await aggregator.Ask<RunList>(new ListRuns(), Patience, Cancellation)).Runs);
+    }
+
+    [Fact]
     public async Task Nobody_is_warned_of_a_data_centre_that_stops_in_order_and_comes_back()
     {
         await using var federation = new Federation();
@@ -158,6 +184,8 @@ public sealed class HostedMemberTests
 
     private sealed record GetMembers;
 
+    private sealed record GetSystem;
+
     private sealed record PassOn(string Address, string Text);
 
     private sealed record PutOut(string Address);
@@ -171,6 +199,7 @@ public sealed class HostedMemberTests
         {
             var cluster = Akka.Cluster.Cluster.Get(Context.System);
             Receive<GetMembers>(_ => Sender.Tell(cluster.State.Members.ToArray()));
+            Receive<GetSystem>(_ => Sender.Tell(Context.System));
             Receive<PutOut>(who => cluster.Down(Address.Parse(who.Address)));
             Receive<PassOn>(word => Context.ActorSelection($"{word.Address}/user/porter").Tell(new Word(word.Text), Sender));
             Receive<Word>(word => Sender.Tell(word));

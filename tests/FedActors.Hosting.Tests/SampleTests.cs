@@ -21,7 +21,7 @@ public sealed class SampleTests
         await sample.WaitForExitAsync(patience.Token);
 
         Assert.Equal((0, ""), (sample.ExitCode, await errors));
-        Assert.All(["anna has 200 rows", "ben has 300 rows", "carla has 400 rows"], line => Assert.Contains(line, said, StringComparison.Ordinal));
+        Assert.All(["anna has 200 rows", "ben has 300 rows", "carla has 400 rows", "round 20 of hospitals has model"], line => Assert.Contains(line, said, StringComparison.Ordinal));
 
         // On a busy machine members rightly warn of each other's slowness; HostedMemberTests looks at warnings.
         Assert.DoesNotMatch("(?m)^(fail:|crit:|info: (?!RowsByHospital))", said);

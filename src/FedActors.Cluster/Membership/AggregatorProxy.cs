@@ -47,12 +47,12 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 
         Receive<SubscribeToRuns>(wanted => _subscribers.Add(wanted, Sender));
         Receive<UnsubscribeFromRuns>(ended => _subscribers.Remove(ended.Subscriber));
-        Receive<FeedRequest>(request => _feed?.Answer(request, Sender));
+        Receive<FeedRequest>(request => _feed?.Answer(request, Sender), _ => HasSender());
         Receive<FeedReply>(_subscribers.Take, _ => IsFromSeed());
 
         Receive<Tick>(_ => OnTick());
+        Receive<Terminated>(stopped => _subscribers.Remove(stopped.ActorRef), stopped => !children.IsChild(stopped.ActorRef));
         Receive<object>(message => children.Receive(message) || _feed?.Receive(message) == true);
-        Receive<Terminated>(stopped => _subscribers.Remove(stopped.ActorRef));
     }
 
     /// <inheritdoc/>
@@ -112,7 +112,9 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
             : null;
 
     /// <summary>The relay holds a node to its own name as the sender, but lets it leave the sender out.</summary>
-    private bool IsFromSeed() => !Sender.Equals(Context.System.DeadLetters) && MemberName.Of(Sender.Path.Address) is not { IsSeed: false };
+    private bool HasSender() => !Sender.Equals(Context.System.DeadLetters);
+
+    private bool IsFromSeed() => HasSender() && MemberName.Of(Sender.Path.Address) is not { IsSeed: false };
 
     private TimeoutException NoAnswer()
     {

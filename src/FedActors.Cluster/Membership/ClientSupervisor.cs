@@ -17,11 +17,12 @@ public sealed class ClientSupervisor : ReceiveActor
     internal ClientSupervisor(SupervisedRuns runs)
     {
         _runs = runs;
+        var children = new RunSupervision(runs, Context);
         Receive<SubscribeToRuns>(Subscribe);
         Receive<UnsubscribeFromRuns>(ended => Unsubscribe(ended.Subscriber));
         Receive<SupervisedRuns.Published>(published => Deliver(Notification(published.Run, published.Event)));
-        Receive<object>(new RunSupervision(runs, Context).Receive);
-        Receive<Terminated>(stopped => Unsubscribe(stopped.ActorRef));
+        Receive<Terminated>(stopped => Unsubscribe(stopped.ActorRef), stopped => !children.IsChild(stopped.ActorRef));
+        Receive<object>(children.Receive);
     }
 
     /// <inheritdoc/>

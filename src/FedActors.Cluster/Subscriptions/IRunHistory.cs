@@ -6,8 +6,8 @@ internal interface IRunHistory
     /// <summary>A number that differs each time that this seed takes the lead; null while it does not lead.</summary>
     long? Term { get; }
 
-    /// <summary>The runs under way, from memory. If these change, one of them may have ended.</summary>
-    IEnumerable<string> UnderWay { get; }
+    /// <summary>A text that changes when a run begins or ends here. It is taken from memory.</summary>
+    string Revision { get; }
 
     /// <summary>The site's name; null if nobody may know which sites that run asks.</summary>
     string? SiteName(string run, ClientId client);

@@ -20,7 +20,7 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     private RunNotification[] _ring = [];
     private long _count;
     private HashSet<ListedRun> _ended = [];
-    private string[] _underWay = [];
+    private string _revision = "";
     private int _ticksSinceEndCheck;
 
     public bool IsLeading => history.Term is not null;
@@ -82,10 +82,10 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
             return;
         }
 
-        string[] underWay = [.. history.UnderWay];
-        if (++_ticksSinceEndCheck >= TicksPerEndCheck || !underWay.SequenceEqual(_underWay))
+        string revision = history.Revision;
+        if (++_ticksSinceEndCheck >= TicksPerEndCheck || revision != _revision)
         {
-            (_underWay, _ticksSinceEndCheck) = (underWay, 0);
+            (_revision, _ticksSinceEndCheck) = (revision, 0);
             Read(self, () => Runs(null).Where(run => run.HasEnded).ToHashSet(), AppendEnds);
         }
     }

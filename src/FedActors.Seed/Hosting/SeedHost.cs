@@ -31,14 +31,15 @@ internal sealed class SeedHost : ILeadershipHost
     private volatile bool _isStopping;
 
     private SeedHost(
-        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedState state, IRunResults results, WallClock clock,
+        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedState state, SeedView view, WallClock clock,
         SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
     {
         (_network, _state, _log, _stop, _task, _above) = (network, state, log, stop, task, above);
         _name = kit.Identity.Name;
         var self = new SeedIncarnation(kit.Identity.Name, Guid.NewGuid());
         _transport = new PeerTransport(new SiteCredentials(kit));
-        var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null };
+        var history = new RunHistory(view.Catalog, state, () => _term?.Epoch.Value);
+        var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null, History = history };
         _cluster = new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
         above?.Tree = _cluster.Tree;
         _services = new SeedServices
@@ -52,7 +53,7 @@ internal sealed class SeedHost : ILeadershipHost
             Clock = clock.Now,
             OpenBook = () => new CertificateBook(kit.Anchors, TimeProvider.System),
             Identity = CertificateTrust.Of(kit, TimeProvider.System, out _),
-            Results = results,
+            Results = view,
             Resign = (epoch, reason) => Tell(new LeadershipInput.Resigned(epoch, reason)),
         };
         _watch = new LeaderWatch(_transport, gone => Tell(new LeadershipInput.LeaderGone(gone)), resigned => Tell(new LeadershipInput.LeaderResigned(resigned)),

@@ -1,0 +1,117 @@
+namespace FedActors.Actors.Tests;
+
+/// <summary>What the <see cref="AggregatorActor"/> and the sites' <see cref="ClientActor"/>s do in a round.</summary>
+public sealed class RoundTests : FederationKit
+{
+    [Fact]
+    public void The_aggregator_broadcasts_the_model_and_then_the_mean_of_the_updates()
+    {
+        TestRun run = Run(LeadingSeed(), "heart", sites: 2);
+        TestClient anna = run.Join(Node("anna")), ben = run.Join(Node("ben"));
+
+        TestClient.Training atAnna = anna.ExpectTask(), atBen = ben.ExpectTask();
+        Assert.Equal([(1, 0f), (1, 0f)], [atAnna.Task, atBen.Task]);
+        atAnna.Finish(update: 1);
+        atBen.Finish(update: 3);
+
+        Assert.Equal([(2, 2f), (2, 2f)], [anna.ExpectTask().Task, ben.ExpectTask().Task]);
+    }
+
+    [Fact]
+    public void A_straggler_is_timed_out_and_the_round_is_committed_without_it()
+    {
+        TestSeed seed = LeadingSeed();
+        Subscribe(seed.Aggregator);
+        TestRun run = Run(seed, "heart", sites: 2, options => options with { Deadline = TimeSpan.FromSeconds(1) });
+        TestClient anna = run.Join(Node("anna"));
+        run.Join(Node("ben"));
+
+        // On a stalled machine the deadline may pass before anybody has trained; the round is then attempted again.
+        TestClient.Training task;
+        while ((task = anna.ExpectTask()).Task is (1, _))
+        {
+            task.Finish(update: 4);
+        }
+
+        Assert.Equal((2, 4f), task.Task);
+        FishForMessage(new SiteStraggled("heart", Round: 1, "ben").Equals);
+        Assert.Equal(1, Next<ModelCommitted>().Round);
+    }
+
+    [Fact]
+    public void A_site_that_drops_out_is_not_waited_for()
+    {
+        TestSeed seed = LeadingSeed();
+        Subscribe(seed.Aggregator);
+        TestRun run = Run(seed, "heart", sites: 2);
+        TestClient anna = run.Join(Node("anna")), ben = run.Join(Node("ben"));
+        anna.Train(update: 4);
+
+        ben.ExpectTask();
+        ben.Vanish();
+
+        ExpectMsg(new RoundStarted("heart", 1));
+        ExpectMsg(new SiteDroppedOut("heart", 1, "ben"));
+        ExpectMsg<ModelCommitted>();
+        Assert.Equal(anna.Node.Number, Assert.Single(run.Records[0].Accepted).Client);
+    }
+
+    [Fact]
+    public void A_site_that_joins_late_takes_part_from_the_next_round_with_the_present_model()
+    {
+        TestRun run = Run(LeadingSeed(), "heart", sites: 2, options => options with { MembersMin = 1 });
+        TestClient anna = run.Join(Node("anna"));
+        TestClient.Training first = anna.ExpectTask();
+
+        TestClient ben = run.Join(Node("ben"));
+        ben.Mailbox.Post(() => first.Finish(update: 5));
+
+        Assert.Equal((2, 5f), ben.ExpectTask().Task);
+        Assert.Single(run.Records[0].Cohort);
+    }
+
+    [Fact]
+    public void An_update_that_arrives_twice_counts_once()
+    {
+        TestRun run = Run(LeadingSeed(), "heart", sites: 2);
+        TestClient anna = run.Join(Node("anna")), ben = run.Join(Node("ben"));
+        anna.SendsTwice = true;
+
+        anna.Train(update: 6);
+        ben.Train(update: 0);
+
+        Assert.Equal((2, 3f), anna.ExpectTask().Task);
+        Assert.Equal(2, run.Records[0].Accepted.Count);
+    }
+
+    [Fact]
+    public void Two_runs_have_an_actor_each_and_neither_waits_for_the_other()
+    {
+        TestSeed seed = LeadingSeed();
+        TestNode anna = Node("anna");
+        TestClient slow = Run(seed, "slow", sites: 1).Join(anna), quick = Run(seed, "quick", sites: 1).Join(anna);
+        TestClient.Training longTask = slow.ExpectTask();
+
+        quick.Train(update: 1);
+        quick.Train(update: 1);
+        Assert.Equal((3, 2f), quick.ExpectTask().Task);
+        longTask.Finish(update: 7);
+        Assert.Equal((2, 7f), slow.ExpectTask().Task);
+
+        Assert.NotEqual(ActorAt(seed, "/user/aggregator/slow"), ActorAt(seed, "/user/aggregator/quick"));
+        Assert.NotEqual(ActorAt(anna, "/user/client/slow"), ActorAt(anna, "/user/client/quick"));
+    }
+
+    [Fact]
+    public void A_run_that_has_ended_has_no_actor_any_more()
+    {
+        TestSeed seed = LeadingSeed();
+        TestRun run = Run(seed, "heart", sites: 1, options => options with { RoundsMax = 1 });
+        IActorRef aggregator = Watch(ActorAt(seed, "/user/aggregator/heart"));
+
+        run.Join(Node("anna")).Train(update: 1);
+
+        ExpectTerminated(aggregator);
+        Assert.Equal(TellResult.Dead, run.Aggregator.Tell(new RunInput.StopRequested("again")));
+    }
+}

@@ -1,0 +1,13 @@
+global using Akka.Actor;
+global using Akka.TestKit;
+global using FedActors.Actors.Tests.Kit;
+global using FedActors.Cluster.Membership;
+global using FedActors.Cluster.Messages;
+global using FedActors.Core.Clients;
+global using FedActors.Core.Execution;
+global using FedActors.Core.Identity;
+global using FedActors.Core.Protocol;
+global using FedActors.Core.Rounds;
+
+// Each test starts actor systems of its own, which would only wait for each other's processor time.
+[assembly: CollectionBehavior(DisableTestParallelization = true)]
