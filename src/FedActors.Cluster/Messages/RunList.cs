@@ -3,7 +3,8 @@ namespace FedActors.Cluster.Messages;
 /// <summary>Asks the aggregator for the cluster's runs; <see cref="RunList"/> is the answer.</summary>
 public sealed record ListRuns;
 
-/// <summary>The cluster's runs, the oldest first. Of more than 500, the oldest ended ones are left out.</summary>
+/// <summary>The cluster's runs.</summary>
+/// <param name="Runs">The oldest first. Of more than 500, the oldest ended ones are left out.</param>
 public sealed record RunList(IReadOnlyList<ListedRun> Runs);
 
 /// <summary>One run of a <see cref="RunList"/>.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Cluster.Messages;
 
-/// <summary>How the run stands.</summary>
+/// <summary>The state of the queue's present run.</summary>
 /// <param name="Run">Its name.</param>
 /// <param name="Phase">What it does: waiting, collecting, closing, paused or ended.</param>
 /// <param name="Committed">The last committed round; 0 before the first.</param>
@@ -9,5 +9,5 @@ namespace FedActors.Cluster.Messages;
 /// <param name="Seed">The name of the seed where the aggregator is.</param>
 public sealed record RunState(string Run, string Phase, int Committed, int? Round, int RoundsMax, string Seed);
 
-/// <summary>Asks the aggregator how its run stands; <see cref="RunState"/> is the answer.</summary>
+/// <summary>Asks for the <see cref="RunState"/> of the queue's present run. <see cref="ListRuns"/> also has the concurrent runs.</summary>
 public sealed record GetRunState;

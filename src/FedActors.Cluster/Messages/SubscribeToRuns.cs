@@ -25,4 +25,5 @@ public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, i
 public sealed record SubscribedToRuns(string? Run);
 
 /// <summary>Ends all subscriptions of that actor at the receiver.</summary>
+/// <param name="Subscriber">The actor that has subscribed.</param>
 public sealed record UnsubscribeFromRuns(IActorRef Subscriber) : INoSerializationVerificationNeeded;

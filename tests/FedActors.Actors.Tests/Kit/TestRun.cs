@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using FedActors.Core.Selection;
 using FedActors.Core.Strategies;
 using FedActors.Core.Vectors;
-using FedActors.Federation.Stores;
+using FedActors.Federation.InProcess;
 
 namespace FedActors.Actors.Tests.Kit;
 
