@@ -11,8 +11,8 @@ public sealed class ArchitectureTests
     public void No_project_reaches_itself() => Assert.Null(ProjectArrows.Cycle(ProjectArrows.Read()));
 
     [Fact]
-    public void The_core_has_one_package() => Assert.Equal(
-        ["System.Numerics.Tensors"], ProjectArrows.Included("src/FedActors.Core/FedActors.Core.csproj", "PackageReference"));
+    public void The_kernel_has_one_package() => Assert.Equal(
+        ["System.Numerics.Tensors"], ProjectArrows.Included("src/FedActors.Kernel/FedActors.Kernel.csproj", "PackageReference"));
 
     [Fact]
     public void The_hosting_package_has_all_packages_that_its_assemblies_refer_to()

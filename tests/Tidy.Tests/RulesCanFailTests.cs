@@ -26,7 +26,7 @@ public sealed class RulesCanFailTests
         Assert.Empty(ProjectArrows.Check(found));
         Assert.Null(ProjectArrows.Cycle(found));
         found["Kernel"] = ["Cli"];
-        Assert.Contains("Core -> Cli is not allowed", Assert.Single(ProjectArrows.Check(found)).Message, StringComparison.Ordinal);
+        Assert.Contains("Kernel -> Cli is not allowed", Assert.Single(ProjectArrows.Check(found)).Message, StringComparison.Ordinal);
         Assert.NotNull(ProjectArrows.Cycle(found));
         found["Kernel"] = [];
         found["Storage"] = [];

@@ -39,7 +39,8 @@ internal sealed class RegionAggregation(
     public ClosedRound? FindClosed()
     {
         RoundRecord? record = closedRounds.Find(runId);
-        IReadOnlyList<SignedReceipt>? receipts = record?.ReceiptsRoot is { } root ? receiptStore?.Find(runId, record.Round, root) : null;
+        IReadOnlyList<SignedReceipt>? receipts = record?.ReceiptsRoot is { } root
+            ? receiptStore?.Find(runId, record.Round, root) : null;
         return record is null ? null : new ClosedRound(record, receipts is null ? null : new RoundReceipts(receipts));
     }
 
@@ -114,7 +115,9 @@ internal sealed class RegionAggregation(
         return outcome;
     }
 
-    /// <summary>What a region sends where the run above looks at single updates: no longer than the longest of its centres'.</summary>
+    /// <summary>
+    /// What a region sends where the run above looks at single updates: no longer than the longest of its centres'.
+    /// </summary>
     private static float[] MeanOf(IClosedSum sum)
     {
         var mean = new float[sum.Dimension];

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// Where a region's two halves meet. From above it is a client, whose training is one round of the region; from below it is an aggregator, whose next models come
-/// from above. Both belong to the process that leads the region: another leader has another bridge. Safe for many threads.
+/// Where a region's two halves meet. From above it is a client, whose training is one round of the region; from below it is an
+/// aggregator, whose next models come from above. Both belong to the process that leads the region: another leader has another
+/// bridge. Safe for many threads.
 /// </summary>
 internal sealed class RegionBridge : ITrainingService
 {
@@ -75,7 +76,10 @@ internal sealed class RegionBridge : ITrainingService
 
     /// <summary>The run above is over.</summary>
     /// <param name="last">The model that it ends with, and so does the region's.</param>
-    /// <param name="counted">The last round above with a sum of this region in it; null where the seeds there do not say it, and what this leader has heard holds.</param>
+    /// <param name="counted">
+    /// The last round above with a sum of this region in it; null where the seeds there do not say it, and what this leader has
+    /// heard holds.
+    /// </param>
     /// <param name="reason">A sentence that says why.</param>
     public void End(RoundNumber rounds, Sha256Digest digest, ModelVector last, RoundNumber? counted, string reason)
     {

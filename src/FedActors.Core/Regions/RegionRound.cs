@@ -1,6 +1,8 @@
 namespace FedActors.Core.Regions;
 
-/// <summary>How a region's round ends: its sum goes to the parent run, and the model that the parent sends next is its result.</summary>
+/// <summary>
+/// How a region's round ends: its sum goes to the parent run, and the model that the parent sends next is its result.
+/// </summary>
 /// <param name="Task">What the parent run asks; null for a round that the region missed.</param>
 internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
 {
@@ -19,7 +21,8 @@ internal sealed record RegionRound(RegionTask? Task) : IRoundEnding
         }
 
         RoundRecord record = round.RecordOf(new CloseResult(default, default, 0, Evaluation: null));
-        return new RegionEffect.HandUp(round.Plan, NoteOf(round.Plan, round.Slots), new ClosedRound(record, round.Receipts.Collected));
+        return new RegionEffect.HandUp(
+            round.Plan, NoteOf(round.Plan, round.Slots), new ClosedRound(record, round.Receipts.Collected));
     }
 
     public void Step(RoundMachine round, RoundInput.ForEnding input)

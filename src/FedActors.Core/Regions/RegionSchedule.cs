@@ -55,7 +55,9 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         }
     }
 
-    /// <summary>The task's model is the result of the open round, unless the parent run has continued without this region.</summary>
+    /// <summary>
+    /// The task's model is the result of the open round, unless the parent run has continued without this region.
+    /// </summary>
     private void OnModelStored(Instant now, RoundInput.ModelTaken taken)
     {
         if (_task is not { } task || task.Model != taken.Model)
@@ -258,7 +260,9 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
     }
 
     /// <param name="examples">Those of each site.</param>
-    /// <param name="asked">How many sites a round would ask; with 0 the parent run sends no task until a round can begin again.</param>
+    /// <param name="asked">
+    /// How many sites a round would ask; with 0 the parent run sends no task until a round can begin again.
+    /// </param>
     private void Announce(long[] examples, int asked)
     {
         RegionSize? size = _size;
@@ -266,7 +270,8 @@ internal sealed class RegionSchedule(RunMachine run, bool masksUpdates) : Synchr
         if (asked > 0)
         {
             long weightMax = Run.Setting.WeightOf(examples.Max());
-            size = new RegionSize(asked, weightMax, Math.Min(examples.Sum(each => Run.Setting.WeightOf(each)), asked * weightMax));
+            size = new RegionSize(
+                asked, weightMax, Math.Min(examples.Sum(each => Run.Setting.WeightOf(each)), asked * weightMax));
             total = Math.Min(examples.Sum(), asked * examples.Max());
         }
 

@@ -6,7 +6,9 @@ public sealed record AggregatorPorts : RoundPorts
     /// <summary>Global models by digest.</summary>
     public required IModelStore Models { get; init; }
 
-    /// <summary>What the strategy's server keeps from round to round, by digest; needed where it has <see cref="Strategy.ServerVectors"/>.</summary>
+    /// <summary>
+    /// What the strategy's server keeps from round to round, by digest; needed where it has <see cref="Strategy.ServerVectors"/>.
+    /// </summary>
     public IModelStore? ServerVectors { get; init; }
 
     /// <summary>What releases have cost; needed where the run promises privacy.</summary>
@@ -16,7 +18,8 @@ public sealed record AggregatorPorts : RoundPorts
     public ISecretRandomness? Secrets { get; init; }
 
     /// <summary>
-    /// Where a robust rule keeps the updates of a round that memory has no room for; null for the system's directory for temporary files.
+    /// Where a robust rule keeps the updates of a round that memory has no room for; null for the system's directory for
+    /// temporary files.
     /// </summary>
     public string? StackDirectory { get; init; }
 
@@ -24,14 +27,16 @@ public sealed record AggregatorPorts : RoundPorts
     public required Strategy Strategy { get; init; }
 
     /// <summary>
-    /// The model a run starts from; called once, after <see cref="RoundPorts.Lead"/>, and only for a run without a committed round. Where several
-    /// machines may lead, the one that the first of them has stored: drawn on another machine it need not be the same bit for bit.
+    /// The model a run starts from; called once, after <see cref="RoundPorts.Lead"/>, and only for a run without a committed
+    /// round. Where several machines may lead, the one that the first of them has stored: drawn on another machine it need not be
+    /// the same bit for bit.
     /// </summary>
     public required Func<ModelVector> InitialModel { get; init; }
 
     /// <summary>
-    /// Whether a round's next model is written over the present one, so that a round needs no memory beyond model and sum. Only for a model
-    /// store that keeps no array it was given or gave out, and reads the present model again where an attempt is not committed.
+    /// Whether a round's next model is written over the present one, so that a round needs no memory beyond model and sum. Only
+    /// for a model store that keeps no array it was given or gave out, and reads the present model again where an attempt is not
+    /// committed.
     /// </summary>
     public bool ClosesInPlace { get; init; }
 
@@ -47,7 +52,9 @@ public sealed record AggregatorPorts : RoundPorts
     /// <summary>The threads a fold may use; null for one.</summary>
     public IRangeRunner? Ranges { get; init; }
 
-    /// <summary>Told of each step that can be fetched in the place of the model it leads to: the model before, that one, and the step.</summary>
+    /// <summary>
+    /// Told of each step that can be fetched in the place of the model it leads to: the model before, that one, and the step.
+    /// </summary>
     public Action<Sha256Digest, Sha256Digest, CodedUpdate>? Stepped { get; init; }
 
     internal SumPorts ForSums => new(Journal, Ranges, Ledger, Secrets, OpenBook);

@@ -21,7 +21,9 @@ internal static class BestModels
 
     /// <summary>The model that was measured as a round closed, whether it is the best or not; null where none was.</summary>
     /// <param name="result">What the round made, measured if the aggregator has test examples.</param>
-    /// <param name="scores">What sites say of the model that the round started from; used if the aggregator measures nothing.</param>
+    /// <param name="scores">
+    /// What sites say of the model that the round started from; used if the aggregator measures nothing.
+    /// </param>
     /// <param name="metrics">The sites' pooled metrics of that model; used if they send no scores.</param>
     public static BestModel? Found(RunOptions options, RoundPlan plan, CloseResult result, IEnumerable<SiteScore?> scores, RoundMetrics metrics)
     {
@@ -38,8 +40,8 @@ internal static class BestModels
     }
 
     /// <summary>
-    /// One vote a site, and the worse of the two in the middle: what sites say is a claim, and a minority must neither name the best model nor end the run by
-    /// one that nothing can surpass.
+    /// One vote a site, and the worse of the two in the middle: what sites say is a claim, and a minority must neither name the
+    /// best model nor end the run by one that nothing can surpass.
     /// </summary>
     private static double? Median(ModelMeasure measure, IEnumerable<SiteScore?> notes)
     {

@@ -1,9 +1,12 @@
 namespace FedActors.Core.Training;
 
-/// <summary>Which way of selecting a training run uses, and whether it may.</summary>
+/// <summary>Which way of selecting a training run uses.</summary>
 internal static class CohortSamplers
 {
-    /// <summary>The one that the run names; drawn in secret where client-level privacy counts on it, which is where the aggregator adds the noise.</summary>
+    /// <summary>
+    /// The one that the run names; drawn in secret where client-level privacy counts on it, which is where the aggregator adds
+    /// the noise.
+    /// </summary>
     public static ICohortSampler For(RunOptions options, ISecretRandomness secrets) => options.Privacy is { Mechanism: PrivacyMechanism.Central } privacy
         ? new Selection.PoissonSampler(privacy.SamplingRate(options.CohortSize), secrets)
         : options.Selection.Kind switch
@@ -14,26 +17,4 @@ internal static class CohortSamplers
             SelectionKind.Fedcs => new FedcsSampler(options.Selection.FedcsCandidates),
             _ => new UniformSampler(),
         };
-
-    /// <summary>Why a run cannot choose so: the setting to change, and a sentence on what was found there; null where it can.</summary>
-    public static (string Setting, string Flaw)? ValidateFor(this SelectionOptions selection, RunOptions run)
-    {
-        SelectionKind kind = selection.Kind;
-        string name = kind == SelectionKind.PowerOfChoice ? "power-of-choice" : kind.ToString().ToLowerInvariant();
-        string? withheld = !selection.NeedsLosses ? null
-            : run.Encryption is not null ? "with aggregation.encryption other than none"
-            : run.Privacy is not null ? "with privacy.mechanism other than none"
-            : run.Local.ExamplePrivacy is not null ? "with training.example-privacy"
-            : null;
-        string? flaw = run.Privacy?.Mechanism == PrivacyMechanism.Central && kind is not (SelectionKind.Auto or SelectionKind.Poisson)
-                ? "but with privacy.mechanism = central the account counts on everybody's being drawn in secret with the same chance; set selection.name = auto."
-            : run.Versions is not null && kind is not (SelectionKind.Auto or SelectionKind.Uniform)
-                ? "but with run.mode other than rounds a centre is asked again as soon as it is free, so that there is no cohort to choose; set selection.name = uniform."
-            : withheld is not null ? $"which goes by the centres' losses, but {withheld} no loss leaves a centre; set selection.name = fedcs or uniform."
-            : kind != SelectionKind.Poisson ? null
-            : run.Encryption is not null ? "but with aggregation.encryption other than none a cohort needs the size that its masks were planned for; set selection.name = uniform."
-            : run.OverSelection != 1 ? $"which takes whoever was drawn, with run.over-selection = {run.OverSelection}, which takes whoever comes first; set over-selection = 1."
-            : null;
-        return flaw is null ? null : ("selection.name", $"found {name}, {flaw}");
-    }
 }

@@ -8,7 +8,9 @@ internal static class LocalRound
     /// <summary>The strategy of tasks that name none: centres train and send what has changed.</summary>
     public static Strategy Plain { get; } = new FedAvg();
 
-    /// <summary>Runs it. What a centre reads from its disk, its clock or its machine is behind <see cref="LocalCentre"/>: add it there.</summary>
+    /// <summary>
+    /// Runs it. What a centre reads from its disk, its clock or its machine is behind <see cref="LocalCentre"/>: add it there.
+    /// </summary>
     /// <param name="model">What was received: the global model, float32[d], and what the strategy shares beside it.</param>
     public static LocalUpdate Run(LocalCentre centre, TrainingTask task, ModelVector model, CancellationToken cancellation)
     {
@@ -25,10 +27,12 @@ internal static class LocalRound
         // Before training, which may take longer than the round lasts: what is measured is the model that was received.
         IEvaluator? tests = strategy.HasGlobalModel ? centre.Tests : null;
         Evaluation? tested = task.Local.WantsMetrics ? tests?.Evaluate(model.Memory) : null;
-        SiteScore? score = task.Local.Measure is { } measure && tests is not null && measure.Of(tests, model.Memory, tested) is { } value
+        SiteScore? score = task.Local.Measure is { } measure && tests is not null
+            && measure.Of(tests, model.Memory, tested) is { } value
             ? new SiteScore(measure, value) : null;
         float[] update = LargeVectors.Allocate<float>(model.Dimension);
-        TrainingOutcome outcome = new CentreWork(strategy, centre.Trainer, task, model, update, centre.Memory, cancellation).Run(strategy);
+        TrainingOutcome outcome = new CentreWork(
+            strategy, centre.Trainer, task, model, update, centre.Memory, cancellation).Run(strategy);
         if (outcome is TrainingOutcome.Failed failed)
         {
             return new LocalUpdate.None(failed.Reason);
@@ -79,14 +83,18 @@ internal static class LocalRound
         };
     }
 
-    /// <summary>The model that this centre would use itself, as the difference from what it received; nothing of it leaves the centre.</summary>
+    /// <summary>
+    /// The model that this centre would use itself, as the difference from what it received; nothing of it leaves the centre.
+    /// </summary>
     /// <param name="centre">What the centre brings, with what it keeps of its rounds.</param>
     /// <param name="task">How centres train, and the round after the last one.</param>
     /// <param name="model">What was received last.</param>
     /// <param name="change">As long as that, receives the difference; only that of the model counts.</param>
     public static TrainingOutcome Personalise(
-        LocalCentre centre, Strategy strategy, TrainingTask task, ModelVector model, float[] change, CancellationToken cancellation) =>
-        strategy.Personalise(new CentreWork(strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
+        LocalCentre centre, Strategy strategy, TrainingTask task, ModelVector model, float[] change,
+        CancellationToken cancellation) =>
+        strategy.Personalise(new CentreWork(
+            strategy, centre.Trainer, task with { IsPersonalising = true }, model, change, centre.Memory, cancellation));
 
     /// <summary>Whom the task names, or plain training where it names nobody.</summary>
     private static Strategy? StrategyOf(LocalCentre centre, TrainingTask task, out string? refusal)

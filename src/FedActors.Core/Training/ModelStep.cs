@@ -3,8 +3,8 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The step from one model to the next in a short file: the server rounds its step before it takes it, so that whoever has the model before gets the next one
-/// from the file, to the bit.
+/// The step from one model to the next in a short file: the server rounds its step before it takes it, so that whoever has the
+/// model before gets the next one from the file, to the bit.
 /// </summary>
 /// <remarks>Rounding is right on average, so that nothing need be remembered of what a step has lost.</remarks>
 internal static class ModelStep
@@ -44,7 +44,9 @@ internal static class ModelStep
     }
 
     /// <summary>The next model, from the one before and the file of a step.</summary>
-    /// <returns>Null where the file is no step of such a model. Whether it is the right one, the next model's digest says.</returns>
+    /// <returns>
+    /// Null where the file is no step of such a model. Whether it is the right one, the next model's digest says.
+    /// </returns>
     public static ModelVector? Take(byte[] file, ModelVector before)
     {
         foreach (UpdateCompression compression in (UpdateCompression[])[Int8, Int4])

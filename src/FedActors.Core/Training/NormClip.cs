@@ -2,7 +2,9 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Training;
 
-/// <summary>Scales an update down to at most the clip bound in Euclidean norm: update / max(1, norm / bound), rounded down.</summary>
+/// <summary>
+/// Scales an update down to at most the clip bound in Euclidean norm: update / max(1, norm / bound), rounded down.
+/// </summary>
 /// <remarks>B. McMahan et al., "Learning differentially private recurrent language models", ICLR 2018, FlatClip.</remarks>
 internal static class NormClip
 {
@@ -16,7 +18,8 @@ internal static class NormClip
         bool isWithin = norm <= bound;
         if (!isWithin)
         {
-            // A little less than bound / norm, so that the rounding of the factor and of each product never leaves the norm above the bound.
+            // A little less than bound / norm, so that the rounding of the factor and of each product never leaves the norm above
+            // the bound.
             TensorPrimitives.Multiply(update, (float)(bound / norm * (1 - RoundingRoom)), update);
         }
 

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Runs of one privacy population take turns. A run reads the population's ledger once, when it opens, so two at a time would each
-/// count only their own rounds. A run keeps its turn until it ends, also while it is paused.
+/// Runs of one privacy population take turns. A run reads the population's ledger once, when it opens, so two at a time would
+/// each count only their own rounds. A run keeps its turn until it ends, also while it is paused.
 /// </summary>
 internal static class PrivacyTurns
 {

@@ -27,7 +27,8 @@ internal static class QuorumLimits
                 $"run.uploads-min = {run.UploadsMin} is part of what "
                 + $"{(run.Encryption is null ? "privacy.mechanism" : "aggregation.encryption")} "
                 + "promises the sites, and cannot change during the run",
-            { } many when many > run.QuorumMax => $"a round has at most {run.QuorumMax} updates, so that run.uploads-min cannot be {many}",
+            { } many when many > run.QuorumMax =>
+                $"a round has at most {run.QuorumMax} updates, so that run.uploads-min cannot be {many}",
             { } few when run.Rule is { } rule && few < rule.UpdatesMin =>
                 $"aggregation.rule = {rule.Name} needs {rule.UpdatesMin} updates in every round",
             _ => null,

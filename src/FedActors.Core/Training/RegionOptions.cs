@@ -1,6 +1,8 @@
 namespace FedActors.Core.Training;
 
-/// <summary>What a run is for its regions: they send the sum of their centres' updates, or the mean, and nothing else of them.</summary>
+/// <summary>
+/// What a run is for its regions: they send the sum of their centres' updates, or the mean, and nothing else of them.
+/// </summary>
 internal static class RegionOptions
 {
     /// <summary>The run of a region: what looks at more than one update, or at more than one round, is done above.</summary>
@@ -11,7 +13,8 @@ internal static class RegionOptions
         Versions = null,
         Late = LateUpdatePolicy.Refuse,
         Selection = new SelectionOptions(),
-        // The noise of a private run is added above. Where updates are masked the centres add it, for which a region has no place: RunOptions refuses it by this setting.
+        // The noise of a private run is added above. Where updates are masked the centres add it, for which a region has no
+        // place: RunOptions refuses it by this setting.
         Privacy = run.Encryption is null ? null : run.Privacy,
         TimeBudget = null,
         TargetAccuracy = null,
@@ -23,7 +26,10 @@ internal static class RegionOptions
         Patience = 0,
     };
 
-    /// <summary>Why sums of regions cannot be added up in a run with these settings, as a sentence; null where they can. A region then answers by the mean, as one centre.</summary>
+    /// <summary>
+    /// Why sums of regions cannot be added up in a run with these settings, as a sentence; null where they can. A region then
+    /// answers by the mean, as one centre.
+    /// </summary>
     public static string? ValidateSums(RunOptions run) =>
         run.Rule is { } rule ? $"aggregation.rule = {rule.Name} looks at each centre's update, and a region sends the sum of them; take mean"
         : run.Versions is not null ? "run.mode puts versions in the place of rounds, and a region's sum is that of a round; take rounds"

@@ -39,7 +39,9 @@ internal static class RoundNamedMetrics
         };
     }
 
-    /// <summary>Why <c>run.best-by</c> has nothing to compare in a round; null if it has, or the round evaluates only the first model.</summary>
+    /// <summary>
+    /// Why <c>run.best-by</c> has nothing to compare in a round; null if it has, or the round evaluates only the first model.
+    /// </summary>
     public static string? MissingGoal(MetricGoal? goal, RoundPlan plan, RoundMetrics metrics, CloseResult result)
     {
         bool isMissing = goal is not null && metrics.Measure is null && (plan.Local.WantsMetrics || result.Evaluation?.Metrics is not null)

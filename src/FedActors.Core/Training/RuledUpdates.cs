@@ -1,6 +1,9 @@
 namespace FedActors.Core.Training;
 
-/// <summary>The updates of a round under a robust rule: kept, each for itself, until the round closes and the rule makes one vector of them.</summary>
+/// <summary>
+/// The updates of a round under a robust rule: kept, each for itself, until the round closes and the rule makes one vector of
+/// them.
+/// </summary>
 internal sealed class RuledUpdates(IRobustRule rule, RunOptions options, AggregatorPorts ports) : ISumWork
 {
     private UpdateStack? _stack;

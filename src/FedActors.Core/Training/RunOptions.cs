@@ -1,22 +1,25 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A training run: the kernel's options, and what training, privacy and regions add. Its overrides connect these to the kernel's seams.
+/// A training run: the kernel's options, and what training, privacy and regions add. Its overrides connect these to the kernel's
+/// seams.
 /// </summary>
 public sealed record RunOptions : RoundOptions, IScheduleFactory
 {
     /// <summary>Less work for slow centres.</summary>
     public TaskSizingOptions TaskSizing { get; init; } = new();
 
-    /// <summary>What tasks need of a node's machine: nodes that say they lack it are not selected. Null where anybody can do them.</summary>
+    /// <summary>
+    /// What tasks need of a node's machine: nodes that say they lack it are not selected. Null where anybody can do them.
+    /// </summary>
     public TaskDemand? Demand { get; init; }
 
     /// <summary>Stop once the evaluated accuracy reaches this share in (0, 1]; null for never.</summary>
     public double? TargetAccuracy { get; init; }
 
     /// <summary>
-    /// Stop once the evaluated loss falls to this, or, where the aggregator has no test examples, the median of the losses that the centres
-    /// found; null for never.
+    /// Stop once the evaluated loss falls to this, or, where the aggregator has no test examples, the median of the losses that
+    /// the centres found; null for never.
     /// </summary>
     public double? TargetLoss { get; init; }
 
@@ -41,7 +44,10 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>Stop when the best model has not been surpassed for so many rounds; 0 for never.</summary>
     public int Patience { get; init; }
 
-    /// <summary>How the step of each round is rounded, so that nodes which have the model before fetch only that; plain where models are fetched whole.</summary>
+    /// <summary>
+    /// How the step of each round is rounded, so that nodes which have the model before fetch only that; plain where models are
+    /// fetched whole.
+    /// </summary>
     public UpdateCompression Download { get; init; } = UpdateCompression.None;
 
     /// <summary>Client-level differential privacy; null where none is promised.</summary>
@@ -50,13 +56,17 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>Secure aggregation; null where updates are sent in the clear.</summary>
     public SecAggOptions? Encryption { get; init; }
 
-    /// <summary>What makes one vector of a round's updates where their mean is not to be trusted; null takes the exact mean.</summary>
+    /// <summary>
+    /// What makes one vector of a round's updates where their mean is not to be trusted; null takes the exact mean.
+    /// </summary>
     public IRobustRule? Rule { get; init; }
 
     /// <summary>How the server's learning rate changes from round to round.</summary>
     public LearningRateSchedule ServerSchedule { get; init; } = LearningRateSchedule.Constant;
 
-    /// <summary>Whether this run is a region of another: that asks for each round, makes the models, and says when it is over.</summary>
+    /// <summary>
+    /// Whether this run is a region of another: that asks for each round, makes the models, and says when it is over.
+    /// </summary>
     public bool IsRegion { get; init; }
 
     /// <summary>Whether the run only evaluates its first model.</summary>
@@ -68,7 +78,10 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>The bound on the norm of what leaves a centre: that of privacy, or of training; 0 for none.</summary>
     internal override double ClipNorm => Privacy?.ClipNorm ?? Local.ClipNorm ?? 0;
 
-    /// <summary>What the first round asks of each centre of a full cohort where updates are hidden and private, noise included; null where they are not both.</summary>
+    /// <summary>
+    /// What the first round asks of each centre of a full cohort where updates are hidden and private, noise included; null where
+    /// they are not both.
+    /// </summary>
     public MaskedTask? NoisyTask =>
         Privacy is null ? null : SecureSum.NoisyTask(SlotsMax, FixedPointScale.For(UpdateValueMax, 1, Math.Max(1, SlotsMax)));
 
@@ -80,7 +93,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>How many hide each other's updates: a round's cohort, or those who make a version.</summary>
     public int MaskedMax => Versions?.BufferSize ?? SlotsMax;
 
-    /// <summary>The weight of an update that counts in full, where versions take the place of rounds; the ring of masked ones is narrower.</summary>
+    /// <summary>
+    /// The weight of an update that counts in full, where versions take the place of rounds; the ring of masked ones is narrower.
+    /// </summary>
     internal override long FullWeight => Encryption?.WeightMax ?? VersionOptions.FullWeight;
 
     internal override bool HidesUpdates => Encryption is not null;
@@ -95,8 +110,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     internal override RoundRules CreateRules() => new TrainingRules(this);
 
     /// <remarks>
-    /// All updates weigh the same with privacy, because the noise hides a site of weight 1, and with a robust rule, because attackers
-    /// would announce the most examples.
+    /// All updates weigh the same with privacy, because the noise hides a site of weight 1, and with a robust rule, because
+    /// attackers would announce the most examples.
     /// </remarks>
     internal override long WeightOf(IUpdateWeighting weighting, long examples) => Privacy is not null || Rule is not null ? 1
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
@@ -108,7 +123,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     /// <summary>The same run, once its model is known.</summary>
     /// <param name="dimension">d.</param>
-    /// <exception cref="MalformedInputException">The model is too large for how updates are compressed, hidden or summed.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The model is too large for how updates are compressed, hidden or summed.
+    /// </exception>
     public RunOptions ForModel(int dimension)
     {
         ModelLimits.Require(this, dimension);
@@ -124,7 +141,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     }
 
     /// <summary>Checks every bound.</summary>
-    /// <exception cref="ArgumentException">A setting is out of range; the message names it, what was found and what is allowed.</exception>
+    /// <exception cref="ArgumentException">
+    /// A setting is out of range; the message names it, what was found and what is allowed.
+    /// </exception>
     public override RunOptions Validated()
     {
         base.Validated();
@@ -177,8 +196,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     }
 
     /// <summary>
-    /// Whether each task says which update of its centre was the last to count: what a centre keeps for itself, a control variate or what compression left
-    /// over, is that of this update, whatever became of the answers to later ones. Where updates may count in later rounds, the answers say it.
+    /// Whether each task says which update of its centre was the last to count: what a centre keeps for itself, a control variate
+    /// or what compression left over, is that of this update, whatever became of the answers to later ones. Where updates may
+    /// count in later rounds, the answers say it.
     /// </summary>
     public override bool TellsLastCounted => Versions is null && Late == LateUpdatePolicy.Refuse
         && (Local.Strategy is not null || Local.Compression.ErrorFeedback || SitesKeepState);

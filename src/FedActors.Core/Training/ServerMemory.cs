@@ -1,8 +1,8 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// The vectors that a strategy's server keeps from round to round, such as momentum: those of the last committed round, and those that the round being
-/// closed would leave. They are stored before the record that names them.
+/// The vectors that a strategy's server keeps from round to round, such as momentum: those of the last committed round, and those
+/// that the round being closed would leave. They are stored before the record that names them.
 /// </summary>
 internal sealed class ServerMemory(AggregatorPorts ports)
 {
@@ -24,7 +24,9 @@ internal sealed class ServerMemory(AggregatorPorts ports)
         Store().Keep(last.ServerVectors.Value);
     }
 
-    /// <summary>A copy for the round being closed to change, float32[d] for each vector; empty where the strategy keeps none.</summary>
+    /// <summary>
+    /// A copy for the round being closed to change, float32[d] for each vector; empty where the strategy keeps none.
+    /// </summary>
     public Span<float> Begin()
     {
         _next = _present?.Copy();

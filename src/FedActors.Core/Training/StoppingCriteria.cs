@@ -4,7 +4,7 @@ namespace FedActors.Core.Training;
 internal static class StoppingCriteria
 {
     /// <summary>Why the run ends with this committed round; null where it goes on.</summary>
-    public static (RunEndReason Reason, string Detail)? Met(RunOptions options, RoundRecord record)
+    public static (RunEndReason Reason, string Detail)? TargetMet(RunOptions options, RoundRecord record)
     {
         RoundMetrics metrics = record.Metrics;
         if (options.IsEvaluation)
@@ -17,7 +17,8 @@ internal static class StoppingCriteria
             return (RunEndReason.TargetReached, $"accuracy {metrics.EvaluatedAccuracy:0.####} reached the target {accuracy:0.####}");
         }
 
-        // What centres say of the loss is a claim: one of them alone must not end the run, so that their median counts and not their mean.
+        // What centres say of the loss is a claim: one of them alone must not end the run, so that their median counts and not
+        // their mean.
         if (options.TargetLoss is { } loss && (metrics.EvaluatedLoss ?? metrics.LocalLossMedian) is { } reached && reached <= loss)
         {
             return (RunEndReason.TargetReached, $"loss {reached:0.####} reached the target {loss:0.####}");

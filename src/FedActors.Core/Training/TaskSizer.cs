@@ -1,21 +1,23 @@
 namespace FedActors.Core.Training;
 
 /// <summary>
-/// Learns each centre's pace from how long its slots took, and asks a slow one for as many steps as it can do in time beside its transfers; of
-/// a step that takes too long by itself, for a smaller one. What a centre claims of its link, or of the steps it took when its time was up,
-/// only divides the time that the aggregator has seen: a false claim makes its own tasks too small or too large and nobody else's.
+/// Learns each centre's pace from how long its slots took, and asks a slow one for as many steps as it can do in time beside its
+/// transfers; of a step that takes too long by itself, for a smaller one. What a centre claims of its link, or of the steps it
+/// took when its time was up, only divides the time that the aggregator has seen: a false claim makes its own tasks too small or
+/// too large and nobody else's.
 /// </summary>
 /// <remarks>
-/// Less local work for slow clients is the partial work of T. Li et al., "Federated optimization in heterogeneous networks" (FedProx), MLSys
-/// 2020, section 3; the weight of such an update stays that of its examples. Where no link was measured a time holds transfers too; asking for
-/// work in proportion comes closer to the target with each round all the same.
+/// Less local work for slow clients is the partial work of T. Li et al., "Federated optimization in heterogeneous networks"
+/// (FedProx), MLSys 2020, section 3; the weight of such an update stays that of its examples. Where no link was measured a time
+/// holds transfers too; asking for work in proportion comes closer to the target with each round all the same.
 /// </remarks>
 internal sealed class TaskSizer(RunOptions options)
 {
     // A task that was missed may have needed any time; twice the time it had is the next guess.
     private const double OverdueFactor = 2;
 
-    // The same size as last time is worth more than the exact one: what is finished, or being trained, then answers the next question too.
+    // The same size as last time is worth more than the exact one: what is finished, or being trained, then answers the next
+    // question too.
     private const double SameShare = 0.2;
 
     // Whatever a centre says of its link, some of its time was training.
@@ -58,7 +60,9 @@ internal sealed class TaskSizer(RunOptions options)
         }
     }
 
-    /// <summary>How long that client trains at most, so that its update is there in time; null where it does all that is asked.</summary>
+    /// <summary>
+    /// How long that client trains at most, so that its update is there in time; null where it does all that is asked.
+    /// </summary>
     public SlotBudget? BudgetOf(Capabilities? node, Instant now, TimeSpan deadline)
     {
         if (!IsOn)

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Whether slow centres are asked to do less, so that they are in time with something instead of late with everything.</summary>
+/// <summary>
+/// Whether slow centres are asked to do less, so that they are in time with something instead of late with everything.
+/// </summary>
 public sealed record TaskSizingOptions
 {
     /// <summary>Off, all centres are asked the same.</summary>

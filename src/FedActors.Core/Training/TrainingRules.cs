@@ -1,6 +1,8 @@
 namespace FedActors.Core.Training;
 
-/// <summary>What training decides in a run's machines: the size of tasks, the metrics in a record, and when a target is reached.</summary>
+/// <summary>
+/// What training decides in a run's machines: the size of tasks, the metrics in a record, and when a target is reached.
+/// </summary>
 internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 {
     private readonly TaskSizer _sizer = new(options);
@@ -47,7 +49,7 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
 
     /// <remarks>A region's run ends when its parent run does.</remarks>
     public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) =>
-        options.IsRegion ? null : StoppingCriteria.Met(options, record) ?? base.EndAfter(record);
+        options.IsRegion ? null : StoppingCriteria.TargetMet(options, record) ?? base.EndAfter(record);
 
     private static IEnumerable<SizedSlot> SizedSlots(RoundPlan plan)
     {
@@ -55,7 +57,8 @@ internal sealed class TrainingRules(RunOptions options) : RoundRules(options)
         {
             if (plan.Slots[slot].Local is { } local)
             {
-                yield return new SizedSlot(slot, local.StepsMax, local.BatchSize == plan.Local.BatchSize ? null : local.BatchSize);
+                int? batchSize = local.BatchSize == plan.Local.BatchSize ? null : local.BatchSize;
+                yield return new SizedSlot(slot, local.StepsMax, batchSize);
             }
         }
     }

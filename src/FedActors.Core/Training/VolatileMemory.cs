@@ -1,6 +1,8 @@
 namespace FedActors.Core.Training;
 
-/// <summary>A centre's memory that ends with whoever holds it: for simulations and for runs within one process. Safe for many threads.</summary>
+/// <summary>
+/// A centre's memory that ends with whoever holds it: for simulations and for runs within one process. Safe for many threads.
+/// </summary>
 internal sealed class VolatileMemory : ICentreMemory
 {
     private readonly Dictionary<string, List<Entry>> _kept = [];

@@ -28,7 +28,8 @@ internal sealed class ModelSum : IClosedSum
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(dimension);
         if (scale == default)
         {
-            throw new ArgumentException($"A sum needs a scale made by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
+            throw new ArgumentException(
+                $"A sum needs a scale made by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
         }
 
         Scale = scale;
@@ -39,7 +40,9 @@ internal sealed class ModelSum : IClosedSum
     /// <summary>How values become integers, and what is admitted.</summary>
     public FixedPointScale Scale { get; private set; }
 
-    /// <summary>Tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. <see cref="Ring"/> then lacks the excess.</summary>
+    /// <summary>
+    /// Tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. <see cref="Ring"/> then lacks the excess.
+    /// </summary>
     public IReadOnlyList<TensorShape> Buffers { get; init; } = [];
 
     public int Dimension => _ring.Length;
@@ -61,7 +64,8 @@ internal sealed class ModelSum : IClosedSum
     /// <summary>Adds weight * update, or refuses and leaves every bit as it was.</summary>
     /// <param name="update">float32[d], finite and at most <see cref="FixedPointScale.ValueMax"/> in size.</param>
     /// <param name="runner">Lends threads; null for the caller's alone.</param>
-    public FoldOutcome Fold(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) => Change(update, weight, 1, runner);
+    public FoldOutcome Fold(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) =>
+        Change(update, weight, 1, runner);
 
     /// <summary>
     /// Adds weight * update reading it chunk by chunk, or refuses. A refusal, or an exception of the source, reads again what was
@@ -71,17 +75,20 @@ internal sealed class ModelSum : IClosedSum
         update is UpdateVector held ? Fold(held.Values, weight, runner)
         : (Check(update.Length, weight, weight) ?? CheckNumbers(update)) is { } refusal
             ? refusal
-            : FoldInParts(Account(_pass.Run(update, Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), 1, weight), update, weight, 1, runner);
+            : FoldInParts(Account(_pass.Run(update, Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), 1, weight),
+                update, weight, 1, runner);
 
     /// <summary>Tries a refused update again with its large buffer values split.</summary>
     private FoldOutcome FoldInParts(FoldOutcome outcome, IUpdateSource update, long weight, int sign, IRangeRunner? runner)
     {
-        if (outcome.Verdict != FoldResult.ValueOutOfRange || !IsIntact || LargeBuffers.Of(update, Buffers, Scale.ValueMax) is not { } split)
+        if (outcome.Verdict != FoldResult.ValueOutOfRange || !IsIntact
+            || LargeBuffers.Of(update, Buffers, Scale.ValueMax) is not { } split)
         {
             return outcome;
         }
 
-        outcome = Account(_pass.Run(split, sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), sign, sign * weight);
+        outcome = Account(
+            _pass.Run(split, sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), sign, sign * weight);
         if (outcome.IsFolded)
         {
             _large.Add(split, sign * weight);
@@ -90,7 +97,9 @@ internal sealed class ModelSum : IClosedSum
         return outcome;
     }
 
-    /// <summary>Adds the sum of a region, which has been made in the same scale, or refuses it and leaves every bit as it was.</summary>
+    /// <summary>
+    /// Adds the sum of a region, which has been made in the same scale, or refuses it and leaves every bit as it was.
+    /// </summary>
     /// <param name="body">As <see cref="RegionBody.Write"/> has made it.</param>
     /// <param name="weight">The total weight that was admitted: the body says the same.</param>
     public FoldOutcome Add(IUpdateSource body, long weight, IRangeRunner? runner = null)
@@ -98,11 +107,15 @@ internal sealed class ModelSum : IClosedSum
         ThrowIfNotIntact();
         if (body.Length != RegionBody.LengthFor(Dimension))
         {
-            return new FoldOutcome(FoldResult.WrongLength, $"The region's sum takes {body.Length} float32 places; one of {Dimension} elements takes {RegionBody.LengthFor(Dimension)}.");
+            return new FoldOutcome(
+                FoldResult.WrongLength,
+                $"The region's sum takes {body.Length} float32 places; "
+                    + $"one of {Dimension} elements takes {RegionBody.LengthFor(Dimension)}.");
         }
 
         RegionShare share = RegionBody.ShareOf(body);
-        if ((share.Weight != weight ? $"the region's sum says that its weight is {share.Weight}; {weight} was offered" : share.Validate(weight)) is { } flaw)
+        if ((share.Weight != weight ? $"the region's sum says that its weight is {share.Weight}; {weight} was offered"
+            : share.Validate(weight)) is { } flaw)
         {
             return new FoldOutcome(FoldResult.TotalWeightOutOfRange, flaw);
         }
@@ -128,12 +141,14 @@ internal sealed class ModelSum : IClosedSum
     /// Takes out exactly what <see cref="Fold(ReadOnlySpan{float}, long, IRangeRunner?)"/> of the same arguments added.
     /// </summary>
     /// <param name="update">float32[d] as it was folded; that it was is the caller's word.</param>
-    public FoldOutcome Subtract(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) => Change(update, weight, -1, runner);
+    public FoldOutcome Subtract(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) =>
+        Change(update, weight, -1, runner);
 
     private FoldOutcome Change(ReadOnlySpan<float> update, long weight, int sign, IRangeRunner? runner) =>
         (Check(update.Length, weight, sign * weight) ?? CheckNumbers(update[^_numbers.Length..])) is { } refusal
             ? refusal
-            : Account(_pass.Run(update[..^_numbers.Length], sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), sign, sign * weight)
+            : Account(_pass.Run(update[..^_numbers.Length], sign * Scale.Factor(weight), runner ?? InlineRangeRunner.Instance),
+                sign, sign * weight)
                 is var outcome && outcome.Verdict == FoldResult.ValueOutOfRange && Buffers.Count > 0
                 ? FoldInParts(outcome, new UpdateVector(update.ToArray()), weight, sign, runner) : outcome;
 
@@ -153,7 +168,8 @@ internal sealed class ModelSum : IClosedSum
         _large.AddMeanTo(destination, offset, divisor);
         if (values < destination.Length)
         {
-            FixedPointRing.Divide(Ring.Slice(offset, destination.Length)[values..], Math.ScaleB(divisor, Scale.OfNumbers().Exponent), destination[values..]);
+            FixedPointRing.Divide(Ring.Slice(offset, destination.Length)[values..],
+                Math.ScaleB(divisor, Scale.OfNumbers().Exponent), destination[values..]);
         }
     }
 
@@ -183,7 +199,10 @@ internal sealed class ModelSum : IClosedSum
         noise(_ring.Span);
     }
 
-    /// <summary>False where an update's source failed and the part of it that was added could not be taken out: until it is reset, the sum is of no use.</summary>
+    /// <summary>
+    /// False where an update's source failed and the part of it that was added could not be taken out: until it is reset, the sum
+    /// is of no use.
+    /// </summary>
     public bool IsIntact => _pass.IsIntact;
 
     public void Reset()
@@ -199,7 +218,8 @@ internal sealed class ModelSum : IClosedSum
     {
         if (scale == default)
         {
-            throw new ArgumentException($"A sum needs a scale made by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
+            throw new ArgumentException(
+                $"A sum needs a scale made by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
         }
 
         if (scale.Numbers != Scale.Numbers)
@@ -226,7 +246,8 @@ internal sealed class ModelSum : IClosedSum
         }
 
         return weight > Scale.WeightMax
-            ? new FoldOutcome(FoldResult.WeightAboveMax, $"The weight is {weight}; one update may have at most {Scale.WeightMax}.")
+            ? new FoldOutcome(
+                FoldResult.WeightAboveMax, $"The weight is {weight}; one update may have at most {Scale.WeightMax}.")
             : CheckTotal(totalChange);
     }
 
@@ -264,7 +285,9 @@ internal sealed class ModelSum : IClosedSum
     {
         long sizeMax = numbers.Length == 0 ? 0 : Scale.OfNumbers().SizeMax(share.Centres, share.Weight);
         return RegionBody.CountOutside(numbers, sizeMax, out int first) == 0 ? null : new FoldOutcome(
-            FoldResult.NumberOutOfRange, $"The region's sum of number {first + 1} of {numbers.Length} beside the model is {numbers[first]}; {sizeMax} is the most that its centres can reach.");
+            FoldResult.NumberOutOfRange,
+            $"The region's sum of number {first + 1} of {numbers.Length} beside the model is {numbers[first]}; "
+                + $"{sizeMax} is the most that its centres can reach.");
     }
 
     private FoldOutcome Account(FoldOutcome outcome, int count, long weight)
@@ -273,7 +296,8 @@ internal sealed class ModelSum : IClosedSum
         {
             if (_numbers.Length > 0)
             {
-                FixedPointRing.Add(_numbers, _ring.Span[^_numbers.Length..], Math.Sign(weight) * Scale.OfNumbers().Factor(Math.Abs(weight)), Scale.NumberMax);
+                FixedPointRing.Add(_numbers, _ring.Span[^_numbers.Length..],
+                    Math.Sign(weight) * Scale.OfNumbers().Factor(Math.Abs(weight)), Scale.NumberMax);
             }
 
             Count += count;

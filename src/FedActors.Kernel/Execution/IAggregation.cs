@@ -5,10 +5,10 @@ namespace FedActors.Core.Execution;
 /// fetch for a task, and an update is whatever <see cref="Sum"/> adds. Calls come one at a time, in the order below.
 /// </summary>
 /// <remarks>
-/// A new kind of aggregation implements this, <see cref="ISiteWork"/> for the sites' half, and <see cref="RoundRules"/> if it sizes
-/// tasks, records metrics or ends a run by itself. The machines and executors do not change. Smaller changes have smaller seams:
-/// another way to hide updates is an <see cref="ISumProtocol"/>; within training, another server step is a Strategy and another
-/// way to combine single updates is an IRobustRule.
+/// A new kind of aggregation implements this, <see cref="ISiteWork"/> for the sites' half, and <see cref="RoundRules"/> if it
+/// sizes tasks, records metrics or ends a run by itself. The machines and executors do not change. Smaller changes have smaller
+/// seams: another way to hide updates is an <see cref="ISumProtocol"/>; within training, another server step is a Strategy and
+/// another way to combine single updates is an IRobustRule.
 /// </remarks>
 internal interface IAggregation
 {

@@ -4,8 +4,8 @@ namespace FedActors.Core.Execution;
 public record RoundPorts
 {
     /// <summary>
-    /// The epoch this aggregator leads at; called once, before the journal is read, on the work pool. Where the lease is held already it
-    /// only names it.
+    /// The epoch this aggregator leads at; called once, before the journal is read, on the work pool. Where the lease is held
+    /// already it only names it.
     /// </summary>
     public required Func<Epoch> Lead { get; init; }
 
@@ -25,8 +25,8 @@ public record RoundPorts
     public Func<ISiteBook>? OpenBook { get; init; }
 
     /// <summary>
-    /// Says why a receipt is refused, as a sentence, or null: for a host that has checked it before, on a thread that others do not wait for. Null
-    /// where the aggregator checks receipts itself, by <see cref="OpenBook"/>.
+    /// Says why a receipt is refused, as a sentence, or null: for a host that has checked it before, on a thread that others do
+    /// not wait for. Null where the aggregator checks receipts itself, by <see cref="OpenBook"/>.
     /// </summary>
     public Func<SignedReceipt, string?>? ValidateReceipt { get; init; }
 
@@ -39,12 +39,15 @@ public record RoundPorts
     /// <summary>Told of the last committed round, or that there is none, before its model is read; may be null.</summary>
     public Action<RoundRecord?>? Opened { get; init; }
 
-    /// <summary>What an operator wants of the run when it is opened; later wishes come as <see cref="RunInput.SetWish"/>. Null for going on.</summary>
+    /// <summary>
+    /// What an operator wants of the run when it is opened; later wishes come as <see cref="RunInput.SetWish"/>. Null for going
+    /// on.
+    /// </summary>
     public Func<RunWish>? Wish { get; init; }
 
     /// <summary>
-    /// The longest model whose updates are added on the actor's turn. Adding so few values takes some microseconds, less than handing them to
-    /// another thread and hearing from it; longer ones go to the work pool.
+    /// The longest model whose updates are added on the actor's turn. Adding so few values takes some microseconds, less than
+    /// handing them to another thread and hearing from it; longer ones go to the work pool.
     /// </summary>
     public int FoldInTurnMax { get; init; } = 1 << 14;
 

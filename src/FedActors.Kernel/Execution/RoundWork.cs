@@ -29,13 +29,16 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         int recalled = options.RoundsRecalled;
         IReadOnlyList<RoundRecord>? recent = last is null || recalled == 0 ? null
             : ports.Journal.Read(options.RunId, Math.Max(1, last.Round.Value + 1 - recalled), recalled);
-        return new RunInput.Start(epoch, model, last, first?.StartedAt, ports.Wish?.Invoke() ?? RunWish.Run, budget, recent, known)
+        RunWish desired = ports.Wish?.Invoke() ?? RunWish.Run;
+        return new RunInput.Start(epoch, model, last, first?.StartedAt, desired, budget, recent, known)
         {
             Closed = aggregation.FindClosed(),
         };
     }
 
-    /// <summary>An attempt begins. Clearing a large sum takes as long as a fold, so the first work that needs the sum does it.</summary>
+    /// <summary>
+    /// An attempt begins. Clearing a large sum takes as long as a fold, so the first work that needs the sum does it.
+    /// </summary>
     public void Begin(RoundEffect.OpenSum attempt) => _unopened = attempt;
 
     /// <summary>Checks an update and adds it.</summary>

@@ -1,15 +1,17 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A committed round: everything needed to check it, in one record, chained to the one before by SHA-256. It is written to the journal
-/// in one fenced append; a round without a record has not happened.
+/// A committed round: everything needed to check it, in one record, chained to the one before by SHA-256. It is written to the
+/// journal in one fenced append; a round without a record has not happened.
 /// </summary>
 public sealed record RoundRecord
 {
     /// <summary>The format of new records.</summary>
     public const int FormatLast = 2;
 
-    /// <summary>How its hash is made: with 1 of its JSON alone, with 2 of its <see cref="Link"/>, the round and the next model.</summary>
+    /// <summary>
+    /// How its hash is made: with 1 of its JSON alone, with 2 of its <see cref="Link"/>, the round and the next model.
+    /// </summary>
     public int Format { get; init; } = FormatLast;
 
     /// <summary>The run's name.</summary>
@@ -46,7 +48,9 @@ public sealed record RoundRecord
     /// <summary>Digest of the model the round produced.</summary>
     public required Sha256Digest NextModel { get; init; }
 
-    /// <summary>Digest of what the strategy's server keeps for the next round, such as momentum; null where it keeps nothing.</summary>
+    /// <summary>
+    /// Digest of what the strategy's server keeps for the next round, such as momentum; null where it keeps nothing.
+    /// </summary>
     public Sha256Digest? ServerVectors { get; init; }
 
     /// <summary>SHA-256 of the ring sum.</summary>
@@ -92,7 +96,8 @@ public sealed record RoundRecord
     public required Sha256Digest Previous { get; init; }
 
     /// <summary>Of how many centres the accepted updates are, where some are the sums of regions; else null.</summary>
-    public int? CentresBehind => Accepted.Any(update => update.Centres is not null) ? Accepted.Sum(update => update.Centres ?? 1) : null;
+    public int? CentresBehind =>
+        Accepted.Any(update => update.Centres is not null) ? Accepted.Sum(update => update.Centres ?? 1) : null;
 
     /// <summary>What a node needs to compute the hash; null where the hash is that of the JSON.</summary>
     public RecordLink? Link => Format == 1 ? null : OwnLink;
@@ -100,8 +105,11 @@ public sealed record RoundRecord
     /// <summary>The hash by which the next record names this one.</summary>
     public Sha256Digest Hash => HashOf(OwnLink);
 
-    /// <summary>The JSON of a large cohort takes milliseconds to write, and journal, machine and nodes all ask for its hash.</summary>
-    private RecordLink OwnLink => _link.Of(this) ?? _link.Keep(this, new RecordLink(Previous, Sha256Digest.Of(RoundRecordJson.Write(this))));
+    /// <summary>
+    /// The JSON of a large cohort takes milliseconds to write, and journal, machine and nodes all ask for its hash.
+    /// </summary>
+    private RecordLink OwnLink =>
+        _link.Of(this) ?? _link.Keep(this, new RecordLink(Previous, Sha256Digest.Of(RoundRecordJson.Write(this))));
 
     private Cached<RecordLink> _link;
 

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>A round's deadline from how long recent updates took, between <see cref="AtLeast"/> and the run's own deadline.</summary>
+/// <summary>
+/// A round's deadline from how long recent updates took, between <see cref="AtLeast"/> and the run's own deadline.
+/// </summary>
 public sealed record AdaptiveDeadlineOptions
 {
     /// <summary>Off, every round has the run's deadline.</summary>

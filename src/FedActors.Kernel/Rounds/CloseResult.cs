@@ -6,8 +6,12 @@ namespace FedActors.Core.Rounds;
 /// <param name="UpdateNorm">Euclidean norm of next minus current model.</param>
 /// <param name="Evaluation">The new model on the aggregator's test examples, where it has any.</param>
 /// <param name="NextClipNorm">The clip bound of the next round, where it adapts.</param>
-/// <param name="ServerVectors">Digest of what the strategy's server keeps for the next round, which is stored already; null where it keeps nothing.</param>
-/// <param name="Measure">The new model's measure by which the run keeps its best one, where the aggregator took it; else null.</param>
+/// <param name="ServerVectors">
+/// Digest of what the strategy's server keeps for the next round, which is stored already; null where it keeps nothing.
+/// </param>
+/// <param name="Measure">
+/// The new model's measure by which the run keeps its best one, where the aggregator took it; else null.
+/// </param>
 public sealed record CloseResult(
     Sha256Digest NextModel, Sha256Digest SumDigest, double UpdateNorm, Evaluation? Evaluation, double? NextClipNorm = null, Sha256Digest? ServerVectors = null,
     double? Measure = null)

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>A round that was closed and stored while its next model was not yet known, so that any leader can commit it.</summary>
+/// <summary>
+/// A round that was closed and stored while its next model was not yet known, so that any leader can commit it.
+/// </summary>
 /// <param name="Record">What it was, but for the next model.</param>
 /// <param name="Receipts">The receipts whose root it has; null for none.</param>
 internal sealed record ClosedRound(RoundRecord Record, RoundReceipts? Receipts)

@@ -1,7 +1,9 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>One update to be checked and added to the sum of an open round.</summary>
-/// <param name="Into">Round and attempt whose sum it goes into; an order for a sum that is no longer open is answered as missing.</param>
+/// <param name="Into">
+/// Round and attempt whose sum it goes into; an order for a sum that is no longer open is answered as missing.
+/// </param>
 /// <param name="Attempt">See <paramref name="Into"/>.</param>
 /// <param name="Key">The task it was made for; of an earlier round where it is carried over.</param>
 /// <param name="Body">Digest of the body on the data path.</param>
@@ -15,8 +17,8 @@ public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, Clien
     public bool IsRegion { get; init; }
 
     /// <summary>
-    /// Whether it was made for an earlier attempt or round. Its client may be at something else by now, so that its body is kept until the
-    /// attempt is committed: should that fail, it goes into the next one.
+    /// Whether it was made for an earlier attempt or round. Its client may be at something else by now, so that its body is kept
+    /// until the attempt is committed: should that fail, it goes into the next one.
     /// </summary>
     public bool IsCarried => Key.Round != Into || Key.Attempt != Attempt;
 }

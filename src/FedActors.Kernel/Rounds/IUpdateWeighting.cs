@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What a round must know of the method that uses its sum, in order to choose a scale at which the sum cannot overflow.</summary>
+/// <summary>
+/// What a round must know of the method that uses its sum, in order to choose a scale at which the sum cannot overflow.
+/// </summary>
 public interface IUpdateWeighting
 {
     /// <summary>The method's name in records.</summary>

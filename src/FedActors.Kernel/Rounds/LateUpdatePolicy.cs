@@ -6,6 +6,8 @@ public enum LateUpdatePolicy
     /// <summary>Refused; the straggler is told to stop as soon as its round closes.</summary>
     Refuse,
 
-    /// <summary>Counted in the round that is open when it arrives, at a weight discounted by how many rounds late it is.</summary>
+    /// <summary>
+    /// Counted in the round that is open when it arrives, at a weight discounted by how many rounds late it is.
+    /// </summary>
     Carry,
 }

@@ -12,7 +12,9 @@ public record RoundOptions
     /// <summary>Names the run in its journal.</summary>
     public required string RunId { get; init; }
 
-    /// <summary>Which operator started the run by a command, to come after the one that the seeds' own files describe; null for that one.</summary>
+    /// <summary>
+    /// Which operator started the run by a command, to come after the one that the seeds' own files describe; null for that one.
+    /// </summary>
     public string? StartedBy { get; init; }
 
     /// <summary>The run seed: with the configuration it determines the final model bit for bit.</summary>
@@ -27,7 +29,9 @@ public record RoundOptions
     /// <summary>How many clients are asked per wanted update, 1 or more: slots = ceil(cohort x over-selection).</summary>
     public double OverSelection { get; init; } = 1;
 
-    /// <summary>Quorum: with fewer folded updates a round is not committed but tried again. One or more, at most the cohort.</summary>
+    /// <summary>
+    /// Quorum: with fewer folded updates a round is not committed but tried again. One or more, at most the cohort.
+    /// </summary>
     public int UploadsMin { get; init; } = 1;
 
     /// <summary>How long after the start of a round its stragglers are waited for.</summary>
@@ -42,7 +46,9 @@ public record RoundOptions
     /// <summary>With <see cref="LateUpdatePolicy.Carry"/>: updates more rounds late than this are refused.</summary>
     public int StalenessMax { get; init; } = 5;
 
-    /// <summary>Versions in the place of rounds; null for rounds. <see cref="CohortSize"/> is then how many centres train at a time.</summary>
+    /// <summary>
+    /// Versions in the place of rounds; null for rounds. <see cref="CohortSize"/> is then how many centres train at a time.
+    /// </summary>
     public VersionOptions? Versions { get; init; }
 
     /// <summary>How many rounds late, or versions old, an update may be and still count; 0 where late ones are refused.</summary>
@@ -55,7 +61,9 @@ public record RoundOptions
     /// <summary>How many consecutive failed attempts at one round end the run.</summary>
     public int AttemptsMax { get; init; } = 10;
 
-    /// <summary>The wait before a failed round is tried again; doubled with each failure, at most <see cref="Deadline"/>.</summary>
+    /// <summary>
+    /// The wait before a failed round is tried again; doubled with each failure, at most <see cref="Deadline"/>.
+    /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long an unacknowledged task waits before it is sent again.</summary>
@@ -67,15 +75,20 @@ public record RoundOptions
     /// <summary>How often members greet; zero where they do not, and only <see cref="SilenceMax"/> tells who is lost.</summary>
     public TimeSpan HeartbeatInterval { get; init; }
 
-    /// <summary>Who is taken for lost before <see cref="SilenceMax"/> is over; nobody where members do not greet or silent ones are kept for ever.</summary>
+    /// <summary>
+    /// Who is taken for lost before <see cref="SilenceMax"/> is over; nobody where members do not greet or silent ones are kept
+    /// for ever.
+    /// </summary>
     public SuspicionOptions Suspicion { get; init; } = new();
 
-    /// <summary>How long a member whose session has ended may take to come back before its slot is given up; zero gives it up at once.</summary>
+    /// <summary>
+    /// How long a member whose session has ended may take to come back before its slot is given up; zero gives it up at once.
+    /// </summary>
     public TimeSpan ReconnectGrace { get; init; } = TimeSpan.FromSeconds(0.5);
 
     /// <summary>
-    /// How long an aggregator that goes on with a run waits for the cohort of its last round to come back before it asks anybody; zero does
-    /// not wait, and what was trained for the interrupted round may be asked of nobody.
+    /// How long an aggregator that goes on with a run waits for the cohort of its last round to come back before it asks anybody;
+    /// zero does not wait, and what was trained for the interrupted round may be asked of nobody.
     /// </summary>
     public TimeSpan ReconveneMax { get; init; } = TimeSpan.FromSeconds(2);
 
@@ -83,8 +96,8 @@ public record RoundOptions
     public int MembersMin { get; init; } = 1;
 
     /// <summary>
-    /// Stop once this much time has passed since the first committed round began, or, before there is one, since this aggregator started;
-    /// an open round is finished first, a failed one is not tried again. Null for never.
+    /// Stop once this much time has passed since the first committed round began, or, before there is one, since this aggregator
+    /// started; an open round is finished first, a failed one is not tried again. Null for never.
     /// </summary>
     public TimeSpan? TimeBudget { get; init; }
 
@@ -120,7 +133,9 @@ public record RoundOptions
 
     // What a derived record may change. The defaults give plain sums and the same task for everybody.
 
-    /// <summary>Whether each task names the last round in which its site counted, for sites that keep state between rounds.</summary>
+    /// <summary>
+    /// Whether each task names the last round in which its site counted, for sites that keep state between rounds.
+    /// </summary>
     public virtual bool TellsLastCounted => false;
 
     /// <summary>The sum-protocol seam: how the updates of a round are summed.</summary>
@@ -135,20 +150,25 @@ public record RoundOptions
     /// <summary>The weight of an update that counts in full, if the run has versions instead of rounds.</summary>
     internal virtual long FullWeight => VersionOptions.FullWeight;
 
-    /// <summary>Whether the first round waits a while for all of <see cref="Population"/>, because there is no second one.</summary>
+    /// <summary>
+    /// Whether the first round waits a while for all of <see cref="Population"/>, because there is no second one.
+    /// </summary>
     internal virtual bool WaitsForPopulation => false;
 
     /// <summary>Why a member that is a region cannot take part, as a sentence; null if it can.</summary>
     internal virtual string? RegionRefusal => null;
 
-    /// <summary>Whether a member that is a region sends the sum of its sites' updates; otherwise it answers as one site.</summary>
+    /// <summary>
+    /// Whether a member that is a region sends the sum of its sites' updates; otherwise it answers as one site.
+    /// </summary>
     internal virtual bool TakesRegionSums => Versions is null && Late == LateUpdatePolicy.Refuse;
 
     /// <summary>The round-work seam: what the machines ask about the work.</summary>
     internal virtual RoundRules CreateRules() => new(this);
 
     /// <summary>The weight of an update that is on time.</summary>
-    internal virtual long WeightOf(IUpdateWeighting weighting, long examples) => weighting.WeightOf(Math.Min(examples, ExamplesMax));
+    internal virtual long WeightOf(IUpdateWeighting weighting, long examples) =>
+        weighting.WeightOf(Math.Min(examples, ExamplesMax));
 
     /// <summary>Checks every bound.</summary>
     /// <exception cref="ArgumentException">The message names the setting, what was found and what is allowed.</exception>

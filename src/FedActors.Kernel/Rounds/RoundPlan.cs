@@ -13,12 +13,14 @@ public sealed record RoundPlan
     public required Sha256Digest Model { get; init; }
 
     /// <summary>
-    /// The asked clients by slot; one that restarted while its slot was open stands here in its newest life. Where versions take the place of
-    /// rounds it grows as clients become free.
+    /// The asked clients by slot; one that restarted while its slot was open stands here in its newest life. Where versions take
+    /// the place of rounds it grows as clients become free.
     /// </summary>
     public required IReadOnlyList<PlannedSlot> Slots { get; init; }
 
-    /// <summary>The round closes as soon as this many updates are folded; where versions take the place of rounds, late ones count too.</summary>
+    /// <summary>
+    /// The round closes as soon as this many updates are folded; where versions take the place of rounds, late ones count too.
+    /// </summary>
     public required int UploadsWanted { get; init; }
 
     /// <summary>Quorum: fewer and the round is not committed.</summary>
@@ -48,7 +50,9 @@ public sealed record RoundPlan
     /// <summary>The random seed of the tasks; null for the run's.</summary>
     internal ulong? Seed { get; init; }
 
-    /// <summary>How many updates in the sum were within the clip bound; known when the round closes, and only where the bound adapts.</summary>
+    /// <summary>
+    /// How many updates in the sum were within the clip bound; known when the round closes, and only where the bound adapts.
+    /// </summary>
     public int? UnclippedCount { get; init; }
 
     /// <summary>How centres train that are not asked for less.</summary>

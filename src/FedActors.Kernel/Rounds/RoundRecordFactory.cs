@@ -1,13 +1,17 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Writes down what a closed round was. Updates are listed in slot order, so that the order of arrival leaves no trace.</summary>
+/// <summary>
+/// Writes down what a closed round was. Updates are listed in slot order, so that the order of arrival leaves no trace.
+/// </summary>
 internal static class RoundRecordFactory
 {
     public static RoundRecord Make(
-        RoundPlan plan, RoundSetting setting, RoundSlots slots, CarriedUpdates carried, CloseResult result, PrivacyCharge? privacy, Instant now)
+        RoundPlan plan, RoundSetting setting, RoundSlots slots, CarriedUpdates carried, CloseResult result,
+        PrivacyCharge? privacy, Instant now)
     {
         SelectionOptions selection = setting.Options.Selection;
-        Dictionary<int, TimeSpan> times = selection.NeedsTimes ? slots.Times(isOverdue: false).ToDictionary(time => time.Slot, time => time.Taken) : [];
+        Dictionary<int, TimeSpan> times = selection.NeedsTimes
+            ? slots.Times(isOverdue: false).ToDictionary(time => time.Slot, time => time.Taken) : [];
         List<AcceptedUpdate> own = [.. slots.Where(outcome => outcome == SlotOutcome.Counted).Select(slot => new AcceptedUpdate(
             plan.KeyOf(slot),
             plan.Slots[slot].Client,

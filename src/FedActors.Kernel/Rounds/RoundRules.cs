@@ -1,8 +1,9 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The pure half of the round-work seam: what the machines ask about the work that a run's rounds do. With these defaults all members
-/// get the same task, records hold no metrics, and the run ends after its last round. The half that computes is an IAggregation.
+/// The pure half of the round-work seam: what the machines ask about the work that a run's rounds do. With these defaults all
+/// members get the same task, records hold no metrics, and the run ends after its last round. The half that computes is an
+/// <c>IAggregation</c>.
 /// </summary>
 internal class RoundRules(RoundOptions options)
 {
@@ -16,7 +17,8 @@ internal class RoundRules(RoundOptions options)
     public virtual double LinkSeconds(Capabilities? node) => 0;
 
     /// <summary>Fits the task of one slot to its member.</summary>
-    public virtual PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline) => slot;
+    public virtual PlannedSlot Fit(PlannedSlot slot, Capabilities? node, RoundNumber round, Instant now, TimeSpan deadline) =>
+        slot;
 
     /// <summary>Takes in how long the slots of an ended attempt took.</summary>
     public virtual void Learn(RoundPlan plan, IReadOnlyList<SlotTime> times)

@@ -14,7 +14,9 @@ public sealed record RoundSetting(
     /// <summary>The last committed round.</summary>
     public RoundNumber Committed { get; init; }
 
-    /// <summary>What nodes are told of the last committed record; null before the first, and where that has a hash of another kind.</summary>
+    /// <summary>
+    /// What nodes are told of the last committed record; null before the first, and where that has a hash of another kind.
+    /// </summary>
     public RecordLink? Link { get; init; }
 
     /// <summary>The best committed model; null where there is none yet, or the run keeps none.</summary>
@@ -37,12 +39,13 @@ public sealed record RoundSetting(
     };
 
     /// <summary>
-    /// The weight of an update in the sum, for no more examples than any centre may count with. A late one weighs its share over the square root
-    /// of 1 + how many rounds it is late, at least 1; where versions take the place of rounds, staleness alone decides.
+    /// The weight of an update in the sum, for no more examples than any centre may count with. A late one weighs its share over
+    /// the square root of 1 + how many rounds it is late, at least 1; where versions take the place of rounds, staleness alone
+    /// decides.
     /// </summary>
     /// <remarks>
-    /// The discount is the polynomial one with exponent 1/2 of C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019,
-    /// rounded down to an integer weight.
+    /// The discount is the polynomial one with exponent 1/2 of C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated
+    /// optimization", 2019, rounded down to an integer weight.
     /// </remarks>
     public long WeightOf(long examples, int staleness = 0) =>
         Options.Versions?.WeightOf(staleness, Options.FullWeight)

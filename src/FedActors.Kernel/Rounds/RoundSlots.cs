@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The book of one attempt: how each slot stands. Counts are kept, so that no step walks the cohort without need.</summary>
+/// <summary>
+/// The book of one attempt: how each slot stands. Counts are kept, so that no step walks the cohort without need.
+/// </summary>
 internal sealed class RoundSlots
 {
     private readonly Dictionary<ClientId, int> _slotOfClient = [];
@@ -32,7 +34,9 @@ internal sealed class RoundSlots
     /// <summary>The present moment, for noting when slots were asked and ended.</summary>
     public Instant Now { get; set; }
 
-    /// <summary>How long slots took that were asked once: what was asked twice may have been answered with what was finished long before.</summary>
+    /// <summary>
+    /// How long slots took that were asked once: what was asked twice may have been answered with what was finished long before.
+    /// </summary>
     public IEnumerable<SlotTime> Times(bool isOverdue)
     {
         for (int slot = 0; slot < _slots.Length; slot++)
@@ -60,7 +64,9 @@ internal sealed class RoundSlots
 
     public long WeightOf(int slot) => _slots[slot].Weight;
 
-    /// <summary>What an offer for a slot that takes no more is answered; null while its fold is under way, which will answer.</summary>
+    /// <summary>
+    /// What an offer for a slot that takes no more is answered; null while its fold is under way, which will answer.
+    /// </summary>
     public (UpdateAnswer Outcome, string? Detail)? AnswerOf(int slot, Sha256Digest offered) => _slots[slot].Outcome switch
     {
         SlotOutcome.Folding or SlotOutcome.Counted when _slots[slot].Note!.Body != offered =>

@@ -35,17 +35,24 @@ public abstract record RunEvent
     /// <summary>An attempt at a round started.</summary>
     public sealed record RoundStarted(RoundPlan Plan) : RunEvent;
 
-    /// <summary>Further clients were asked after an attempt had started: where versions take the place of rounds, as they become free.</summary>
+    /// <summary>
+    /// Further clients were asked after an attempt had started: where versions take the place of rounds, as they become free.
+    /// </summary>
     /// <param name="FirstSlot">The first of them; they are the last ones of the plan.</param>
     public sealed record ClientsInvited(RoundPlan Plan, int FirstSlot) : RunEvent;
 
-    /// <summary>A client was asked to train for a version whose updates are masked later, when as many as make a version are done.</summary>
+    /// <summary>
+    /// A client was asked to train for a version whose updates are masked later, when as many as make a version are done.
+    /// </summary>
     public sealed record ClientAsked(TaskKey Key, ClientId Client) : RunEvent;
 
     /// <summary>A slot ended one way or another.</summary>
     public sealed record SlotEnded(TaskKey Key, ClientId Client, SlotOutcome Outcome, string? Detail) : RunEvent
     {
-        /// <summary>What the client found of the model that its round started from; null where it does not say, and where updates are masked.</summary>
+        /// <summary>
+        /// What the client found of the model that its round started from; null where it does not say, and where updates are
+        /// masked.
+        /// </summary>
         public SiteScore? Score { get; init; }
     }
 

@@ -24,7 +24,10 @@ public enum RunTimer
     /// <summary>Whoever has not answered in the present stage of secure aggregation is no longer waited for.</summary>
     Masking,
 
-    /// <summary>Tasks of masked versions that are not known to have arrived are sent again, and it is looked whether enough centres are done.</summary>
+    /// <summary>
+    /// Tasks of masked versions that are not known to have arrived are sent again, and it is looked whether enough centres are
+    /// done.
+    /// </summary>
     Training,
 
     /// <summary>The cohort of the last round is no longer waited for after a take-over.</summary>

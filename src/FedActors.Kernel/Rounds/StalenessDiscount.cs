@@ -1,9 +1,12 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>s(staleness) in (0, 1]: what share of its weight an update keeps that started from an older version of the model.</summary>
+/// <summary>
+/// s(staleness) in (0, 1]: what share of its weight an update keeps that started from an older version of the model.
+/// </summary>
 /// <remarks>
-/// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, section 5.2: constant, polynomial and hinge. The polynomial with
-/// a = 1/2 is the one of J. Nguyen et al., "Federated learning with buffered asynchronous aggregation" (FedBuff), AISTATS 2022.
+/// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, section 5.2: constant, polynomial and hinge. The
+/// polynomial with a = 1/2 is the one of J. Nguyen et al., "Federated learning with buffered asynchronous aggregation" (FedBuff),
+/// AISTATS 2022.
 /// </remarks>
 public sealed record StalenessDiscount
 {

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// What a sum protocol allows from round to round: which cohorts, which members, and whether another round at all. The run's machine
-/// keeps it informed. A plain sum has no limits.
+/// What a sum protocol allows from round to round: which cohorts, which members, and whether another round at all. The run's
+/// machine keeps it informed. A plain sum has no limits.
 /// </summary>
 internal class SumLimits
 {

@@ -1,30 +1,37 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Versions of the model in the place of rounds. Centres train from whichever version was the newest when they were asked, nobody waits for
-/// them, and as soon as the buffer is full its updates make the next version.
+/// Versions of the model in the place of rounds. Centres train from whichever version was the newest when they were asked, nobody
+/// waits for them, and as soon as the buffer is full its updates make the next version.
 /// </summary>
 /// <remarks>
-/// FedBuff: J. Nguyen et al., "Federated learning with buffered asynchronous aggregation", AISTATS 2022, Algorithm 1. FedAsync: C. Xie,
-/// S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, Algorithm 1. Deviations: weights are integers in units of 2^-28, so that
-/// sums stay exact; a centre trains from one version once, because its second training would be the first again.
+/// FedBuff: J. Nguyen et al., "Federated learning with buffered asynchronous aggregation", AISTATS 2022, Algorithm 1. FedAsync:
+/// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, Algorithm 1. Deviations: weights are integers in
+/// units of 2^-28, so that sums stay exact; a centre trains from one version once, because its second training would be the first
+/// again.
 /// </remarks>
 public sealed record VersionOptions
 {
     /// <summary>The weight of an update that counts in full: the greatest power of two that a weight may be.</summary>
     public const long FullWeight = 1L << 28;
 
-    /// <summary>K: how many updates make a version, 1 or more. It is also what their sum is divided by, whoever is in it.</summary>
+    /// <summary>
+    /// K: how many updates make a version, 1 or more. It is also what their sum is divided by, whoever is in it.
+    /// </summary>
     public int BufferSize { get; init; } = 10;
 
     /// <summary>What staleness takes of an update's weight.</summary>
     public StalenessDiscount Discount { get; init; } = new();
 
-    /// <summary>Updates that started from a version so many before the newest still count; older ones are refused and their centres asked anew.</summary>
+    /// <summary>
+    /// Updates that started from a version so many before the newest still count; older ones are refused and their centres asked
+    /// anew.
+    /// </summary>
     public int StalenessMax { get; init; } = 100;
 
     /// <summary>
-    /// FedAsync: centres send their models and not what has changed, and the server mixes them with its own, x = (1 - a) x + a x_new.
+    /// FedAsync: centres send their models and not what has changed, and the server mixes them with its own, x = (1 - a) x + a
+    /// x_new.
     /// </summary>
     public bool Mixes { get; init; }
 

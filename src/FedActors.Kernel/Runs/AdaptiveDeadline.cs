@@ -9,7 +9,9 @@ internal sealed class AdaptiveDeadline(RoundOptions options)
     private readonly TimeSpan[] _times = new TimeSpan[options.AdaptiveDeadline.Enabled ? options.AdaptiveDeadline.Window : 0];
     private long _observed;
 
-    /// <summary>Takes in how long the slots of an ended attempt took; those that were too late took at least until the deadline.</summary>
+    /// <summary>
+    /// Takes in how long the slots of an ended attempt took; those that were too late took at least until the deadline.
+    /// </summary>
     public void Learn(IEnumerable<SlotTime> times)
     {
         if (_times.Length == 0)

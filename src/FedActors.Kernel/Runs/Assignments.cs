@@ -1,6 +1,9 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>In which attempt each member was asked last. It is busy until its work for that one is over; an answer for an earlier one does not free it.</summary>
+/// <summary>
+/// In which attempt each member was asked last. It is busy until its work for that one is over; an answer for an earlier one does
+/// not free it.
+/// </summary>
 internal sealed class Assignments(Roster roster)
 {
     private readonly Dictionary<ClientId, (RoundNumber Round, int Attempt)> _last = [];
@@ -11,7 +14,9 @@ internal sealed class Assignments(Roster roster)
         _last[client] = (round, attempt);
     }
 
-    /// <summary>A member says that it is at work for an earlier attempt, which an aggregator before this one may have asked it for.</summary>
+    /// <summary>
+    /// A member says that it is at work for an earlier attempt, which an aggregator before this one may have asked it for.
+    /// </summary>
     /// <returns>False where it was asked for something else since: its greeting and that task have passed each other.</returns>
     public bool Resume(ClientId client, TaskKey working)
     {

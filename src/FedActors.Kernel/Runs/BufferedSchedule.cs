@@ -26,7 +26,9 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
         }
     }
 
-    /// <summary>Updates that found the buffer full go in once there is room, and the wanted number of members is kept at work.</summary>
+    /// <summary>
+    /// Updates that found the buffer full go in once there is room, and the wanted number of members is kept at work.
+    /// </summary>
     public override void OnCollecting(Instant now, RoundMachine round)
     {
         if (round.HasRoom)
@@ -40,11 +42,13 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
         }
 
         int missing = Run.Options.CohortSize - Roster.Awaited;
-        int[] idle = missing > 0 ? Array.FindAll(Roster.Available().ToArray(), client => round.MayInvite(new ClientId(client))) : [];
+        int[] idle = missing > 0 ? Array.FindAll(Roster.Available().ToArray(), client => round.MayInvite(new ClientId(client)))
+            : [];
         if (idle.Length > 0)
         {
             // The number of members asked so far tells the draws of one version apart.
-            Invite(round, Run.Cohorts.Draw(Run.Setting, idle, Math.Min(missing, idle.Length), Run.Attempt + round.Plan.Slots.Count), now);
+            Invite(round,
+                Run.Cohorts.Draw(Run.Setting, idle, Math.Min(missing, idle.Length), Run.Attempt + round.Plan.Slots.Count), now);
         }
         else if (Roster.Busy == 0)
         {
@@ -52,7 +56,9 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
         }
     }
 
-    /// <summary>A member that greets a new aggregator while it works on the open version gets the same task, and continues.</summary>
+    /// <summary>
+    /// A member that greets a new aggregator while it works on the open version gets the same task, and continues.
+    /// </summary>
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {
         if (isNew && Run.Round is { Phase: RoundPhase.Collecting } round && working?.Round == round.Plan.Round
@@ -78,6 +84,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
             Run.Assignments.Ask(new ClientId(client), round.Plan.Round, round.Plan.Attempt);
         }
 
-        Run.StepRound(now, new RoundInput.Invited([.. clients.Select(client => RoundPlanner.SlotOf(Roster, new ClientId(client)))]));
+        Run.StepRound(
+            now, new RoundInput.Invited([.. clients.Select(client => RoundPlanner.SlotOf(Roster, new ClientId(client)))]));
     }
 }

@@ -2,8 +2,8 @@ namespace FedActors.Core.Runs;
 
 /// <summary>An attempt that has ended, as far as its late updates are judged by it.</summary>
 /// <param name="IsRecalled">
-/// Whether it was read from the journal, after another aggregator had led it: which life of a client was asked, and what it had announced, is not
-/// known then.
+/// Whether it was read from the journal, after another aggregator had led it: which life of a client was asked, and what it had
+/// announced, is not known then.
 /// </param>
 internal sealed record PastAttempt(RoundNumber Round, int Attempt, IReadOnlyList<PlannedSlot> Slots, bool IsRecalled = false)
 {
@@ -15,7 +15,8 @@ internal sealed record PastAttempt(RoundNumber Round, int Attempt, IReadOnlyList
 
     /// <summary>What a committed round was, as its record says it.</summary>
     public static PastAttempt Of(RoundRecord record) =>
-        new(record.Round, record.Attempt, [.. record.Cohort.Select(client => new PlannedSlot(client, default, ExamplesMax: 0))], IsRecalled: true);
+        new(record.Round, record.Attempt, [.. record.Cohort.Select(client => new PlannedSlot(client, default, ExamplesMax: 0))],
+            IsRecalled: true);
 
     public bool Asked(TaskKey key, ClientId client, Incarnation incarnation) =>
         key.Round == Round && key.Attempt == Attempt && (uint)key.Slot < (uint)Slots.Count

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// The last few attempts, so that a repeated or late update gets the answer it is due: what was counted stays counted, and nothing counts
-/// twice. Bounded: the oldest attempt is forgotten first, and its updates are then too late.
+/// The last few attempts, so that a repeated or late update gets the answer it is due: what was counted stays counted, and
+/// nothing counts twice. Bounded: the oldest attempt is forgotten first, and its updates are then too late.
 /// </summary>
 internal sealed class PastRounds(int attemptsMax)
 {
@@ -33,7 +33,9 @@ internal sealed class PastRounds(int attemptsMax)
         ? new PastTask(true, past.IsRecalled ? null : past.Slots[key.Slot].ExamplesMax)
         : default;
 
-    /// <summary>The work of that client for that round that counts, in whichever attempt it was asked for; null where none does.</summary>
+    /// <summary>
+    /// The work of that client for that round that counts, in whichever attempt it was asked for; null where none does.
+    /// </summary>
     public TakenUpdate? TakenOf(RoundNumber round, ClientId client)
     {
         foreach (PastAttempt past in _attempts)
@@ -47,8 +49,11 @@ internal sealed class PastRounds(int attemptsMax)
         return null;
     }
 
-    /// <summary>Notes that the refusal of this task has been reported; false where it had been, or where the task is not remembered.</summary>
-    public bool Report(TaskKey key, ClientId client, Incarnation incarnation) => AttemptOf(key, client, incarnation)?.Reported.Add(key.Slot) == true;
+    /// <summary>
+    /// Notes that the refusal of this task has been reported; false where it had been, or where the task is not remembered.
+    /// </summary>
+    public bool Report(TaskKey key, ClientId client, Incarnation incarnation) =>
+        AttemptOf(key, client, incarnation)?.Reported.Add(key.Slot) == true;
 
     private PastAttempt? AttemptOf(TaskKey key, ClientId client, Incarnation incarnation)
     {

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// After a take-over the members come back within a second or two, each with what it has trained. A round begun with the first of them would
-/// ask the others something else, and their work would be thrown away: so the last committed round's cohort is waited for, for a while.
+/// After a take-over the members come back within a second or two, each with what it has trained. A round begun with the first of
+/// them would ask the others something else, and their work would be thrown away: so the last committed round's cohort is waited
+/// for, for a while.
 /// </summary>
 /// <param name="Cohort">Who was asked last.</param>
 /// <param name="Until">When those that are still missing are no longer waited for.</param>

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>Sets the bounds of a round: who is asked, how long, how many are needed, and the scale in which its sum cannot overflow.</summary>
+/// <summary>
+/// Sets the bounds of a round: who is asked, how long, how many are needed, and the scale in which its sum cannot overflow.
+/// </summary>
 internal static class RoundPlanner
 {
     /// <summary>A round that asks these slots at once.</summary>
@@ -30,8 +32,10 @@ internal static class RoundPlanner
             Attempt = attempt,
             Model = model,
             Slots = slots,
-            // Poisson sampling takes whoever was drawn: closing on the first to come would be another sampling than the one that is accounted.
-            UploadsWanted = options.Selection.Kind != SelectionKind.Poisson ? Math.Min(options.CohortSize, slots.Length) : slots.Length,
+            // Poisson sampling takes whoever was drawn: closing on the first to come would be another sampling than the one that
+            // is accounted.
+            UploadsWanted = options.Selection.Kind != SelectionKind.Poisson ? Math.Min(options.CohortSize, slots.Length)
+                : slots.Length,
             UploadsMin = options.UploadsMin,
             StartedAt = now,
             Deadline = now + deadline,
@@ -42,7 +46,8 @@ internal static class RoundPlanner
     }
 
     /// <summary>What a member is asked that is asked what all are.</summary>
-    public static PlannedSlot SlotOf(Roster roster, ClientId client) => new(client, roster.IncarnationOf(client), roster.ExamplesOf(client));
+    public static PlannedSlot SlotOf(Roster roster, ClientId client) =>
+        new(client, roster.IncarnationOf(client), roster.ExamplesOf(client));
 
     /// <summary>A version begins with an empty buffer and nobody asked: whoever is free is invited.</summary>
     public static RoundPlan PlanVersion(

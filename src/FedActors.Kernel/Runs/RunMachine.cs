@@ -230,7 +230,9 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>Updates that were meant for an earlier aggregator may count here; those that have counted do not count again.</summary>
+    /// <summary>
+    /// Updates that were meant for an earlier aggregator may count here; those that have counted do not count again.
+    /// </summary>
     private void TakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
         (Setting, _firstAfterTakeOver) = (Setting.After(last), last.Round.Next);
@@ -344,7 +346,8 @@ public sealed class RunMachine
 
     private void OnLate(LateUpdate late, Instant now)
     {
-        // The sender has done its work. If it stayed busy, the next round could wait for it while its answer waits for that round.
+        // The sender has done its work. If it stayed busy, the next round could wait for it while its answer waits for that
+        // round.
         if (!late.WasCounted && !_schedule.IsBusyUntilAnswered)
         {
             Roster.SetBusy(late.Client, Round?.Awaits(late.Client) == true);
@@ -500,7 +503,9 @@ public sealed class RunMachine
         _schedule.OnGreeted(now, client, incarnation, hello.Working, isNew);
     }
 
-    /// <summary>Whether the member works on a task of an earlier round that can still count, whichever aggregator sent it.</summary>
+    /// <summary>
+    /// Whether the member works on a task of an earlier round that can still count, whichever aggregator sent it.
+    /// </summary>
     private bool HasLateTask(ClientId client, TaskKey? working) =>
         working is { } key && _late.Expects(key, client, Roster.IncarnationOf(client), Round, Committed)
         && Assignments.Resume(client, key);
@@ -557,7 +562,9 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>Whether an upload of that client goes into the open round, or into the next attempt without a new offer.</summary>
+    /// <summary>
+    /// Whether an upload of that client goes into the open round, or into the next attempt without a new offer.
+    /// </summary>
     private bool Holds(ClientId client) => Round?.Holds(client) == true || _late.Holds(client);
 
     // Operators pause, resume and stop the run, or it ends by itself.
@@ -578,7 +585,9 @@ public sealed class RunMachine
     private void OnQuorum(QuorumChange change) =>
         (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(Options).Validated() }, false);
 
-    /// <summary>The clients are told nothing: the next aggregator sends the same tasks, and their finished work answers them.</summary>
+    /// <summary>
+    /// The clients are told nothing: the next aggregator sends the same tasks, and their finished work answers them.
+    /// </summary>
     private void OnStepDown(string reason)
     {
 #if FEDACTORS_PLANTED_BUG

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Who takes part in a run, and what each says of itself. A greeting makes a member; goodbye, a session that does not come back, and silence end it.
+/// Who takes part in a run, and what each says of itself. A greeting makes a member; goodbye, a session that does not come back,
+/// and silence end it.
 /// </summary>
 internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 {
@@ -33,7 +34,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
     /// <summary>Takes a greeting or heartbeat.</summary>
     /// <param name="wasAway">Whether it had lost its session.</param>
     /// <returns>What it meant; an older life of a member is told that it is superseded.</returns>
-    public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello, out bool wasAway, List<RoundEffect> effects)
+    public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello,
+        out bool wasAway, List<RoundEffect> effects)
     {
         wasAway = false;
         Incarnation before = Roster.IncarnationOf(client);
@@ -62,7 +64,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         if (hello.Examples > 0 ? _empty.Remove(client) : _empty.Add(client) || outcome != JoinOutcome.StillHere)
         {
             effects.Add(new RoundEffect.Report(new RunEvent.MemberEmpty(client, hello.Examples > 0 ? null
-                : hello.Region is null ? "it has no examples to train on" : "the region is paused, or has too few centres for a round; its own page says which")));
+                : hello.Region is null ? "it has no examples to train on"
+                : "the region is paused, or has too few centres for a round; its own page says which")));
         }
 
         return outcome;
@@ -75,14 +78,14 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
             return;
         }
 
-        string? flaw = capabilities.Validate();
-        if (flaw is null && (_capabilities.Count < CapabilitiesMax || _capabilities.ContainsKey(client)))
+        string? error = capabilities.Validate();
+        if (error is null && (_capabilities.Count < CapabilitiesMax || _capabilities.ContainsKey(client)))
         {
             _capabilities[client] = capabilities;
         }
 
-        effects.Add(new RoundEffect.Report(new RunEvent.MemberDescribed(client, incarnation, capabilities, flaw)));
-        string? missing = flaw is null ? rules.Missing(capabilities) : null;
+        effects.Add(new RoundEffect.Report(new RunEvent.MemberDescribed(client, incarnation, capabilities, error)));
+        string? missing = error is null ? rules.Missing(capabilities) : null;
         Roster.SetUnfit(client, missing is not null);
         if (missing is not null)
         {
@@ -98,12 +101,12 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
             return;
         }
 
-        if ((region.Validate() ?? options.RegionRefusal) is { } flaw)
+        if ((region.Validate() ?? options.RegionRefusal) is { } error)
         {
             Roster.SetUnfit(client, true);
             if (isNew)
             {
-                effects.Add(new RoundEffect.Report(new RunEvent.MemberUnfit(client, incarnation, flaw)));
+                effects.Add(new RoundEffect.Report(new RunEvent.MemberUnfit(client, incarnation, error)));
             }
         }
         else if (options.TakesRegionSums)
@@ -131,7 +134,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         List<LostMember> lost = [];
         while (_away.TakeExpired(now) is { } gone)
         {
-            lost.Add(new LostMember(gone.Client, gone.Incarnation, $"its session ended and it was not back within {options.ReconnectGrace.TotalSeconds:0.###} s"));
+            lost.Add(new LostMember(gone.Client, gone.Incarnation,
+                $"its session ended and it was not back within {options.ReconnectGrace.TotalSeconds:0.###} s"));
         }
 
         return lost;
@@ -155,11 +159,14 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
 
         List<LostMember> lost = [.. Roster.SilentSince(now + -options.SilenceMax)
-            .Select(silent => new LostMember(silent.Client, silent.Incarnation, $"silent for {options.SilenceMax.TotalSeconds:0.#} s"))];
+            .Select(silent =>
+                new LostMember(silent.Client, silent.Incarnation, $"silent for {options.SilenceMax.TotalSeconds:0.#} s"))];
         if (options.Suspects)
         {
             lost.AddRange(Roster.Suspects(now, options.Suspicion, options.HeartbeatInterval).Select(silent => new LostMember(
-                silent.Client, silent.Incarnation, $"silent for {(now - Roster.HeardAt(silent.Client)).TotalSeconds:0.0} s, longer than its greetings let expect")));
+                silent.Client, silent.Incarnation,
+                $"silent for {(now - Roster.HeardAt(silent.Client)).TotalSeconds:0.0} s, "
+                    + "longer than its greetings let expect")));
         }
 
         return lost;

@@ -42,7 +42,8 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
     /// <summary>Keeps the wanted number of members training, also while a masked round is open.</summary>
     public override void OnStepEnded(Instant now)
     {
-        if (!Run.MayAsk || Run.Roster.Count < Run.Options.MembersMin || _trainees.Idle(Run.Roster, out int wanted) is not [_, ..] idle)
+        if (!Run.MayAsk || Run.Roster.Count < Run.Options.MembersMin
+            || _trainees.Idle(Run.Roster, out int wanted) is not [_, ..] idle)
         {
             return;
         }
