@@ -13,7 +13,9 @@ internal sealed class ComposedLoss
         (_mass, _first, _interval, _infinite) = (mass, first, interval, infinite);
     }
 
-    /// <summary>The least epsilon, 0 or more, at which delta is not exceeded; infinity where the infinite losses alone exceed it.</summary>
+    /// <summary>
+    /// The least epsilon, 0 or more, at which delta is not exceeded; infinity where the infinite losses alone exceed it.
+    /// </summary>
     public double Epsilon(double delta)
     {
         if (_infinite > delta)
@@ -21,8 +23,8 @@ internal sealed class ComposedLoss
             return double.PositiveInfinity;
         }
 
-        // Between two losses of the grid delta(epsilon) = above + infinite - exp(epsilon - loss) * weighted; both sums are kept relative to
-        // the present loss, so that nothing overflows.
+        // Between two losses of the grid delta(epsilon) = above + infinite - exp(epsilon - loss) * weighted; both sums are kept
+        // relative to the present loss, so that nothing overflows.
         double above = 0, weighted = 0, shrink = Math.Exp(-_interval);
         for (int i = _mass.Length - 1; i >= 0; i--)
         {

@@ -4,9 +4,9 @@ namespace FedActors.Security.Accounting;
 
 /// <summary>Complex Fourier transforms of a length that is a power of two, in place; spectra are in bit-reversed order.</summary>
 /// <remarks>
-/// J. Cooley, J. Tukey, "An algorithm for the machine calculation of complex Fourier series", Math. Comp. 1965. Decimation in frequency there
-/// and in time back need no reordering when everything between is done value by value. Halves are transformed one after the other, so
-/// that all but the first stages work in the processor's caches.
+/// J. Cooley, J. Tukey, "An algorithm for the machine calculation of complex Fourier series", Math. Comp. 1965. Decimation in
+/// frequency there and in time back need no reordering when everything between is done value by value. Halves are transformed one
+/// after the other, so that all but the first stages work in the processor's caches.
 /// </remarks>
 internal sealed class FastFourier
 {
@@ -38,7 +38,9 @@ internal sealed class FastFourier
     public void Forward(Span<double> real, Span<double> imaginary)
     {
         int half = real.Length / 2;
-        Difference(real[..half], imaginary[..half], real[half..], imaginary[half..], _cosines.AsSpan(half - 1, half), _sines.AsSpan(half - 1, half));
+        Difference(
+            real[..half], imaginary[..half], real[half..], imaginary[half..], _cosines.AsSpan(half - 1, half),
+            _sines.AsSpan(half - 1, half));
         if (half > 1)
         {
             Forward(real[..half], imaginary[..half]);
@@ -56,10 +58,13 @@ internal sealed class FastFourier
             Backward(real[half..], imaginary[half..]);
         }
 
-        Sum(real[..half], imaginary[..half], real[half..], imaginary[half..], _cosines.AsSpan(half - 1, half), _sines.AsSpan(half - 1, half));
+        Sum(
+            real[..half], imaginary[..half], real[half..], imaginary[half..], _cosines.AsSpan(half - 1, half),
+            _sines.AsSpan(half - 1, half));
     }
 
-    private static void Difference(Span<double> aReal, Span<double> aImag, Span<double> bReal, Span<double> bImag, Span<double> cosines, Span<double> sines)
+    private static void Difference(
+        Span<double> aReal, Span<double> aImag, Span<double> bReal, Span<double> bImag, Span<double> cosines, Span<double> sines)
     {
         int done = 0;
         if (aReal.Length >= Vector<double>.Count)
@@ -87,7 +92,8 @@ internal sealed class FastFourier
         }
     }
 
-    private static void Sum(Span<double> aReal, Span<double> aImag, Span<double> bReal, Span<double> bImag, Span<double> cosines, Span<double> sines)
+    private static void Sum(
+        Span<double> aReal, Span<double> aImag, Span<double> bReal, Span<double> bImag, Span<double> cosines, Span<double> sines)
     {
         int done = 0;
         if (aReal.Length >= Vector<double>.Count)

@@ -2,10 +2,13 @@ using System.Numerics;
 
 namespace FedActors.Security.Accounting;
 
-/// <summary>Adds up the losses of all releases: one Fourier transform for each kind of release, powers of the spectrum, one transform back.</summary>
+/// <summary>
+/// Adds up the losses of all releases: one Fourier transform for each kind of release, powers of the spectrum, one transform
+/// back.
+/// </summary>
 /// <remarks>
-/// A. Koskela, J. Jälkö, A. Honkela, "Computing tight differential privacy guarantees using FFT", AISTATS 2020, with exponential tilting
-/// against rounding errors. Both directions are real and travel as the real and the imaginary part of one transform.
+/// A. Koskela, J. Jälkö, A. Honkela, "Computing tight differential privacy guarantees using FFT", AISTATS 2020, with exponential
+/// tilting against rounding errors. Both directions are real and travel as the real and the imaginary part of one transform.
 /// </remarks>
 internal sealed class LossComposition
 {
@@ -32,8 +35,12 @@ internal sealed class LossComposition
         SampledGaussianLoss loss = SampledGaussianLoss.Of(releases, _interval);
         Array.Clear(_real);
         Array.Clear(_imaginary);
-        _removeMoment += releases.Count * Fold(loss.RemoveMass, loss.First, 1, _remove.Tilt, releases.LogMoment(LossDirection.Remove, _remove.Tilt) / releases.Count, _real);
-        _addMoment += releases.Count * Fold(loss.AddMass, -loss.First, -1, _add.Tilt, releases.LogMoment(LossDirection.Add, _add.Tilt) / releases.Count, _imaginary);
+        _removeMoment += releases.Count * Fold(
+            loss.RemoveMass, loss.First, 1, _remove.Tilt, releases.LogMoment(LossDirection.Remove, _remove.Tilt) / releases.Count,
+            _real);
+        _addMoment += releases.Count * Fold(
+            loss.AddMass, -loss.First, -1, _add.Tilt, releases.LogMoment(LossDirection.Add, _add.Tilt) / releases.Count,
+            _imaginary);
         _removeInfinite += releases.Count * loss.RemoveInfinite;
         _addInfinite += releases.Count * loss.AddInfinite;
         _fourier.Forward(_real, _imaginary);
@@ -46,7 +53,9 @@ internal sealed class LossComposition
         return (Untilted(_productReal!, _remove, _removeMoment, _removeInfinite), Untilted(_productImaginary!, _add, _addMoment, _addInfinite));
     }
 
-    /// <summary>Puts tilted masses into the ring of the transform and returns the logarithm of what they were divided by.</summary>
+    /// <summary>
+    /// Puts tilted masses into the ring of the transform and returns the logarithm of what they were divided by.
+    /// </summary>
     private double Fold(double[] mass, int first, int direction, double tilt, double logMoment, double[] ring)
     {
         double sum = 0;
@@ -102,7 +111,8 @@ internal sealed class LossComposition
         {
             if ((rest & 1) == 1)
             {
-                (real, imaginary) = ((real * squareReal) - (imaginary * squareImaginary), (real * squareImaginary) + (imaginary * squareReal));
+                (real, imaginary) =
+                    ((real * squareReal) - (imaginary * squareImaginary), (real * squareImaginary) + (imaginary * squareReal));
             }
 
             if (rest == 1)
@@ -115,7 +125,8 @@ internal sealed class LossComposition
                 return Complex.Zero;
             }
 
-            (squareReal, squareImaginary) = ((squareReal * squareReal) - (squareImaginary * squareImaginary), 2 * squareReal * squareImaginary);
+            (squareReal, squareImaginary) =
+                ((squareReal * squareReal) - (squareImaginary * squareImaginary), 2 * squareReal * squareImaginary);
         }
 
         return new Complex(real, imaginary);

@@ -3,7 +3,7 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>One direction of <see cref="LossSpectra"/>.</summary>
-/// <param name="window">Its tilt; where the sum of losses lies is found anew for each number of releases.</param>
+/// <param name="window">Its tilt; where the sum of losses lies is found again for each number of releases.</param>
 /// <param name="length">Of the ring on which losses add up, a power of two.</param>
 internal sealed class LossSide(TiltedWindow window, double interval, int length)
 {
@@ -29,7 +29,9 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         _kinds.Add(new Kind(mass, first, direction, scale, isRemove ? loss.RemoveInfinite : loss.AddInfinite));
     }
 
-    /// <summary>Keeps the frequencies at which the least numbers of releases leave something; whether there are few enough.</summary>
+    /// <summary>
+    /// Keeps the frequencies at which the least numbers of releases leave something; whether there are few enough.
+    /// </summary>
     public bool Keep(List<(double[] Real, double[] Imaginary)> spectra, long[] least, double lost, int most)
     {
         var kept = new List<(int Frequency, int Index)>();
@@ -71,7 +73,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
             return double.PositiveInfinity;
         }
 
-        // From Chernoff's bound downwards: far below the answer the tilted masses are rounding errors, and delta would be made of them.
+        // From Chernoff's bound downwards: far below the answer the tilted masses are rounding errors, and delta would be made of
+        // them.
         double high = Math.Max(0, sum.Bound(delta - sum.Infinite)), low = high, step = 1 / _tilt, atLow;
         do
         {
@@ -89,7 +92,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         double left = Math.Log(atLow / delta), right = Math.Log(Math.Max(sum.Delta(high), double.Epsilon) / delta);
         for (int i = 0, stayed = 0; i < StepsMax && high - low > 1e-13 * high; i++)
         {
-            double at = i < 3 ? (low + high) / 2 : low + ((high - low) * left / (left - right)), there = Math.Log(Math.Max(sum.Delta(at), double.Epsilon) / delta);
+            double at = i < 3 ? (low + high) / 2 : low + ((high - low) * left / (left - right));
+            double there = Math.Log(Math.Max(sum.Delta(at), double.Epsilon) / delta);
             if (there == 0 || at <= low || at >= high)
             {
                 return Math.Clamp(at, low, high);
@@ -190,9 +194,12 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         private readonly double _interval, _tilt, _logScale;
         private readonly long _end;
 
-        public Sum(Complex[] product, int[] frequencies, int length, double interval, double tilt, long first, double logScale, double infinite)
+        public Sum(
+            Complex[] product, int[] frequencies, int length, double interval, double tilt, long first, double logScale,
+            double infinite)
         {
-            (_product, _frequencies, _length, _interval, _tilt, _logScale) = (product, frequencies, length, interval, tilt, logScale);
+            (_product, _frequencies, _length, _interval, _tilt, _logScale) =
+                (product, frequencies, length, interval, tilt, logScale);
             _end = first + length;
             Infinite = infinite;
             _flat = [.. frequencies.Select(f => Complex.Reciprocal(OneLess(tilt * interval, f)))];
@@ -215,7 +222,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
             for (int i = 0; i < _product.Length; i++)
             {
                 Complex left = Phase(i, start), right = _atEnd[i];
-                Complex weight = (((flat * left) - (flatEnd * right)) * _flat[i]) - (((steep * left) - (steepEnd * right)) * _steep[i]);
+                Complex weight =
+                    (((flat * left) - (flatEnd * right)) * _flat[i]) - (((steep * left) - (steepEnd * right)) * _steep[i]);
                 bool isOnce = _frequencies[i] == 0 || 2 * _frequencies[i] == _length;
                 sum += (isOnce ? 1 : 2) * (_product[i] * weight).Real;
             }
@@ -223,7 +231,8 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
             return Math.Clamp((sum / _length) + Infinite, 0, 1);
         }
 
-        private Complex Phase(int i, long index) => Complex.FromPolarCoordinates(1, 2 * Math.PI * (_frequencies[i] * index % _length) / _length);
+        private Complex Phase(int i, long index) =>
+            Complex.FromPolarCoordinates(1, 2 * Math.PI * (_frequencies[i] * index % _length) / _length);
 
         /// <summary>1 - exp(-decay + i angle), without loss of digits near 0.</summary>
         private Complex OneLess(double decay, int frequency)

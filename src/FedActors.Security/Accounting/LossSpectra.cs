@@ -3,12 +3,13 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// What many compositions of the same kinds of releases have in common: the spectra of single losses, at the few frequencies that outlast that
-/// many releases. Epsilon after one more of them then costs powers of those, and no transform.
+/// What many compositions of the same kinds of releases have in common: the spectra of single losses, at the few frequencies that
+/// outlast that many releases. Epsilon after one more of them then costs powers of those, and no transform.
 /// </summary>
 /// <remarks>
-/// As <see cref="LossComposition"/>, but by Parseval's theorem: delta is the product of the loss's spectrum with that of 1 - exp(epsilon - loss), which is
-/// a geometric sum. Frequencies are left out only where all that they could add is below <see cref="Lost"/>.
+/// As <see cref="LossComposition"/>, but by Parseval's theorem: delta is the product of the loss's spectrum with that of 1 -
+/// exp(epsilon - loss), which is a geometric sum. Frequencies are left out only where all that they could add is below
+/// <see cref="Lost"/>.
 /// </remarks>
 internal sealed class LossSpectra
 {
@@ -28,7 +29,9 @@ internal sealed class LossSpectra
     /// <param name="most">Kinds with counts that are powers of two, without the results that are too rare.</param>
     /// <param name="windows">Where their losses lie for that delta, in either direction.</param>
     /// <param name="length">Of the transform, a power of two.</param>
-    public LossSpectra(IReadOnlyList<SampledReleases> most, double delta, double interval, (TiltedWindow Remove, TiltedWindow Add) windows, int length)
+    public LossSpectra(
+        IReadOnlyList<SampledReleases> most, double delta, double interval, (TiltedWindow Remove, TiltedWindow Add) windows,
+        int length)
     {
         (_most, _delta, _interval) = ([.. most], delta, interval);
         LossSide remove = new(windows.Remove, interval, length), add = new(windows.Add, interval, length);
@@ -58,7 +61,7 @@ internal sealed class LossSpectra
     public bool IsFor(IReadOnlyList<SampledReleases> most, double delta, double interval) =>
         _delta == delta && _interval == interval && _most.AsSpan().SequenceEqual(most.ToArray());
 
-    /// <summary>The least epsilon of so many releases; null where too many frequencies matter.</summary>
+    /// <summary>The least epsilon of so many releases; null if too many frequencies matter.</summary>
     /// <param name="releases">Of the kinds this was made for, without the results that are too rare for their own number.</param>
     public double? Epsilon(IReadOnlyList<SampledReleases> releases) =>
         _remove is null || _add is null ? null : Math.Max(_remove.Epsilon(releases, _delta), _add.Epsilon(releases, _delta));

@@ -9,12 +9,16 @@ internal static class NoiseCalibration
     // Each evaluation halves the bracket at the least every second time.
     private const int EvaluationsMax = 100;
 
-    /// <summary>The noise multiplier at which releases cost at most <paramref name="epsilon"/>: never too little, and at most a millionth more than needed.</summary>
+    /// <summary>
+    /// The noise multiplier at which releases cost at most <paramref name="epsilon"/>: never too little, and at most a millionth
+    /// more than needed.
+    /// </summary>
     /// <param name="releases">The events for a noise multiplier; more noise must not cost more.</param>
     /// <param name="precision">How far above the least noise the answer may be, relative to it.</param>
     /// <exception cref="ArgumentException">No noise multiplier in the range is enough.</exception>
     public static double NoiseMultiplier(
-        IPrivacyAccountant accountant, Func<double, IReadOnlyList<PrivacyEvent>> releases, double epsilon, double delta, double precision = 1e-6)
+        IPrivacyAccountant accountant, Func<double, IReadOnlyList<PrivacyEvent>> releases, double epsilon, double delta,
+        double precision = 1e-6)
     {
         Check.Positive(epsilon, nameof(epsilon));
         Check.Delta(delta);
@@ -48,7 +52,9 @@ internal static class NoiseCalibration
     }
 
     /// <summary>Regula falsi on logarithms, where the curve is nearly straight, with bisection where that is slow.</summary>
-    private static double Narrow(Func<double, double> cost, (double Noise, double Cost) low, (double Noise, double Cost) high, double epsilon, double precision)
+    private static double Narrow(
+        Func<double, double> cost, (double Noise, double Cost) low, (double Noise, double Cost) high, double epsilon,
+        double precision)
     {
         for (int i = 0; i < EvaluationsMax && high.Noise > low.Noise * (1 + precision); i++)
         {

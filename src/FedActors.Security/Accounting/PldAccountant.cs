@@ -3,12 +3,13 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Accounts by the distribution of the privacy loss itself: the tightest answer for sampled Gaussian releases, never below the true one but
-/// for rounding. Other kinds of events it refuses.
+/// Accounts by the distribution of the privacy loss itself: the tightest answer for sampled Gaussian releases, never below the
+/// true one but for rounding. Other kinds of events it refuses.
 /// </summary>
 /// <remarks>
-/// S. Meiser, E. Mohammadi, "Tight on budget?", CCS 2018; A. Koskela, J. Jälkö, A. Honkela, AISTATS 2020. Where noise is so small or releases so
-/// many that no grid of <see cref="CellsMax"/> cells is fine enough, the answer is that of the <see cref="RdpAccountant"/>, which holds there too.
+/// S. Meiser, E. Mohammadi, "Tight on budget?", CCS 2018; A. Koskela, J. Jälkö, A. Honkela, AISTATS 2020. Where noise is so small
+/// or releases so many that no grid of <see cref="CellsMax"/> cells is fine enough, the answer is that of the
+/// <see cref="RdpAccountant"/>, which holds there too.
 /// </remarks>
 internal sealed class PldAccountant : IPrivacyAccountant
 {
@@ -42,7 +43,9 @@ internal sealed class PldAccountant : IPrivacyAccountant
         Check.Delta(delta);
         if (delta < DeltaMin)
         {
-            throw new ArgumentOutOfRangeException(nameof(delta), delta, $"delta is {delta}; the pld accountant answers from {DeltaMin} on, the rdp accountant below too.");
+            throw new ArgumentOutOfRangeException(
+                nameof(delta), delta,
+                $"delta is {delta}; the pld accountant answers from {DeltaMin} on, the rdp accountant below too.");
         }
 
         IReadOnlyList<SampledReleases> releases = Releases(events);
@@ -67,10 +70,11 @@ internal sealed class PldAccountant : IPrivacyAccountant
         Math.Max(composed.Remove.Epsilon(delta), composed.Add.Epsilon(delta));
 
     /// <summary>
-    /// The same from what compositions of about as many releases share, which a ledger asks for round after round. The answer does not
-    /// depend on what was asked before. Null where there is too little to share.
+    /// The same from what compositions of about as many releases share, which a ledger asks for round after round. The answer
+    /// does not depend on what was asked before. Null if there is too little to share.
     /// </summary>
-    private double? BySpectra(IReadOnlyList<SampledReleases> releases, IReadOnlyList<SampledReleases> bounded, double delta, double interval)
+    private double? BySpectra(
+        IReadOnlyList<SampledReleases> releases, IReadOnlyList<SampledReleases> bounded, double delta, double interval)
     {
         if (releases.Count > LossSpectra.KindsMax || releases.Min(release => release.Count) < SharedMin)
         {
@@ -96,7 +100,9 @@ internal sealed class PldAccountant : IPrivacyAccountant
             $"{releases.Count} different pairs of noise multiplier and sampling rate; the pld accountant takes at most {KindsMax}. The rdp accountant takes any number.");
     }
 
-    /// <summary>The grid resolves half a standard deviation of the least release, so that rounding adds little to many tiny losses.</summary>
+    /// <summary>
+    /// The grid resolves half a standard deviation of the least release, so that rounding adds little to many tiny losses.
+    /// </summary>
     private static double Interval(IReadOnlyList<SampledReleases> releases) =>
         Math.Clamp(releases.Min(release => release.LossStddev) / 2, 1e-9, UsualInterval);
 
@@ -107,7 +113,7 @@ internal sealed class PldAccountant : IPrivacyAccountant
         return [.. releases.Select(release => release.Within(tail))];
     }
 
-    /// <summary>Between two losses of the grid; null where none is fine enough.</summary>
+    /// <summary>Between two losses of the grid; null if none is fine enough.</summary>
     private static double? Grid(IReadOnlyList<SampledReleases> releases, TiltedWindow remove, TiltedWindow add, double interval)
     {
         double widest = Math.Max(remove.High - remove.Low, add.High - add.Low);
@@ -127,9 +133,11 @@ internal sealed class PldAccountant : IPrivacyAccountant
     }
 
     private static int Length(TiltedWindow remove, TiltedWindow add, double interval) =>
-        (int)BitOperations.RoundUpToPowerOf2((uint)Math.Max(16, (Math.Max(remove.High - remove.Low, add.High - add.Low) / interval) + 2));
+        (int)BitOperations.RoundUpToPowerOf2(
+            (uint)Math.Max(16, (Math.Max(remove.High - remove.Low, add.High - add.Low) / interval) + 2));
 
-    private static (ComposedLoss Remove, ComposedLoss Add) Compose(IReadOnlyList<SampledReleases> releases, TiltedWindow remove, TiltedWindow add, double interval)
+    private static (ComposedLoss Remove, ComposedLoss Add) Compose(
+        IReadOnlyList<SampledReleases> releases, TiltedWindow remove, TiltedWindow add, double interval)
     {
         var composition = new LossComposition(remove, add, interval, Length(remove, add, interval));
         foreach (SampledReleases release in releases)

@@ -1,16 +1,18 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>Accounts by Renyi divergences, which add up over releases. Knows every kind of event, is quick, and is not the tightest.</summary>
+/// <summary>
+/// Accounts by Renyi divergences, which add up over releases. Knows every kind of event, is quick, and is not the tightest.
+/// </summary>
 /// <remarks>
-/// I. Mironov, "Renyi differential privacy", CSF 2017. The divergence of the sampled Gaussian is exact at integer orders and integrated
-/// numerically at others; some libraries sum the absolute values of an alternating series there, which is larger.
+/// I. Mironov, "Renyi differential privacy", CSF 2017. The divergence of the sampled Gaussian is exact at integer orders and
+/// integrated numerically at others; some libraries sum the absolute values of an alternating series there, which is larger.
 /// </remarks>
 /// <param name="orders">Each above 1 and finite; null takes the usual ones.</param>
 internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPrivacyAccountant
 {
     private const int KnownMax = 1024;
 
-    // A run releases the same again and again, its ledger asks after each release, and whoever leads next opens the ledger anew.
+    // A run releases the same again and again, its ledger asks after each release, and whoever leads next opens the ledger again.
     private static readonly ConcurrentDictionary<PrivacyEvent, double[]> s_knownAtUsualOrders = new();
 
     private readonly IReadOnlyList<double> _orders = orders ?? UsualOrders;
@@ -41,7 +43,9 @@ internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPri
     }
 
     /// <summary>The least epsilon, 0 or more, that follows from the divergence at any of the orders.</summary>
-    /// <remarks>B. Balle et al., "Hypothesis testing interpretations and Renyi differential privacy", AISTATS 2020, Theorem 21.</remarks>
+    /// <remarks>
+    /// B. Balle et al., "Hypothesis testing interpretations and Renyi differential privacy", AISTATS 2020, Theorem 21.
+    /// </remarks>
     internal static double Epsilon(IReadOnlyList<double> orders, double[] divergences, double delta) => Math.Max(0, orders
         .Zip(divergences, (order, divergence) => divergence + Math.Log((order - 1) / order) - ((Math.Log(delta) + Math.Log(order)) / (order - 1)))
         .Where(epsilon => !double.IsNaN(epsilon)).DefaultIfEmpty(double.PositiveInfinity).Min());
@@ -60,14 +64,17 @@ internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPri
 
         return _known.GetOrAdd(once, happened =>
         {
-            double square = happened is PrivacyEvent.Tree t ? TreeSensitivity.SquareSum(t.Steps, t.Participations, t.Separation) : 0;
+            double square = happened is PrivacyEvent.Tree t
+                ? TreeSensitivity.SquareSum(t.Steps, t.Participations, t.Separation)
+                : 0;
             return [.. _orders.Select(order => Divergence(happened, square, order))];
         });
     }
 
     private static double Divergence(PrivacyEvent happened, double square, double order) => happened switch
     {
-        PrivacyEvent.SampledGaussian gaussian => SampledGaussianDivergence.Divergence(order, gaussian.NoiseMultiplier, gaussian.SamplingRate),
+        PrivacyEvent.SampledGaussian gaussian =>
+            SampledGaussianDivergence.Divergence(order, gaussian.NoiseMultiplier, gaussian.SamplingRate),
         PrivacyEvent.Tree tree => order * square / (2 * tree.NoiseMultiplier * tree.NoiseMultiplier),
         _ => throw new NotSupportedException($"The rdp accountant has no method for {happened.GetType().Name}."),
     };

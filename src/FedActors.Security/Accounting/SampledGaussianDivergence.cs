@@ -1,18 +1,21 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>Moments of the likelihood ratio f of the Poisson-sampled Gaussian mechanism under noise alone: log E[f^order].</summary>
+/// <summary>
+/// Moments of the likelihood ratio f of the Poisson-sampled Gaussian mechanism under noise alone: log E[f^order].
+/// </summary>
 /// <remarks>
 /// I. Mironov, K. Talwar, L. Zhang, "Renyi differential privacy of the sampled Gaussian mechanism", 2019: with x from N(0, s^2),
-/// f(x) = 1 - q + q exp((2 x - 1) / (2 s^2)). At integer orders the binomial sum is exact; elsewhere the trapezoidal rule is used, which
-/// converges exponentially on such integrands. Since E[f] = 1, the two lowest terms cancel exactly and are left out, so that tiny values
-/// keep their digits.
+/// f(x) = 1 - q + q exp((2 x - 1) / (2 s^2)). At integer orders the binomial sum is exact; elsewhere the trapezoidal rule is
+/// used, which converges exponentially on such integrands. Since E[f] = 1, the two lowest terms cancel exactly and are left out,
+/// so that tiny values keep their digits.
 /// </remarks>
 internal static class SampledGaussianDivergence
 {
     // Beyond this many standard deviations from both peaks nothing is left of the integrand in double precision.
     private const double Reach = 13;
 
-    // Steps of the trapezoidal rule in units of the standard deviation: at most 1/8; finer where the bend of f is sharp, down to 1/64.
+    // Steps of the trapezoidal rule in units of the standard deviation: at most 1/8; finer where the bend of f is sharp, down to
+    // 1/64.
     private const double StepMax = 1.0 / 8, StepMin = 1.0 / 64;
 
     // exp() of more than this could overflow: then everything is summed as logarithms.
@@ -30,7 +33,9 @@ internal static class SampledGaussianDivergence
             return order / (2 * noise * noise);
         }
 
-        double moment = order == Math.Floor(order) && order <= 4096 ? LogMomentAtInteger((int)order, noise, rate) : LogMoment(order, noise, rate);
+        double moment = order == Math.Floor(order) && order <= 4096
+            ? LogMomentAtInteger((int)order, noise, rate)
+            : LogMoment(order, noise, rate);
         return Math.Max(0, moment / (order - 1));
     }
 
@@ -44,7 +49,9 @@ internal static class SampledGaussianDivergence
             double exponent = ((double)k * k - k) / (2 * noise * noise);
             if (k >= 2)
             {
-                double grown = exponent < 1 ? Math.Log(Stable.ExpMinusOne(exponent)) : exponent + Stable.LogOneMinus(Math.Exp(-exponent));
+                double grown = exponent < 1
+                    ? Math.Log(Stable.ExpMinusOne(exponent))
+                    : exponent + Stable.LogOneMinus(Math.Exp(-exponent));
                 sum = Stable.LogAdd(sum, logBinomial + (k * logRate) + ((order - k) * logRest) + grown);
             }
 
@@ -57,7 +64,8 @@ internal static class SampledGaussianDivergence
     /// <summary>log E[f^order] for any real order, negative ones too.</summary>
     /// <param name="from">What lies below so many standard deviations is left out.</param>
     /// <param name="to">What lies above so many standard deviations is left out.</param>
-    public static double LogMoment(double order, double noise, double rate, double from = double.NegativeInfinity, double to = double.PositiveInfinity)
+    public static double LogMoment(
+        double order, double noise, double rate, double from = double.NegativeInfinity, double to = double.PositiveInfinity)
     {
         if (rate == 1)
         {
@@ -74,10 +82,14 @@ internal static class SampledGaussianDivergence
         {
             // y = x / s; t = (2 x - 1) / (2 s^2); v = log f.
             double y = from + (i * step), t = (y / noise) - (0.5 / (noise * noise));
-            double v = t > 30 ? Math.Log(rate) + t + Stable.LogOnePlus((1 - rate) / rate * Math.Exp(-t)) : Stable.LogOnePlus(rate * Stable.ExpMinusOne(t));
+            double v = t > 30
+                ? Math.Log(rate) + t + Stable.LogOnePlus((1 - rate) / rate * Math.Exp(-t))
+                : Stable.LogOnePlus(rate * Stable.ExpMinusOne(t));
             double weight = -0.5 * y * y, exponent = order * v;
             logSum = Stable.LogAdd(logSum, weight + exponent);
-            sum = exponent < ExponentMax && v < ExponentMax ? sum + (Math.Exp(weight) * (Stable.ExpMinusOne(exponent) - (order * Stable.ExpMinusOne(v)))) : double.NaN;
+            sum = exponent < ExponentMax && v < ExponentMax
+                ? sum + (Math.Exp(weight) * (Stable.ExpMinusOne(exponent) - (order * Stable.ExpMinusOne(v))))
+                : double.NaN;
         }
 
         return double.IsFinite(sum) && sum * scale > -0.5 ? Stable.LogOnePlus(sum * scale) : logSum + Math.Log(scale);
@@ -112,5 +124,7 @@ internal static class Stable
 
     /// <summary>log(exp(a) + exp(b)); minus infinity stands for 0.</summary>
     public static double LogAdd(double a, double b) =>
-        double.IsNegativeInfinity(a) ? b : double.IsNegativeInfinity(b) ? a : Math.Max(a, b) + LogOnePlus(Math.Exp(-Math.Abs(a - b)));
+        double.IsNegativeInfinity(a)
+            ? b
+            : double.IsNegativeInfinity(b) ? a : Math.Max(a, b) + LogOnePlus(Math.Exp(-Math.Abs(a - b)));
 }

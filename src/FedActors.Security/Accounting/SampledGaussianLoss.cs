@@ -2,9 +2,10 @@ namespace FedActors.Security.Accounting;
 
 /// <summary>The privacy loss of one release on a grid, in both directions, never better than the true one.</summary>
 /// <remarks>
-/// V. Doroshenko, B. Ghazi, P. Kamath, R. Kumar, P. Manurangsi, "Connect the dots: tighter discrete approximations of privacy loss distributions",
-/// PETS 2022: the mass of each cell goes to the cell's two ends such that its probability is kept under both data sets, which keeps delta
-/// exact on the grid and above the truth between. What lies beyond the grid counts as its lowest loss or as an infinite one.
+/// V. Doroshenko, B. Ghazi, P. Kamath, R. Kumar, P. Manurangsi, "Connect the dots: tighter discrete approximations of privacy
+/// loss distributions", PETS 2022: the mass of each cell goes to the cell's two ends such that its probability is kept under both
+/// data sets, which keeps delta exact on the grid and above the truth between. What lies beyond the grid counts as its lowest
+/// loss or as an infinite one.
 /// </remarks>
 internal sealed class SampledGaussianLoss
 {
@@ -62,10 +63,14 @@ internal sealed class SampledGaussianLoss
             double mixture = ((1 - q) * without) + (q * with);
 
             // The part that goes up keeps the probability under the other data set: (P - exp(loss) Q) / (1 - exp(-interval)).
-            double up = IsFar(lower, without) ? mixture : Math.Clamp(((q * with) - ((Stable.ExpMinusOne(lower) + q) * without)) / widths, 0, mixture);
+            double up = IsFar(lower, without)
+                ? mixture
+                : Math.Clamp(((q * with) - ((Stable.ExpMinusOne(lower) + q) * without)) / widths, 0, mixture);
             loss.RemoveMass[cell + 1] += up;
             loss.RemoveMass[cell] += mixture - up;
-            double addUp = IsFar(-upper, mixture) ? without : Math.Clamp((without - (Math.Exp(-upper) * mixture)) / widths, 0, without);
+            double addUp = IsFar(-upper, mixture)
+                ? without
+                : Math.Clamp((without - (Math.Exp(-upper) * mixture)) / widths, 0, without);
             loss.AddMass[cell] += addUp;
             loss.AddMass[cell + 1] += without - addUp;
             left = right;
@@ -75,7 +80,9 @@ internal sealed class SampledGaussianLoss
         return loss;
     }
 
-    /// <summary>Whether the other data set's probability is beyond what doubles hold; then all of a cell's mass goes up.</summary>
+    /// <summary>
+    /// Whether the other data set's probability is beyond what doubles hold; then all of a cell's mass goes up.
+    /// </summary>
     private static bool IsFar(double loss, double other) => loss > LossMax || other < OtherMin;
 
     private Edge Begin(SampledReleases release, Edge edge)
@@ -96,10 +103,14 @@ internal sealed class SampledGaussianLoss
     private static double Loss(SampledReleases release, double x)
     {
         double t = ((2 * x) - 1) / (2 * release.Noise * release.Noise), q = release.Rate;
-        return q == 1 ? t : t > 30 ? Math.Log(q) + t + Stable.LogOnePlus((1 - q) / q * Math.Exp(-t)) : Stable.LogOnePlus(q * Stable.ExpMinusOne(t));
+        return q == 1 ? t
+            : t > 30 ? Math.Log(q) + t + Stable.LogOnePlus((1 - q) / q * Math.Exp(-t))
+            : Stable.LogOnePlus(q * Stable.ExpMinusOne(t));
     }
 
-    /// <summary>Where the loss takes a value, in standard deviations from the mean without and with the unit, and the normal tails beyond.</summary>
+    /// <summary>
+    /// Where the loss takes a value, in standard deviations from the mean without and with the unit, and the normal tails beyond.
+    /// </summary>
     private readonly record struct Edge(double Without, double WithoutTail, double With, double WithTail)
     {
         public static Edge At(SampledReleases release, double loss)

@@ -24,8 +24,8 @@ internal readonly record struct SampledReleases(double Noise, double Rate, long 
         Count * SampledGaussianDivergence.LogMoment(direction == LossDirection.Remove ? tilt + 1 : -tilt, Noise, Rate, From, To);
 
     /// <summary>
-    /// The events of a list by noise and rate. Releases without sampling become a single one with the noise that they have together, which
-    /// is exact.
+    /// The events of a list by noise and rate. Releases without sampling become a single one with the noise that they have
+    /// together, which is exact.
     /// </summary>
     /// <exception cref="NotSupportedException">An event is of another kind.</exception>
     public static IReadOnlyList<SampledReleases> Of(IReadOnlyList<PrivacyEvent> events)
@@ -39,7 +39,8 @@ internal readonly record struct SampledReleases(double Noise, double Rate, long 
         SampledReleases[] all = [.. events.Cast<PrivacyEvent.SampledGaussian>().Where(g => g.Count > 0 && g.SamplingRate > 0)
             .GroupBy(g => (g.NoiseMultiplier, g.SamplingRate))
             .Select(group => new SampledReleases(group.Key.NoiseMultiplier, group.Key.SamplingRate, group.Sum(g => g.Count)))];
-        double precision = all.Where(release => release.Rate == 1).Sum(release => release.Count / (release.Noise * release.Noise));
+        double precision =
+            all.Where(release => release.Rate == 1).Sum(release => release.Count / (release.Noise * release.Noise));
         SampledReleases[] whole = precision > 0 ? [new SampledReleases(1 / Math.Sqrt(precision), 1, 1)] : [];
         return [.. whole, .. all.Where(release => release.Rate < 1)];
     }

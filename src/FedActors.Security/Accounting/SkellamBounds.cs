@@ -2,10 +2,11 @@ namespace FedActors.Security.Accounting;
 
 /// <summary>What sums with Skellam noise reveal, and how much of it hides as much as Gaussian noise does.</summary>
 /// <remarks>
-/// N. Agarwal, P. Kairouz, Z. Liu, "The Skellam mechanism for differentially private federated learning", NeurIPS 2021, Theorem 3.5: at every whole order a the
-/// Renyi divergence is at most a D2^2 / (2 v) + ((2 a - 1) D2^2 + 6 D1) / (4 v^2), for noise of variance v on vectors that one unit changes by whole numbers of
-/// the norms D1 and D2. That is below a (D2^2 / v + (D2^2 + 3 D1) / v^2) / 2, the divergence of Gaussian noise that is a little narrower. Between whole
-/// orders the same line is taken to hold, as numerical values show.
+/// N. Agarwal, P. Kairouz, Z. Liu, "The Skellam mechanism for differentially private federated learning", NeurIPS 2021, Theorem
+/// 3.5: at every whole order a the Renyi divergence is at most a D2^2 / (2 v) + ((2 a - 1) D2^2 + 6 D1) / (4 v^2), for noise of
+/// variance v on vectors that one unit changes by whole numbers of the norms D1 and D2. That is below a (D2^2 / v + (D2^2 + 3 D1)
+/// / v^2) / 2, the divergence of Gaussian noise that is a little narrower. Between whole orders the same line is taken to hold,
+/// as numerical values show.
 /// </remarks>
 internal static class SkellamBounds
 {

@@ -1,8 +1,8 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Where the sum of all losses lies after tilting: its distribution, weighted with exp(tilt * loss), is concentrated near the losses that
-/// decide about epsilon, so that rounding errors there are small against the result however small delta is.
+/// Where the sum of all losses lies after tilting: its distribution, weighted with exp(tilt * loss), is concentrated near the
+/// losses that decide about epsilon, so that rounding errors there are small against the result however small delta is.
 /// </summary>
 internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double LogMoment, double Low, double High)
 {
@@ -14,8 +14,11 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
     // Moments of higher orders than this, in units of the noise, say nothing more and take long to integrate.
     private const double TiltPerNoiseMax = 400;
 
-    public static TiltedWindow ForDelta(IReadOnlyList<SampledReleases> releases, LossDirection direction, double delta, double interval) =>
-        At(releases, direction, Best(tilt => (Moment(releases, direction, tilt) - Math.Log(delta)) / tilt, Most(releases, interval)));
+    public static TiltedWindow ForDelta(
+        IReadOnlyList<SampledReleases> releases, LossDirection direction, double delta, double interval) =>
+        At(
+            releases, direction,
+            Best(tilt => (Moment(releases, direction, tilt) - Math.Log(delta)) / tilt, Most(releases, interval)));
 
     /// <summary>A bound on the untilted mass above the window.</summary>
     public double Above => Math.Exp(LogMoment - (Tilt * High) - LogOutside);

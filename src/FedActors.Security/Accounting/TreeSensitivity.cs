@@ -1,17 +1,24 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>How much one unit can move all nodes of an aggregation tree together: the greatest sum of squared counts over its complete nodes.</summary>
+/// <summary>
+/// How much one unit can move all nodes of an aggregation tree together: the greatest sum of squared counts over its complete
+/// nodes.
+/// </summary>
 /// <remarks>
-/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, appendix. A unit that takes part once
-/// is in one node of each level. For several participations a dynamic programme over the tree finds the worst positions; where that would
-/// take too long, each level is bounded by participations times the most of them that fit into one of its nodes, which is never less.
+/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, appendix. A unit that
+/// takes part once is in one node of each level. For several participations a dynamic programme over the tree finds the worst
+/// positions; where that would take too long, each level is bounded by participations times the most of them that fit into one of
+/// its nodes, which is never less.
 /// </remarks>
 internal static class TreeSensitivity
 {
     /// <summary>The most elementary steps that the exact search may take; beyond, the bound is used.</summary>
     public const double WorkMax = 2e8;
 
-    /// <summary>The greatest sum, over all complete nodes of a tree of that many leaves, of the squared number of a unit's participations in it.</summary>
+    /// <summary>
+    /// The greatest sum, over all complete nodes of a tree of that many leaves, of the squared number of a unit's participations
+    /// in it.
+    /// </summary>
     /// <param name="separation">The fewest leaves between two participations, 0 or more.</param>
     public static double SquareSum(long steps, int participations = 1, long separation = 0)
     {
@@ -47,8 +54,8 @@ internal static class TreeSensitivity
     }
 
     /// <summary>
-    /// Best sums for complete trees: the first participation at least a leaves from the left end, the last at least b from the right end,
-    /// exactly k in all.
+    /// Best sums for complete trees: the first participation at least a leaves from the left end, the last at least b from the
+    /// right end, exactly k in all.
     /// </summary>
     private sealed class Search(int gap, int participations)
     {

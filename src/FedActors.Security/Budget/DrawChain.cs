@@ -1,13 +1,18 @@
 namespace FedActors.Security.Budget;
 
-/// <summary>The entries of all populations' ledgers in memory, and the rules that every ledger keeps. One caller at a time.</summary>
+/// <summary>
+/// The entries of all populations' ledgers in memory, and the rules that every ledger keeps. One caller at a time.
+/// </summary>
 internal sealed class DrawChain
 {
     private readonly Dictionary<string, List<PrivacyDraw>> _populations = new(StringComparer.Ordinal);
 
-    public IReadOnlyList<PrivacyDraw> Of(string population) => _populations.TryGetValue(population, out List<PrivacyDraw>? draws) ? [.. draws] : [];
+    public IReadOnlyList<PrivacyDraw> Of(string population) =>
+        _populations.TryGetValue(population, out List<PrivacyDraw>? draws) ? [.. draws] : [];
 
-    /// <summary>What an append would be answered; null where the entry must first be made durable and then <see cref="Add"/>ed.</summary>
+    /// <summary>
+    /// What an append would be answered; null if the entry must first be made durable and then <see cref="Add"/>ed.
+    /// </summary>
     /// <param name="leads">Whether its epoch holds the lease.</param>
     public CommitOutcome? Judge(PrivacyDraw draw, bool leads)
     {

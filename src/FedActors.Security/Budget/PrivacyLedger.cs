@@ -1,8 +1,8 @@
 namespace FedActors.Security.Budget;
 
 /// <summary>
-/// What has been spent of a population's budget, by all runs that were ever written into its ledger, and what one more round of this run
-/// would cost. Computing epsilon may take milliseconds: not for an actor's turn.
+/// What has been spent of a population's budget, by all runs that were ever written into its ledger, and what one more round of
+/// this run would cost. Computing epsilon may take milliseconds: not for an actor's turn.
 /// </summary>
 internal sealed class PrivacyLedger
 {
@@ -20,34 +20,36 @@ internal sealed class PrivacyLedger
         _accountant = options.CreateAccountant();
         foreach (PrivacyDraw draw in draws)
         {
-            if (draw.Population != options.Population || draw.Version != Standing.Version + 1)
+            if (draw.Population != options.Population || draw.Version != Budget.Version + 1)
             {
                 throw new MalformedInputException(
                     $"privacy ledger of population \"{options.Population}\"",
-                    $"found entry {draw.Version} of \"{draw.Population}\" where entry {Standing.Version + 1} belongs: what was spent is not known. Restore the store from a copy.");
+                    $"found entry {draw.Version} of \"{draw.Population}\" where entry {Budget.Version + 1} belongs: what was spent is not known. Restore the store from a copy.");
             }
 
             Count(draw);
         }
 
-        Standing = Standing with { Epsilon = EpsilonOf(_spent), EpsilonNext = EpsilonOf(WithNext()) };
+        Budget = Budget with { Epsilon = EpsilonOf(_spent), EpsilonNext = EpsilonOf(WithNext()) };
     }
 
-    public PrivacyStanding Standing { get; private set; } = new(0, 0, 0);
+    public PrivacyStanding Budget { get; private set; } = new(0, 0, 0);
 
     /// <summary>The next entry, for noise that is about to be drawn.</summary>
     public PrivacyDraw Next(RoundNumber round, int attempt, Epoch epoch) => new(
-        _options.Population, Standing.Version + 1, _runId, round, attempt, epoch, _options.NoiseMultiplier, _options.AccountedRate(_cohort));
+        _options.Population, Budget.Version + 1, _runId, round, attempt, epoch, _options.NoiseMultiplier,
+        _options.AccountedRate(_cohort));
 
     public void Add(PrivacyDraw draw)
     {
-        Invariant.Require(draw.Version == Standing.Version + 1);
-        bool isForeseen = draw.NoiseMultiplier == _options.NoiseMultiplier && draw.SamplingRate == _options.AccountedRate(_cohort);
+        Invariant.Require(draw.Version == Budget.Version + 1);
+        bool isForeseen = draw.NoiseMultiplier == _options.NoiseMultiplier
+            && draw.SamplingRate == _options.AccountedRate(_cohort);
         Count(draw);
 
         // What this entry would cost was computed with the last one.
-        Standing = Standing with { Epsilon = isForeseen ? Standing.EpsilonNext : EpsilonOf(_spent) };
-        Standing = Standing with { EpsilonNext = EpsilonOf(WithNext()) };
+        Budget = Budget with { Epsilon = isForeseen ? Budget.EpsilonNext : EpsilonOf(_spent) };
+        Budget = Budget with { EpsilonNext = EpsilonOf(WithNext()) };
     }
 
     private void Count(PrivacyDraw draw)
@@ -57,7 +59,7 @@ internal sealed class PrivacyLedger
 #if FEDACTORS_PLANTED_BUG
         if (PlantedBugs.Selected == PlantedBug.LedgerForgetsOtherRuns && draw.RunId != _runId) _spent.Remove(kind);
 #endif
-        Standing = Standing with { Version = draw.Version };
+        Budget = Budget with { Version = draw.Version };
     }
 
     private Dictionary<(double Multiplier, double Rate), long> WithNext()
@@ -68,7 +70,11 @@ internal sealed class PrivacyLedger
         return next;
     }
 
-    /// <summary>In the order of the multipliers, so that the same ledger gives the same bits whatever came first.</summary>
-    private double EpsilonOf(Dictionary<(double Multiplier, double Rate), long> spent) => spent.Count == 0 ? 0 : _accountant.Epsilon(
-        [.. spent.OrderBy(kind => kind.Key).Select(kind => new PrivacyEvent.SampledGaussian(kind.Key.Multiplier, kind.Key.Rate, kind.Value))], _options.Delta);
+    /// <summary>Sorted by multiplier, so that the same ledger gives the same bits in any order of entries.</summary>
+    private double EpsilonOf(Dictionary<(double Multiplier, double Rate), long> spent)
+    {
+        PrivacyEvent[] releases = [.. spent.OrderBy(kind => kind.Key)
+            .Select(kind => new PrivacyEvent.SampledGaussian(kind.Key.Multiplier, kind.Key.Rate, kind.Value))];
+        return releases.Length == 0 ? 0 : _accountant.Epsilon(releases, _options.Delta);
+    }
 }

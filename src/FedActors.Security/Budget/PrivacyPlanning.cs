@@ -9,7 +9,9 @@ public static class PrivacyPlanning
     public static IPrivacyAccountant CreateAccountant(this ClientPrivacy privacy) =>
         privacy.Accountant == AccountantKind.Rdp ? new RdpAccountant() : new PldAccountant();
 
-    /// <summary>The same options with the least noise that keeps <see cref="ClientPrivacy.EpsilonMax"/> over so many rounds.</summary>
+    /// <summary>
+    /// The same options with the least noise that keeps <see cref="ClientPrivacy.EpsilonMax"/> over so many rounds.
+    /// </summary>
     /// <exception cref="ArgumentException">No noise is enough.</exception>
     public static ClientPrivacy Calibrated(this ClientPrivacy privacy, int cohort, long rounds) => privacy with
     {
@@ -27,6 +29,7 @@ public static class PrivacyPlanning
         : privacy.NoiseMultiplier;
 
     public static RoundPrivacy ForRound(this ClientPrivacy privacy, double clipNorm, int cohort) => new(
-        privacy.Mechanism, clipNorm, privacy.SumMultiplier(cohort), privacy.AdaptiveClip.Enabled ? privacy.CountNoise(cohort) : null,
+        privacy.Mechanism, clipNorm, privacy.SumMultiplier(cohort),
+        privacy.AdaptiveClip.Enabled ? privacy.CountNoise(cohort) : null,
         cohort, privacy.Noise);
 }

@@ -13,7 +13,8 @@ internal sealed class AgreementKey : IDisposable
     // A random number is out of range once in 2^32 tries; sixteen in a row mean a broken generator.
     private const int DrawsMax = 16;
 
-    private static readonly byte[] GroupOrder = Convert.FromHexString("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551");
+    private static readonly byte[] GroupOrder =
+        Convert.FromHexString("FFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551");
 
     private readonly byte[] _secret;
     private readonly KnownAgreements? _known;
@@ -36,7 +37,8 @@ internal sealed class AgreementKey : IDisposable
     public AgreementPoint Point { get; }
 
     // Without Q the library computes the public point itself, so that the two halves always belong together.
-    private ECDiffieHellman Pair => _pair ??= ECDiffieHellman.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = _secret });
+    private ECDiffieHellman Pair =>
+        _pair ??= ECDiffieHellman.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = _secret });
 
     public static AgreementKey Generate(ISecretRandomness randomness) =>
         randomness is SimulatedKeys simulated ? simulated.Agreements.NextKeyOf(simulated) : Generate(randomness, null);
@@ -53,21 +55,25 @@ internal sealed class AgreementKey : IDisposable
             }
         }
 
-        throw new InvalidOperationException($"The source of secret randomness gave {DrawsMax} numbers outside the group in a row: it is broken.");
+        throw new InvalidOperationException(
+            $"The source of secret randomness gave {DrawsMax} numbers outside the group in a row: it is broken.");
     }
 
-    /// <summary>The pair of a reconstructed secret number; null where the number is none of the group.</summary>
+    /// <summary>The pair of a reconstructed secret number; null if the number is none of the group.</summary>
     public static AgreementKey? FromSecret(ReadOnlySpan<byte> secret) =>
         secret.Length == SecretLength && IsInRange(secret) ? new AgreementKey(secret.ToArray()) : null;
 
     /// <summary>The same pair, to be disposed of by itself.</summary>
     internal AgreementKey Copy() => new(this);
 
-    /// <summary>What this pair and the owner of the point, and nobody else, can compute: the input of a key derivation, not a key.</summary>
+    /// <summary>
+    /// What this pair and the owner of the point, and nobody else, can compute: the input of a key derivation, not a key.
+    /// </summary>
     public byte[] Agree(AgreementPoint other) => Pair.DeriveRawSecretAgreement(other.Key);
 
     /// <summary>
-    /// The same with each of many. Four at a time take this code less than one does the library, which checks a point, already checked here, three times more.
+    /// The same with each of many. Four at a time take this code less than one does the library, which checks a point, already
+    /// checked here, three times more.
     /// </summary>
     public byte[][] Agree(IReadOnlyList<AgreementPoint> others)
     {
@@ -97,7 +103,8 @@ internal sealed class AgreementKey : IDisposable
 
         // What lanes the last four leave over repeat its last point.
         IEnumerable<byte[]> agreed = Enumerable.Range(0, (others.Count + FieldLanes.Count - 1) / FieldLanes.Count)
-            .SelectMany(four => CurveLanes.Agree(_secret, lane => others[Math.Min((four * FieldLanes.Count) + lane, others.Count - 1)]));
+            .SelectMany(
+                four => CurveLanes.Agree(_secret, lane => others[Math.Min((four * FieldLanes.Count) + lane, others.Count - 1)]));
         return [.. agreed.Take(others.Count)];
     }
 

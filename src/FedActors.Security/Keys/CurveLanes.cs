@@ -4,15 +4,17 @@ namespace FedActors.Security.Keys;
 
 /// <summary>Four points of P-256 at once, one a lane: x = X / Z and y = Y / Z.</summary>
 /// <remarks>
-/// J. Renes, C. Costello, L. Batina, "Complete addition formulas for prime order elliptic curves", EUROCRYPT 2016, algorithms 4 and 6: they hold for
-/// every pair of points, so that there is no case to tell apart by a branch. Deviation: a difference that would be subtracted is computed both ways round.
+/// J. Renes, C. Costello, L. Batina, "Complete addition formulas for prime order elliptic curves", EUROCRYPT 2016, algorithms 4
+/// and 6: they hold for every pair of points, so that there is no case to tell apart by a branch. Deviation: a difference that
+/// would be subtracted is computed both ways round.
 /// </remarks>
 [SkipLocalsInit]
 internal struct CurveLanes
 {
     private const int DigitBits = 4, Multiples = 1 << DigitBits;
 
-    private static readonly FieldLanes B = FieldLanes.Same(Convert.FromHexString("5AC635D8AA3A93E7B3EBBD55769886BC651D06B0CC53B0F63BCE3C3E27D2604B"));
+    private static readonly FieldLanes B =
+        FieldLanes.Same(Convert.FromHexString("5AC635D8AA3A93E7B3EBBD55769886BC651D06B0CC53B0F63BCE3C3E27D2604B"));
 
     private FieldLanes _x, _y, _z;
 

@@ -4,10 +4,13 @@ using System.Runtime.Intrinsics.X86;
 
 namespace FedActors.Security.Keys;
 
-/// <summary>Four numbers modulo the prime of P-256, one a lane, in ten limbs of 28 bits and times 2^280, so that a product needs no division.</summary>
+/// <summary>
+/// Four numbers modulo the prime of P-256, one a lane, in ten limbs of 28 bits and times 2^280, so that a product needs no
+/// division.
+/// </summary>
 /// <remarks>
-/// Products and differences have limbs below 2^28. Sums are not carried: up to four of either may be added before they are multiplied, and up to four
-/// products before they are subtracted. No branch and no address depends on a number.
+/// Products and differences have limbs below 2^28. Sums are not carried: up to four of either may be added before they are
+/// multiplied, and up to four products before they are subtracted. No branch and no address depends on a number.
 /// </remarks>
 [InlineArray(Limbs)]
 [SkipLocalsInit]
@@ -17,10 +20,12 @@ internal struct FieldLanes
 
     private const int Limbs = 10, LimbBits = 28, NumberLength = 32, ReadLength = 40;
 
-    private static readonly byte[] Prime = Convert.FromHexString("FFFFFFFF00000001000000000000000000000000FFFFFFFFFFFFFFFFFFFFFFFF");
+    private static readonly byte[] Prime =
+        Convert.FromHexString("FFFFFFFF00000001000000000000000000000000FFFFFFFFFFFFFFFFFFFFFFFF");
 
     // 2^560 modulo the prime: the product with it is the number times 2^280.
-    private static readonly FieldLanes Entry = Raw(Convert.FromHexString("0002FFFFFFFAFFFFFFFEFFFFFFFBFFFFFFFA0000000000000003000000050000"));
+    private static readonly FieldLanes Entry =
+        Raw(Convert.FromHexString("0002FFFFFFFAFFFFFFFEFFFFFFFBFFFFFFFA0000000000000003000000050000"));
 
     private Vector256<ulong> _limb;
 
@@ -50,21 +55,23 @@ internal struct FieldLanes
     /// <summary>Limb by limb. Inlined, a sum is copied once more, which costs an agreement a quarter of its time.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static FieldLanes operator +(in FieldLanes a, in FieldLanes b) => Of(
-        a[0] + b[0], a[1] + b[1], a[2] + b[2], a[3] + b[3], a[4] + b[4], a[5] + b[5], a[6] + b[6], a[7] + b[7], a[8] + b[8], a[9] + b[9]);
+        a[0] + b[0], a[1] + b[1], a[2] + b[2], a[3] + b[3], a[4] + b[4], a[5] + b[5], a[6] + b[6], a[7] + b[7], a[8] + b[8],
+        a[9] + b[9]);
 
     /// <summary>Adds 64 times the prime, in limbs none of which is less than that of four products.</summary>
     public static FieldLanes operator -(in FieldLanes a, in FieldLanes b)
     {
         Vector256<ulong> most = Vector256.Create(0x4FFFFFFBUL);
         return Carried(
-            a[0] + Vector256.Create(0x4FFFFFC0UL) - b[0], a[1] + most - b[1], a[2] + most - b[2], a[3] + Vector256.Create(0x4003FFFBUL) - b[3],
-            a[4] + Vector256.Create(0x4FFFFFFCUL) - b[4], a[5] + most - b[5], a[6] + most - b[6], a[7] + Vector256.Create(0x4FFFFFFFUL) - b[7],
+            a[0] + Vector256.Create(0x4FFFFFC0UL) - b[0], a[1] + most - b[1], a[2] + most - b[2],
+            a[3] + Vector256.Create(0x4003FFFBUL) - b[3], a[4] + Vector256.Create(0x4FFFFFFCUL) - b[4],
+            a[5] + most - b[5], a[6] + most - b[6], a[7] + Vector256.Create(0x4FFFFFFFUL) - b[7],
             a[8] + Vector256.Create(0x4FFFFFBBUL) - b[8], a[9] + Vector256.Create(0x3FBUL) - b[9]);
     }
 
     /// <summary>
-    /// a * b / 2^280 by Montgomery: after each limb of <paramref name="a"/>, a multiple of the prime clears the lowest limb of the sum, and the others move
-    /// down by one. The prime is 2^256 - 2^224 + 2^192 + 2^96 - 1, so that its multiples are shifts.
+    /// a * b / 2^280 by Montgomery: after each limb of <paramref name="a"/>, a multiple of the prime clears the lowest limb of
+    /// the sum, and the others move down by one. The prime is 2^256 - 2^224 + 2^192 + 2^96 - 1, so that its multiples are shifts.
     /// </summary>
     public static FieldLanes operator *(in FieldLanes a, in FieldLanes b)
     {
@@ -121,7 +128,8 @@ internal struct FieldLanes
         {
             for (int i = 0; i < Limbs; i += 2)
             {
-                BinaryPrimitives.WriteUInt64LittleEndian(written[(i * LimbBits / 8)..], plain[i][lane] | (plain[i + 1][lane] << LimbBits));
+                BinaryPrimitives.WriteUInt64LittleEndian(
+                    written[(i * LimbBits / 8)..], plain[i][lane] | (plain[i + 1][lane] << LimbBits));
             }
 
             numbers[lane] = written[..NumberLength].ToArray();

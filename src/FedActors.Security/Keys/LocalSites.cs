@@ -3,9 +3,9 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Keys;
 
 /// <summary>
-/// The identities of sites that live in one process: each has a key, made when first needed, and everybody knows everybody's. A certificate is the
-/// site's number, and a signature a keyed hash: nobody outside could check either, and in here it proves as much for a hundredth of the time. Safe for
-/// many threads.
+/// The identities of sites that live in one process: each has a key, made when first needed, and everybody knows everybody's. A
+/// certificate is the site's number, and a signature a keyed hash: nobody outside could check either, and in here it proves as
+/// much for a hundredth of the time. Safe for many threads.
 /// </summary>
 internal sealed class LocalSites : IDisposable
 {
@@ -13,7 +13,9 @@ internal sealed class LocalSites : IDisposable
 
     private readonly ConcurrentDictionary<ClientId, byte[]> _keys = new();
 
-    /// <summary>What stands in the place of that site's certificate: nobody can check its signatures once the process has ended.</summary>
+    /// <summary>
+    /// What stands in the place of that site's certificate: nobody can check its signatures once the process has ended.
+    /// </summary>
     public static byte[] CertificateOf(ClientId client)
     {
         var number = new byte[sizeof(int)];
@@ -70,6 +72,7 @@ internal sealed class LocalSites : IDisposable
         }
 
         public bool Verify(int slot, ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature) =>
-            _slots.TryGetValue(slot, out ClientId client) && CryptographicOperations.FixedTimeEquals(sites.SignatureOf(client, text), signature);
+            _slots.TryGetValue(slot, out ClientId client)
+                && CryptographicOperations.FixedTimeEquals(sites.SignatureOf(client, text), signature);
     }
 }

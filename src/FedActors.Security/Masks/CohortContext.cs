@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// What every key, seal and signature of one attempt is bound to: the setting (run, round, attempt, model, sizes, threshold) and, once keys
-/// are advertised, the whole list of keys.
+/// What every key, seal and signature of one attempt is bound to: the setting (run, round, attempt, model, sizes, threshold) and,
+/// once keys are advertised, the whole list of keys.
 /// </summary>
 internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest Cohort)
 {
@@ -57,7 +57,9 @@ internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest
     public byte[] PairKey(ReadOnlySpan<byte> agreement, int slot, int other) =>
         Key(agreement, KeyPurpose.PairMask, Math.Min(slot, other), Math.Max(slot, other));
 
-    /// <summary>By which the server knows a reconstructed own mask: the secret has 256 random bits, so its digest tells nothing.</summary>
+    /// <summary>
+    /// By which the server knows a reconstructed own mask: the secret has 256 random bits, so its digest tells nothing.
+    /// </summary>
     public Sha256Digest SelfMaskDigest(ReadOnlySpan<byte> secret, int slot) =>
         Sha256Digest.Of([.. "fedactors/secagg/1/self"u8, .. Bytes(Setting), .. Bytes(Cohort), .. Bytes(slot), .. secret]);
 

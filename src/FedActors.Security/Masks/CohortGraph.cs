@@ -3,13 +3,13 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Who is whose neighbour: a Harary graph over the slots in a random order. Everybody computes it from the digest of all advertised keys, so
-/// that the server does not choose neighbours.
+/// Who is whose neighbour: a Harary graph over the slots in a random order. Everybody computes it from the digest of all
+/// advertised keys, so that the server does not choose neighbours.
 /// </summary>
 /// <remarks>
-/// J. Bell et al., "Secure single-server aggregation with (poly)logarithmic overhead", CCS 2020, section 4. Deviation: the order comes from
-/// a hash over all keys instead of the server's coins. A server that holds clients of its own can still try other keys for them until it likes
-/// the graph: 2^g tries cost g of the sigma bits of <see cref="GraphParameters"/>.
+/// J. Bell et al., "Secure single-server aggregation with (poly)logarithmic overhead", CCS 2020, section 4. Deviation: the order
+/// comes from a hash over all keys instead of the server's coins. A server that holds clients of its own can still try other keys
+/// for them until it likes the graph: 2^g tries cost g of the sigma bits of <see cref="GraphParameters"/>.
 /// </remarks>
 internal sealed class CohortGraph
 {

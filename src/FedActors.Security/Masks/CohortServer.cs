@@ -1,9 +1,10 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The aggregator's part in one attempt at one round in which only the sum of updates is seen: collects each stage's messages, adds bodies, and opens the sum.
-/// What peers send and breaks a rule is refused with a <see cref="SecAggException"/> and changes nothing. Each stage is closed by the host, when all have answered
-/// or the deadline has passed; with too few answers the attempt is aborted and its sum forgotten.
+/// The aggregator's part in one attempt at one round in which only the sum of updates is seen: collects each stage's messages,
+/// adds bodies, and opens the sum. What peers send and breaks a rule is refused with a <see cref="SecAggException"/> and changes
+/// nothing. Each stage is closed by the host, when all have answered or the deadline has passed; with too few answers the attempt
+/// is aborted and its sum forgotten.
 /// </summary>
 internal abstract class CohortServer
 {
@@ -24,12 +25,14 @@ internal abstract class CohortServer
     /// <summary>Whether what was revealed opens the sum.</summary>
     public abstract bool CanUnmask { get; }
 
-    /// <summary>Whether stage 3 or 4 can end with what has come: who signed can open the sum, or what was revealed does.</summary>
+    /// <summary>
+    /// Whether stage 3 or 4 can end with what has come: who signed can open the sum, or what was revealed does.
+    /// </summary>
     public bool HasEnough => Stage == SecAggStage.Signing
         ? _isOpenable || (_isOpenable = Answers >= Setting.SignersMin(Participants.Count) && CanBeOpenedBySigners())
         : CanUnmask;
 
-    /// <summary>How many updates the body of each slot is the sum of; null where each is one.</summary>
+    /// <summary>How many updates the body of each slot is the sum of; null if each is one.</summary>
     public IReadOnlyList<int>? Centres { get; init; }
 
     private protected SecAggSetting Setting { get; }
@@ -57,7 +60,8 @@ internal abstract class CohortServer
             $"Slot {keys.Slot} has advertised already, or a key of its was advertised before.");
         Setting.RequireSumKey(keys);
         SecAggRule.BadSignature.Require(
-            _verifier.Verify(keys.Slot, CohortContext.AdvertisementText(keys), keys.Signature), $"The keys of slot {keys.Slot} are not signed by its site for this attempt.");
+            _verifier.Verify(keys.Slot, CohortContext.AdvertisementText(keys), keys.Signature),
+            $"The keys of slot {keys.Slot} are not signed by its site for this attempt.");
         _keys.Add(share);
         _keys.Add(mask);
         Participants.Add(keys.Slot, new Participant(keys) { Reached = SecAggStage.Sharing });
@@ -67,7 +71,9 @@ internal abstract class CohortServer
     public NeighbourKeys CloseAdvertising()
     {
         KeyAdvertisement[] advertised = [.. Participants.Values.Select(one => one.Keys)];
-        Close(SecAggStage.Advertising, advertised.Length, Setting.ParticipantsMin, "clients advertised keys", () => Setting.RequireSumKeys(advertised));
+        Close(
+            SecAggStage.Advertising, advertised.Length, Setting.ParticipantsMin, "clients advertised keys",
+            () => Setting.RequireSumKeys(advertised));
         Cohort = new CohortContext(Context, CohortContext.CohortOf(Context, advertised));
         Meet([.. Participants.Keys]);
         return new NeighbourKeys(Context, advertised);
@@ -77,24 +83,30 @@ internal abstract class CohortServer
     public void Take(SealedShares shares)
     {
         Participant participant = RequireSender(shares.Slot, SecAggStage.Sharing, shares.Context);
-        SecAggRule.ForeignMessage.Require(shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} shared its secrets for another list of keys.");
+        SecAggRule.ForeignMessage.Require(
+            shares.Cohort == Cohort.Cohort, $"Slot {shares.Slot} shared its secrets for another list of keys.");
         IReadOnlyList<int> neighbours = ReceiversOf(shares.Slot);
         SecAggRule.UnknownSlot.Require(
             shares.Shares.Select(share => share.Slot).SequenceEqual(neighbours),
             $"Slot {shares.Slot} sent {shares.Shares.Count} shares; one for each of its {neighbours.Count} neighbours, in rising order, is wanted.");
         SecAggRule.WrongLength.Require(
-            shares.Shares.All(share => share.Bytes.Length == SealedShare.Length), $"A sealed share of slot {shares.Slot} has not the {SealedShare.Length} bytes that are wanted.");
+            shares.Shares.All(share => share.Bytes.Length == SealedShare.Length),
+            $"A sealed share of slot {shares.Slot} has not the {SealedShare.Length} bytes that are wanted.");
         (participant.Shares, participant.Reached) = (shares, SecAggStage.Masking);
     }
 
     /// <summary>Ends stage 1; <see cref="InboxOf"/> says what goes to each client that shared.</summary>
     public void CloseSharing()
     {
-        Close(SecAggStage.Sharing, Participants.Values.Count(one => one.Shares is not null), Setting.ParticipantsMin, "clients shared their secrets");
+        Close(
+            SecAggStage.Sharing, Participants.Values.Count(one => one.Shares is not null), Setting.ParticipantsMin,
+            "clients shared their secrets");
         OpenSum();
     }
 
-    /// <summary>What the neighbours of a client sealed for it; null where the client has not shared itself, and in other stages.</summary>
+    /// <summary>
+    /// What the neighbours of a client sealed for it; null if the client has not shared itself, and in other stages.
+    /// </summary>
     public ShareInbox? InboxOf(int slot)
     {
         if (Stage != SecAggStage.Masking || Participants.GetValueOrDefault(slot)?.Shares is null)
@@ -102,11 +114,16 @@ internal abstract class CohortServer
             return null;
         }
 
-        IEnumerable<SealedShares> sent = ReceiversOf(slot).Select(neighbour => Participants[neighbour].Shares).OfType<SealedShares>();
-        return new ShareInbox(Context, [.. sent.Select(shares => new SealedShare(shares.Slot, shares.Shares.First(share => share.Slot == slot).Bytes))]);
+        IEnumerable<SealedShares> sent =
+            ReceiversOf(slot).Select(neighbour => Participants[neighbour].Shares).OfType<SealedShares>();
+        return new ShareInbox(
+            Context,
+            [.. sent.Select(shares => new SealedShare(shares.Slot, shares.Shares.First(share => share.Slot == slot).Bytes))]);
     }
 
-    /// <summary>Stage 2: adds a body from where it lies. Where reading fails, what was added is taken out before the failure goes on.</summary>
+    /// <summary>
+    /// Stage 2: adds a body from where it lies. Where reading fails, what was added is taken out before the failure is rethrown.
+    /// </summary>
     /// <param name="body">Travels as floats do, four bytes each; what they mean as floats is of no interest.</param>
     public void Fold(int slot, IUpdateSource body)
     {
@@ -115,7 +132,8 @@ internal abstract class CohortServer
             $"The body of slot {slot} came at stage {Stage}; the survivors are settled, and its secrets may be asked for as those of a drop-out.");
         Participant participant = RequireSender(slot, SecAggStage.Masking, Context);
         long length = (long)body.Length * sizeof(float), wanted = (long)Setting.BodyValues * sizeof(float);
-        SecAggRule.WrongLength.Require(length == wanted, $"The body of slot {slot} has {length} bytes; the setting says {wanted}.");
+        SecAggRule.WrongLength.Require(
+            length == wanted, $"The body of slot {slot} has {length} bytes; the setting says {wanted}.");
         AddBody(body);
         participant.Reached = SecAggStage.Signing;
     }
@@ -124,7 +142,9 @@ internal abstract class CohortServer
     public SurvivorList CloseBodies()
     {
         int[] survivors = [.. Participants.Values.Where(one => one.Reached == SecAggStage.Signing).Select(one => one.Keys.Slot)];
-        Close(SecAggStage.Masking, survivors.Length, Math.Max(Setting.SurvivorsMin, Setting.SignersMin(Participants.Count)), "bodies came");
+        Close(
+            SecAggStage.Masking, survivors.Length, Math.Max(Setting.SurvivorsMin, Setting.SignersMin(Participants.Count)),
+            "bodies came");
         Survivors = survivors;
         return new SurvivorList(Context, survivors);
     }
@@ -165,8 +185,8 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// Ends stage 4: opens the sum over the survivors and hands it over; aborts where too little was revealed, where it is false, or where the weight is
-    /// impossible. Happens at most once.
+    /// Ends stage 4: opens the sum over the survivors and hands it over; aborts where too little was revealed, where it is false,
+    /// or where the weight is impossible. Happens at most once.
     /// </summary>
     /// <param name="runner">Lends threads; the sum does not depend on how many.</param>
     public SecAggSum Unmask(IRangeRunner runner)
@@ -191,7 +211,10 @@ internal abstract class CohortServer
         Stage = SecAggStage.Aborted;
     }
 
-    /// <summary>Adds a body of the right length from a client that may send one. Where reading fails the sum is as it was, or the attempt is given up.</summary>
+    /// <summary>
+    /// Adds a body of the right length from a client that may send one. Where reading fails the sum is as it was, or the attempt
+    /// is given up.
+    /// </summary>
     private protected abstract void AddBody(IUpdateSource body);
 
     /// <summary>All keys are there.</summary>
@@ -253,12 +276,14 @@ internal abstract class CohortServer
         RequireMessage(stage, context);
         Participant? participant = Participants.GetValueOrDefault(slot);
         RequireSlot(slot, participant?.Reached >= stage);
-        SecAggRule.Duplicate.Require(participant!.Reached == stage, $"Slot {slot} has answered in stage {stage} already; the first answer counts.");
+        SecAggRule.Duplicate.Require(
+            participant!.Reached == stage, $"Slot {slot} has answered in stage {stage} already; the first answer counts.");
         return participant;
     }
 
     private void RequireSlot(int slot, bool takesPart) =>
-        SecAggRule.UnknownSlot.Require(takesPart, $"Slot {slot} takes no part in stage {Stage}: it is none of the cohort, or has missed a stage.");
+        SecAggRule.UnknownSlot.Require(
+            takesPart, $"Slot {slot} takes no part in stage {Stage}: it is none of the cohort, or has missed a stage.");
 
     private protected sealed class Participant(KeyAdvertisement keys)
     {

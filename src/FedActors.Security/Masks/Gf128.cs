@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The field GF(2^128) with the polynomial x^128 + x^7 + x^2 + x + 1; bit i of an element is the coefficient of x^i. Addition is exclusive or.
-/// No path branches on, or looks up by, an element's bits.
+/// The field GF(2^128) with the polynomial x^128 + x^7 + x^2 + x + 1; bit i of an element is the coefficient of x^i. Addition is
+/// exclusive or. No path branches on, or looks up by, an element's bits.
 /// </summary>
 internal static class Gf128
 {

@@ -4,8 +4,9 @@ namespace FedActors.Core.SecureAggregation;
 /// <param name="Degree">Neighbours of each client; all others where the cohort is small.</param>
 /// <param name="Threshold">Shares that give a secret back.</param>
 /// <remarks>
-/// J. Bell et al., CCS 2020, section 4, as union bounds over n clients: with probability 1 - 2^-sigma nobody has as many corrupt neighbours as the threshold,
-/// and the graph without corrupt and dropped clients is connected; with probability 1 - 2^-eta everybody keeps enough living neighbours.
+/// J. Bell et al., CCS 2020, section 4, as union bounds over n clients: with probability 1 - 2^-sigma nobody has as many corrupt
+/// neighbours as the threshold, and the graph without corrupt and dropped clients is connected; with probability 1 - 2^-eta
+/// everybody keeps enough living neighbours.
 /// </remarks>
 public readonly record struct GraphParameters(int Degree, int Threshold)
 {
@@ -46,8 +47,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
     }
 
     /// <summary>
-    /// How many clients hold a Paillier key, and how many of them open a sum: more than collude, and so many more that an attempt fails for want of living
-    /// holders at most once in 2^10.
+    /// How many clients hold a Paillier key, and how many of them open a sum: more than collude, and so many more that an attempt
+    /// fails for want of living holders at most once in 2^10.
     /// </summary>
     /// <param name="dropoutRate">The share of clients that may drop out, 0 to below 1.</param>
     /// <exception cref="ArgumentException">The cohort has not enough clients.</exception>
@@ -69,7 +70,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
     }
 
     /// <summary>
-    /// Whether colluders neither hold as many shares of a secret as the threshold nor cut a client off from all others, but for a chance of 2^-sigma.
+    /// Whether colluders neither hold as many shares of a secret as the threshold nor cut a client off from all others, but for a
+    /// chance of 2^-sigma.
     /// </summary>
     /// <param name="corruptionRate">The share of them that collude, 0 to below 1.</param>
     public bool Withstands(int cohort, double corruptionRate, int sigma = SigmaDefault)
@@ -77,7 +79,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         RequireRates(cohort, 0, corruptionRate);
         return Degree >= cohort - 1
             ? Threshold > Corrupt(cohort, corruptionRate)
-            : Threshold >= SafeThreshold(cohort, Degree, corruptionRate, sigma) && Math.Log2(cohort) + (Degree / 2 * Math.Log2(corruptionRate)) <= -sigma;
+            : Threshold >= SafeThreshold(cohort, Degree, corruptionRate, sigma)
+                && Math.Log2(cohort) + (Degree / 2 * Math.Log2(corruptionRate)) <= -sigma;
     }
 
     private static GraphParameters Complete(int cohort, double dropoutRate, double corruptionRate)
@@ -113,7 +116,8 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
 
     internal static int Corrupt(int cohort, double rate) => (int)Math.Ceiling((cohort * rate) - 1e-9);
 
-    private static int LivingOthers(int cohort, double dropoutRate) => cohort - 1 - (int)Math.Ceiling((cohort * dropoutRate) - 1e-9);
+    private static int LivingOthers(int cohort, double dropoutRate) =>
+        cohort - 1 - (int)Math.Ceiling((cohort * dropoutRate) - 1e-9);
 
     private static void RequireRates(int cohort, double dropoutRate, double corruptionRate)
     {

@@ -1,16 +1,23 @@
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>Derives the graph, thresholds, ring and noise shares of an attempt from a run's <see cref="SecAggOptions"/>.</summary>
+/// <summary>
+/// Derives the graph, thresholds, ring and noise shares of an attempt from a run's <see cref="SecAggOptions"/>.
+/// </summary>
 public static class MaskPlanning
 {
-    // Noise leaves so many standard deviations once in 10^15 draws; where it does, it wraps around, which costs accuracy and no privacy.
+    // Noise leaves so many standard deviations once in 10^15 draws; where it does, it wraps around, which costs accuracy and no
+    // privacy.
     private const double DeviationsMax = 8;
 
     /// <summary>The task of one attempt.</summary>
     /// <param name="clip">The bound on an update's norm, and hence on each of its elements.</param>
     /// <param name="privacy">What the sum owes to privacy; null for no noise.</param>
-    /// <param name="finest">The scale of the same round in the clear: encrypted sums have it too, masked ones live in a smaller ring.</param>
-    /// <param name="centres">How many updates are in the whole sum, where those who are asked are regions; null for one of each.</param>
+    /// <param name="finest">
+    /// The scale of the same round in the clear: encrypted sums have it too, masked ones live in a smaller ring.
+    /// </param>
+    /// <param name="centres">
+    /// How many updates are in the whole sum, where those who are asked are regions; null for one of each.
+    /// </param>
     /// <exception cref="ArgumentException">No setting keeps what is promised for such a cohort.</exception>
     public static MaskedTask TaskFor(
         this SecAggOptions options, string runId, RoundNumber round, int attempt, Sha256Digest model, int cohort, int quorum,
@@ -49,50 +56,67 @@ public static class MaskPlanning
 
     /// <summary>How many survivors bring the whole noise where each adds a share of it.</summary>
     public static int SurvivorsOf(this SecAggOptions options, int cohort, int quorum) =>
-        Math.Max(Math.Max(quorum, cohort - (int)Math.Ceiling((cohort * options.DropoutRate) - 1e-9)), GraphParameters.Corrupt(cohort, options.CorruptionRate) + 2);
+        Math.Max(
+            Math.Max(quorum, cohort - (int)Math.Ceiling((cohort * options.DropoutRate) - 1e-9)),
+            GraphParameters.Corrupt(cohort, options.CorruptionRate) + 2);
 
-    /// <summary>How many neighbours each client of such a cohort has, or how many hold keys, and how many of them give a secret or the sum back.</summary>
+    /// <summary>
+    /// How many neighbours each client of such a cohort has, or how many hold keys, and how many of them give a secret or the sum
+    /// back.
+    /// </summary>
     public static GraphParameters GraphOf(this SecAggOptions options, int cohort) => options.Kind switch
     {
-        SecAggKind.Secagg => GraphParameters.For(cohort, Math.Max(options.DropoutRate, 1e-6), options.CorruptionRate, sigma: int.MaxValue),
-        SecAggKind.Paillier => GraphParameters.ForHolders(cohort, options.DropoutRate, GraphParameters.Corrupt(cohort, options.CorruptionRate)),
+        SecAggKind.Secagg =>
+            GraphParameters.For(cohort, Math.Max(options.DropoutRate, 1e-6), options.CorruptionRate, sigma: int.MaxValue),
+        SecAggKind.Paillier =>
+            GraphParameters.ForHolders(cohort, options.DropoutRate, GraphParameters.Corrupt(cohort, options.CorruptionRate)),
         _ => GraphParameters.For(cohort, options.DropoutRate, options.CorruptionRate),
     };
 
-    /// <summary>Why no task keeps what is promised for such a cohort, as a sentence; null where one does.</summary>
+    /// <summary>Why no task keeps what is promised for such a cohort, as a sentence; null if one does.</summary>
     /// <param name="privacy">What the sum owes to privacy; null for no noise.</param>
     public static string? ValidateFor(this SecAggOptions options, int cohort, int quorum, double clip, RoundPrivacy? privacy)
     {
         try
         {
-            (options with { Dimension = Math.Max(1, options.Dimension) }).TaskFor("flaw", new RoundNumber(1), 1, default, cohort, quorum, clip, privacy);
+            (options with { Dimension = Math.Max(1, options.Dimension) }).TaskFor(
+                "trial", new RoundNumber(1), 1, default, cohort, quorum, clip, privacy);
             return null;
         }
-        catch (ArgumentException flaw)
+        catch (ArgumentException error)
         {
             // The name of a parameter is of no use to an operator.
-            return flaw.Message.Split(" (Parameter")[0];
+            return error.Message.Split(" (Parameter")[0];
         }
     }
 
     /// <summary>The finest scale at which sums and their noise stay in the ring and the noise can be drawn exactly.</summary>
-    private static RingEncoding EncodingFor(this SecAggOptions options, float bound, int cohort, int honest, RoundPrivacy? privacy, int finest)
+    private static RingEncoding EncodingFor(
+        this SecAggOptions options, float bound, int cohort, int honest, RoundPrivacy? privacy, int finest)
     {
         long weightMax = privacy is null ? options.WeightMax : 1;
-        int exponent = options.Kind == SecAggKind.Paillier ? finest : RingEncoding.For(SecAggOptions.RingBits, bound, weightMax, cohort).Exponent;
+        int exponent = options.Kind == SecAggKind.Paillier
+            ? finest
+            : RingEncoding.For(SecAggOptions.RingBits, bound, weightMax, cohort).Exponent;
         for (; ; exponent--)
         {
-            long deviation = privacy is { Mechanism: PrivacyMechanism.Distributed } ? NoiseShare.OfUpdate(privacy, exponent, options.Dimension, honest) : 0;
-            var encoding = new RingEncoding(options.Kind == SecAggKind.Paillier ? 64 : SecAggOptions.RingBits, bound, weightMax, exponent, (long)(DeviationsMax * deviation));
-            SecAggException? flaw = options.Kind == SecAggKind.Paillier ? encoding.ValidateField(cohort) : encoding.Validate(cohort);
-            if (flaw is null && deviation <= DiscreteGaussian.StddevMax)
+            long deviation = privacy is { Mechanism: PrivacyMechanism.Distributed }
+                ? NoiseShare.OfUpdate(privacy, exponent, options.Dimension, honest)
+                : 0;
+            var encoding = new RingEncoding(
+                options.Kind == SecAggKind.Paillier ? 64 : SecAggOptions.RingBits, bound, weightMax, exponent,
+                (long)(DeviationsMax * deviation));
+            SecAggException? error = options.Kind == SecAggKind.Paillier
+                ? encoding.ValidateField(cohort)
+                : encoding.Validate(cohort);
+            if (error is null && deviation <= DiscreteGaussian.StddevMax)
             {
                 return encoding;
             }
 
             if (exponent < -SecAggOptions.RingBits)
             {
-                throw new ArgumentException(flaw?.Found);
+                throw new ArgumentException(error?.Found);
             }
         }
     }

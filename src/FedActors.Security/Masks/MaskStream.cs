@@ -6,12 +6,13 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The mask of one 256-bit key: the key stream of AES-256 in counter mode (NIST SP 800-38A, counter from zero, big-endian), read as
-/// little-endian integers of the ring. Any stretch can be had without the ones before, so that parts of a model are masked in parallel.
+/// The mask of one 256-bit key: the key stream of AES-256 in counter mode (NIST SP 800-38A, counter from zero, big-endian), read
+/// as little-endian integers of the ring. Any stretch can be had without the ones before, so that parts of a model are masked in
+/// parallel.
 /// </summary>
 /// <remarks>
-/// The library has no counter mode; encrypting counter blocks is the same, and a quarter faster than AES-GCM of zeros (4.2 against 3.1 GB/s
-/// where this was written). A key makes one mask, so that no counter meets a key twice.
+/// The library has no counter mode; encrypting counter blocks is the same, and a quarter faster than AES-GCM of zeros (4.2
+/// against 3.1 GB/s where this was written). A key makes one mask, so that no counter meets a key twice.
 /// </remarks>
 internal sealed class MaskStream : IDisposable
 {
@@ -56,7 +57,9 @@ internal sealed class MaskStream : IDisposable
     {
         for (int at = 0; at < ring.Length; at += ChunkValues)
         {
-            Apply(MemoryMarshal.AsBytes(ring.Slice(at, Math.Min(ChunkValues, ring.Length - at))), at / ChunkValues, ringBits, isSubtracted);
+            Apply(
+                MemoryMarshal.AsBytes(ring.Slice(at, Math.Min(ChunkValues, ring.Length - at))), at / ChunkValues, ringBits,
+                isSubtracted);
         }
     }
 

@@ -1,12 +1,15 @@
 namespace FedActors.Security.Masks;
 
-/// <summary>A client that masks its update: with its own mask, and with one in common with each neighbour, which cancel in the sum.</summary>
+/// <summary>
+/// A client that masks its update: with its own mask, and with one in common with each neighbour, which cancel in the sum.
+/// </summary>
 /// <remarks>
-/// K. Bonawitz et al., CCS 2017, over the graph of J. Bell et al., CCS 2020. Deviation: the secret behind a client's own mask is announced by its
-/// digest, so that false shares are noticed.
+/// K. Bonawitz et al., CCS 2017, over the graph of J. Bell et al., CCS 2020. Deviation: the secret behind a client's own mask is
+/// announced by its digest, so that false shares are noticed.
 /// </remarks>
 /// <param name="setting">With the digest of the model this client received itself.</param>
-internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier)
+internal sealed class SecAggClient(
+    SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier)
     : CohortClient(setting, slot, randomness, signer, verifier)
 {
     private readonly byte[] _selfSecret = new byte[SecretSharing.SecretLength];
@@ -16,7 +19,8 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
     {
         if (body.Length != Setting.BodyLength)
         {
-            throw new ArgumentException($"The body has {body.Length} bytes; the setting says {Setting.BodyLength}.", nameof(body));
+            throw new ArgumentException(
+                $"The body has {body.Length} bytes; the setting says {Setting.BodyLength}.", nameof(body));
         }
 
         Hide(inbox, MemoryMarshal.Cast<byte, float>(body));
@@ -29,18 +33,22 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
         AddMasks(body);
     }
 
-    /// <summary>The first half of stage 2: opens and keeps the neighbours' shares. A client that goes no further sends no body.</summary>
+    /// <summary>
+    /// The first half of stage 2: opens and keeps the neighbours' shares. A client that goes no further sends no body.
+    /// </summary>
     internal void AcceptShares(ShareInbox inbox)
     {
         RequireMessage(SecAggStage.Masking, inbox.Context);
         SlotList.Require([.. inbox.Shares.Select(share => share.Slot)], Setting.CohortMax, "The inbox");
         foreach (SealedShare share in inbox.Shares)
         {
-            SecAggRule.UnknownSlot.Require(_neighbours.ContainsKey(share.Slot), $"Slot {share.Slot} is no neighbour of slot {Slot}.");
+            SecAggRule.UnknownSlot.Require(
+                _neighbours.ContainsKey(share.Slot), $"Slot {share.Slot} is no neighbour of slot {Slot}.");
         }
 
         SecAggRule.TooFew.Require(
-            inbox.Shares.Count >= Setting.Threshold, $"{inbox.Shares.Count} neighbours shared their secrets; at least the threshold, {Setting.Threshold}, must.");
+            inbox.Shares.Count >= Setting.Threshold,
+            $"{inbox.Shares.Count} neighbours shared their secrets; at least the threshold, {Setting.Threshold}, must.");
         (SecretShare OfSelf, SecretShare OfKey)[] opened = [.. inbox.Shares.Select(Opened)];
         for (int i = 0; i < opened.Length; i++)
         {
@@ -81,7 +89,8 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
         return Cohort.SelfMaskDigest(_selfSecret, Slot);
     }
 
-    private protected override bool HasSharedWith(int slot) => !_neighbours.TryGetValue(slot, out Neighbour? neighbour) || neighbour.HasShares;
+    private protected override bool HasSharedWith(int slot) =>
+        !_neighbours.TryGetValue(slot, out Neighbour? neighbour) || neighbour.HasShares;
 
     private protected override void RequireAsked(UnmaskRequest request)
     {
@@ -89,7 +98,8 @@ internal sealed class SecAggClient(SecAggSetting setting, int slot, ISecretRando
         SlotList.Require(request.Dropped, Setting.CohortMax, "The list of the dropped");
         foreach (int slot in request.Alive.Concat(request.Dropped))
         {
-            SecAggRule.UnknownSlot.Require(_neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of slot {slot}.");
+            SecAggRule.UnknownSlot.Require(
+                _neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of slot {slot}.");
         }
 
         // The signed list decides which secret of a neighbour may be known, so that nobody's two secrets can be.

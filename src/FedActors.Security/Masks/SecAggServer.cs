@@ -13,7 +13,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     private float[] _sum = [];
 
     /// <summary>Whether every secret that is needed has as many shares as the threshold.</summary>
-    public override bool CanUnmask => Stage == SecAggStage.Revealing && Needed().All(owner => owner.Revealed.Count >= Setting.Threshold);
+    public override bool CanUnmask =>
+        Stage == SecAggStage.Revealing && Needed().All(owner => owner.Revealed.Count >= Setting.Threshold);
 
     private protected override void Meet(int[] slots) => _graph = CohortGraph.Build(slots, Setting.Degree, Cohort.Cohort);
 
@@ -31,7 +32,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     {
         if (body is UpdateVector { Length: <= LargeVectors.PieceValues } held)
         {
-            MaskStream.AddModulo(MemoryMarshal.AsBytes(_sum.AsSpan()), MemoryMarshal.AsBytes(held.Values), Setting.Encoding.RingBits);
+            MaskStream.AddModulo(
+                MemoryMarshal.AsBytes(_sum.AsSpan()), MemoryMarshal.AsBytes(held.Values), Setting.Encoding.RingBits);
             return;
         }
 
@@ -68,7 +70,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     private protected override UnmaskRequest AskOf(int slot)
     {
         int[] sharers = [.. _graph!.NeighboursOf(slot).Where(neighbour => Participants[neighbour].Shares is not null)];
-        return new UnmaskRequest(Context, [.. sharers.Where(IsSurvivor)], [.. sharers.Where(neighbour => !IsSurvivor(neighbour))], Signatures);
+        return new UnmaskRequest(
+            Context, [.. sharers.Where(IsSurvivor)], [.. sharers.Where(neighbour => !IsSurvivor(neighbour))], Signatures);
     }
 
     private protected override bool CanBeOpenedBySigners() =>
@@ -78,11 +81,13 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     {
         UnmaskRequest request = RequestFor(shares.Slot)!;
         SecAggRule.UnknownSlot.Require(
-            shares.Alive.Select(share => share.Owner).SequenceEqual(request.Alive) && shares.Dropped.Select(share => share.Owner).SequenceEqual(request.Dropped),
+            shares.Alive.Select(share => share.Owner).SequenceEqual(request.Alive)
+                && shares.Dropped.Select(share => share.Owner).SequenceEqual(request.Dropped),
             $"Slot {shares.Slot} revealed other shares than those it was asked for.");
         RevealedShare[] all = [.. shares.Alive, .. shares.Dropped];
         SecAggRule.WrongLength.Require(
-            all.All(share => share.Bytes.Length == SecretShare.Length), $"Slot {shares.Slot} revealed a share that has not {SecretShare.Length} bytes.");
+            all.All(share => share.Bytes.Length == SecretShare.Length),
+            $"Slot {shares.Slot} revealed a share that has not {SecretShare.Length} bytes.");
         foreach (RevealedShare share in all)
         {
             Participants[share.Owner].Revealed.Add(SecretShare.Read(shares.Slot, share.Bytes)!.Value);
@@ -139,8 +144,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     }
 
     /// <summary>
-    /// Gives back a secret and holds it against what its owner announced. Where that fails, later shares are tried in place of earlier ones, at most as
-    /// many times as there are shares, so that one false share does not cost the round.
+    /// Gives back a secret and holds it against what its owner announced. Where that fails, later shares are tried in place of
+    /// earlier ones, at most as many times as there are shares, so that one false share does not cost the round.
     /// </summary>
     private byte[] Reconstruct(Participant owner, Func<byte[], bool> isRight)
     {
@@ -151,7 +156,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         var secret = new byte[SecretSharing.SecretLength];
         for (int shift = 0; shift < shares.Count; shift++)
         {
-            SecretSharing.Combine([.. Enumerable.Range(shift, threshold).Select(index => shares[index % shares.Count])], threshold, secret);
+            SecretSharing.Combine(
+                [.. Enumerable.Range(shift, threshold).Select(index => shares[index % shares.Count])], threshold, secret);
             if (isRight(secret))
             {
                 return secret;
@@ -182,7 +188,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         runner.Run((chunks + perPart - 1) / perPart, part =>
         {
             int begin = part * perPart * MaskStream.ChunkValues;
-            Span<byte> stretch = MemoryMarshal.AsBytes(_sum.AsSpan(begin, Math.Min(perPart * MaskStream.ChunkValues, _sum.Length - begin)));
+            Span<byte> stretch =
+                MemoryMarshal.AsBytes(_sum.AsSpan(begin, Math.Min(perPart * MaskStream.ChunkValues, _sum.Length - begin)));
             using var scratch = new MaskScratch(stretch.Length);
             foreach (MaskKey mask in masks)
             {

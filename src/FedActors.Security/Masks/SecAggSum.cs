@@ -39,7 +39,8 @@ internal sealed class SecAggSum : IOpenedSum
     public long TotalWeight { get; }
 
     /// <summary>
-    /// With the clients' noise: a half for each update that was within the clip bound, less a half for each other; null where they were not counted.
+    /// With the clients' noise: a half for each update that was within the clip bound, less a half for each other; null if they
+    /// were not counted.
     /// </summary>
     public double? WithinClip { get; }
 
@@ -55,9 +56,12 @@ internal sealed class SecAggSum : IOpenedSum
         }
     }
 
-    public void MeanInto(Span<double> destination, int offset, double divisor) => Encoding.Decode(Stretch(offset, destination.Length), divisor, destination);
+    public void MeanInto(Span<double> destination, int offset, double divisor) =>
+        Encoding.Decode(Stretch(offset, destination.Length), divisor, destination);
 
-    /// <summary>SHA-256 over scale exponent, count, total weight and the elements, all as little-endian int64: as for sums in the clear.</summary>
+    /// <summary>
+    /// SHA-256 over scale exponent, count, total weight and the elements, all as little-endian int64: as for sums in the clear.
+    /// </summary>
     public Sha256Digest Digest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);

@@ -4,8 +4,8 @@ namespace FedActors.Security.Masks;
 
 /// <summary>Splits a 32-byte secret so that any threshold of its shares give it back and fewer say nothing about it.</summary>
 /// <remarks>
-/// A. Shamir, "How to share a secret", CACM 1979, over GF(2^128), once for each half of the secret. A share alone cannot be told to be false;
-/// who combines must hold the result against something known of the secret.
+/// A. Shamir, "How to share a secret", CACM 1979, over GF(2^128), once for each half of the secret. A share alone cannot be told
+/// to be false; who combines must hold the result against something known of the secret.
 /// </remarks>
 internal static class SecretSharing
 {
@@ -14,7 +14,8 @@ internal static class SecretSharing
     /// <summary>One share for each holder.</summary>
     /// <param name="holders">Distinct slots, 0 or more; at least <paramref name="threshold"/>.</param>
     /// <exception cref="ArgumentException">A length, a slot or the threshold is outside its range.</exception>
-    public static SecretShare[] Split(ReadOnlySpan<byte> secret, ReadOnlySpan<int> holders, int threshold, ISecretRandomness randomness)
+    public static SecretShare[] Split(
+        ReadOnlySpan<byte> secret, ReadOnlySpan<int> holders, int threshold, ISecretRandomness randomness)
     {
         if (secret.Length != SecretLength)
         {
@@ -38,7 +39,8 @@ internal static class SecretSharing
             var shares = new SecretShare[holders.Length];
             for (int i = 0; i < shares.Length; i++)
             {
-                shares[i] = new SecretShare(holders[i], ValueAt(PointOf(holders[i]), first), ValueAt(PointOf(holders[i]), second));
+                shares[i] =
+                    new SecretShare(holders[i], ValueAt(PointOf(holders[i]), first), ValueAt(PointOf(holders[i]), second));
             }
 
             return shares;
@@ -54,14 +56,16 @@ internal static class SecretSharing
     public static void Combine(ReadOnlySpan<SecretShare> shares, int threshold, Span<byte> secret)
     {
         Invariant.Require(secret.Length == SecretLength && threshold >= 1);
-        SecAggRule.TooFew.Require(shares.Length >= threshold, $"{shares.Length} share(s) cannot give back a secret; {threshold} can.");
+        SecAggRule.TooFew.Require(
+            shares.Length >= threshold, $"{shares.Length} share(s) cannot give back a secret; {threshold} can.");
         var points = new UInt128[threshold];
         for (int i = 0; i < threshold; i++)
         {
             int holder = shares[i].Holder;
             points[i] = PointOf(holder);
             SecAggRule.Duplicate.Require(
-                holder >= 0 && !points.AsSpan(0, i).Contains(points[i]), $"Slot {holder} gives a second share, or is none; each holder counts once.");
+                holder >= 0 && !points.AsSpan(0, i).Contains(points[i]),
+                $"Slot {holder} gives a second share, or is none; each holder counts once.");
         }
 
         UInt128 first = 0, second = 0;
@@ -103,16 +107,19 @@ internal static class SecretSharing
     }
 }
 
-/// <summary>One holder's share of a 32-byte secret: the values of two polynomials over GF(2^128) at the holder's slot + 1.</summary>
+/// <summary>
+/// One holder's share of a 32-byte secret: the values of two polynomials over GF(2^128) at the holder's slot + 1.
+/// </summary>
 /// <param name="Second">For its last 16 bytes.</param>
 internal readonly record struct SecretShare(int Holder, UInt128 First, UInt128 Second)
 {
     public const int Length = RevealedShare.Length;
 
-    /// <summary>Reads 32 bytes, big-endian; null where there are more or fewer.</summary>
+    /// <summary>Reads 32 bytes, big-endian; null if there are more or fewer.</summary>
     public static SecretShare? Read(int holder, ReadOnlySpan<byte> bytes) => bytes.Length != Length
         ? null
-        : new SecretShare(holder, BinaryPrimitives.ReadUInt128BigEndian(bytes), BinaryPrimitives.ReadUInt128BigEndian(bytes[16..]));
+        : new SecretShare(
+            holder, BinaryPrimitives.ReadUInt128BigEndian(bytes), BinaryPrimitives.ReadUInt128BigEndian(bytes[16..]));
 
     public void CopyTo(Span<byte> destination)
     {

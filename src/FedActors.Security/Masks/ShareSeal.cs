@@ -1,6 +1,8 @@
 namespace FedActors.Security.Masks;
 
-/// <summary>Seals and opens a <see cref="SealedShare"/> with AES-256-GCM. Each key is used once, so the nonce can be zero.</summary>
+/// <summary>
+/// Seals and opens a <see cref="SealedShare"/> with AES-256-GCM. Each key is used once, so the nonce can be zero.
+/// </summary>
 internal static class ShareSeal
 {
     public const int PlainLength = 2 * SecretShare.Length;
@@ -16,7 +18,7 @@ internal static class ShareSeal
         return bytes;
     }
 
-    /// <summary>False where the bytes are not what the other client sealed under that label.</summary>
+    /// <summary>False if the bytes are not what the other client sealed under that label.</summary>
     public static bool Open(ReadOnlySpan<byte> key, ReadOnlySpan<byte> label, ReadOnlySpan<byte> bytes, Span<byte> plain)
     {
         if (bytes.Length != SealedShare.Length)

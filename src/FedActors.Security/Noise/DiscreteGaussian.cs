@@ -3,13 +3,14 @@ using System.Numerics;
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Draws whole numbers k with probability proportional to exp(-k^2 / (2 sigma^2)), exactly: no rounding of floating point shifts a probability.
-/// One thread at a time.
+/// Draws whole numbers k with probability proportional to exp(-k^2 / (2 sigma^2)), exactly: no rounding of floating point shifts
+/// a probability. One thread at a time.
 /// </summary>
 /// <remarks>
-/// C. Canonne, G. Kamath, T. Steinke, "The discrete Gaussian for differential privacy", NeurIPS 2020, Algorithms 1 to 3. Deviation: a trial with
-/// probability exp(-p/q) compares 32 random bits with the double nearest to it; where these do not decide with certainty, further bits and
-/// digits in whole numbers do. The outcome is that of an infinitely precise comparison. The time that a draw takes depends on its value.
+/// C. Canonne, G. Kamath, T. Steinke, "The discrete Gaussian for differential privacy", NeurIPS 2020, Algorithms 1 to 3.
+/// Deviation: a trial with probability exp(-p/q) compares 32 random bits with the double nearest to it; where these do not decide
+/// with certainty, further bits and digits in whole numbers do. The outcome is that of an infinitely precise comparison. The time
+/// that a draw takes depends on its value.
 /// </remarks>
 internal sealed class DiscreteGaussian
 {
@@ -43,7 +44,8 @@ internal sealed class DiscreteGaussian
     {
         if (numerator == 0 || denominator == 0 || numerator / denominator > (UInt128)(StddevMax * StddevMax))
         {
-            throw new ArgumentOutOfRangeException(nameof(numerator), $"sigma^2 is {numerator}/{denominator}; above 0 and at most 2^48 is wanted.");
+            throw new ArgumentOutOfRangeException(
+                nameof(numerator), $"sigma^2 is {numerator}/{denominator}; above 0 and at most 2^48 is wanted.");
         }
 
         _bits = new SecretBits(randomness);
@@ -55,25 +57,32 @@ internal sealed class DiscreteGaussian
         _inverseScale = 1.0 / _scale;
     }
 
-    /// <summary>A sampler whose variance is at least the square of <paramref name="stddev"/>, and more by less than a part in 2^50.</summary>
+    /// <summary>
+    /// A sampler whose variance is at least the square of <paramref name="stddev"/>, and more by less than a part in 2^50.
+    /// </summary>
     public static DiscreteGaussian ForStddev(double stddev, ISecretRandomness randomness)
     {
         if (stddev is not (>= 1.0 / (1 << 20) and <= StddevMax))
         {
-            throw new ArgumentOutOfRangeException(nameof(stddev), stddev, $"The standard deviation of discrete noise is {stddev}; 2^-20 to 2^24 steps of the grid are wanted.");
+            throw new ArgumentOutOfRangeException(
+                nameof(stddev), stddev,
+                $"The standard deviation of discrete noise is {stddev}; 2^-20 to 2^24 steps of the grid are wanted.");
         }
 
         // A double times a power of two is exact, and rounding the product up to a whole number never takes noise away.
         double square = Math.BitIncrement(stddev * stddev);
         int shift = Math.Clamp(62 - Math.ILogB(square), 0, 110);
-        return new DiscreteGaussian((UInt128)Math.Min(Math.Ceiling(Math.ScaleB(square, shift)), Math.ScaleB(StddevMax * StddevMax, shift)), UInt128.One << shift, randomness);
+        return new DiscreteGaussian(
+            (UInt128)Math.Min(Math.Ceiling(Math.ScaleB(square, shift)), Math.ScaleB(StddevMax * StddevMax, shift)),
+            UInt128.One << shift, randomness);
     }
 
     public long Next()
     {
         for (int i = 0; i < TriesMax; i++)
         {
-            // |y| from a two-sided geometric distribution with scale t; then kept with probability exp(-(|y| - sigma^2 / t)^2 / (2 sigma^2)).
+            // |y| from a two-sided geometric distribution with scale t; then kept with probability exp(-(|y| - sigma^2 / t)^2 /
+            // (2 sigma^2)).
             long size = Geometric();
             bool isNegative = _bits.NextBit();
             if ((isNegative && size == 0) || !IsKept(size))
@@ -96,7 +105,9 @@ internal sealed class DiscreteGaussian
         }
     }
 
-    /// <summary>k with probability proportional to exp(-k / t): the remainder by rejection, the quotient by trials of exp(-1).</summary>
+    /// <summary>
+    /// k with probability proportional to exp(-k / t): the remainder by rejection, the quotient by trials of exp(-1).
+    /// </summary>
     private long Geometric()
     {
         uint rest = 0;
@@ -148,7 +159,8 @@ internal sealed class DiscreteGaussian
     {
         uint word = _bits.NextUInt32();
         double threshold = Math.Exp(-exponent) * TwoTo32;
-        return word + 1.0 + _doubt <= threshold || (word < threshold + _doubt && ExactExponential.IsBelow(word, _bits, numerator, denominator));
+        return word + 1.0 + _doubt <= threshold
+            || (word < threshold + _doubt && ExactExponential.IsBelow(word, _bits, numerator, denominator));
     }
 
     private static ulong Root(ulong square)

@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace FedActors.Security.Noise;
 
-/// <summary>Decides u &lt; exp(-numerator / denominator) for a uniform u, exactly: as many random bits and digits as it takes.</summary>
+/// <summary>
+/// Decides u &lt; exp(-numerator / denominator) for a uniform u, exactly: as many random bits and digits as it takes.
+/// </summary>
 internal static class ExactExponential
 {
     private const int WordBits = 32;
@@ -10,7 +12,7 @@ internal static class ExactExponential
     // Each further word leaves the matter open with a chance of about 2^-31.
     private const int WordsMax = 64;
 
-    /// <summary>Goes on where the first 32 bits of u did not decide.</summary>
+    /// <summary>Continues if the first 32 bits of u did not decide.</summary>
     public static bool IsBelow(uint first, SecretBits bits, BigInteger numerator, BigInteger denominator)
     {
         BigInteger drawn = first;
@@ -31,7 +33,8 @@ internal static class ExactExponential
             drawn = (drawn << WordBits) | bits.NextUInt32();
         }
 
-        throw new InvariantBrokenException("2048 random bits are equal to the digits of an exponential; the source of randomness is broken.");
+        throw new InvariantBrokenException(
+            "2048 random bits are equal to the digits of an exponential; the source of randomness is broken.");
     }
 
     /// <summary>Whole numbers between which exp(-numerator / denominator) * 2^precision lies.</summary>

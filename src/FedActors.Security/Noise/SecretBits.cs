@@ -1,6 +1,8 @@
 namespace FedActors.Security.Noise;
 
-/// <summary>Secret random numbers in small pieces, from bytes fetched in large ones. Each byte is used once. One thread at a time.</summary>
+/// <summary>
+/// Secret random numbers in small pieces, from bytes fetched in large ones. Each byte is used once. One thread at a time.
+/// </summary>
 internal sealed class SecretBits(ISecretRandomness randomness)
 {
     // Large enough that a call to the operating system is shared by a thousand numbers, small enough for the first-level cache.

@@ -1,15 +1,15 @@
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Draws the difference of two Poisson numbers of equal mean: whole, symmetric, and a sum of such draws is such a draw again. One thread at a
-/// time.
+/// Draws the difference of two Poisson numbers of equal mean: whole, symmetric, and a sum of such draws is such a draw again. One
+/// thread at a time.
 /// </summary>
 /// <remarks>
-/// N. Agarwal, P. Kairouz, Z. Liu, "The Skellam mechanism for differentially private federated learning", NeurIPS 2021. Poisson numbers by
-/// W. Hörmann, "The transformed rejection method for generating Poisson random variables", 1993 (PTRS), below a mean of 10 by inversion, with
-/// probabilities after C. Loader, "Fast and accurate computation of binomial probabilities", 2000. Unlike <see cref="DiscreteGaussian"/> this works in
-/// doubles: probabilities are right to about a part in 10^10, and values that have less than 2^-53 in all cannot be drawn. Where exactness
-/// is wanted, take the discrete Gaussian.
+/// N. Agarwal, P. Kairouz, Z. Liu, "The Skellam mechanism for differentially private federated learning", NeurIPS 2021. Poisson
+/// numbers by W. Hörmann, "The transformed rejection method for generating Poisson random variables", 1993 (PTRS), below a mean
+/// of 10 by inversion, with probabilities after C. Loader, "Fast and accurate computation of binomial probabilities", 2000.
+/// Unlike <see cref="DiscreteGaussian"/> this works in doubles: probabilities are right to about a part in 10^10, and values that
+/// have less than 2^-53 in all cannot be drawn. Where exactness is wanted, take the discrete Gaussian.
 /// </remarks>
 internal sealed class Skellam
 {
@@ -28,7 +28,8 @@ internal sealed class Skellam
     {
         if (variance is not (> 0 and <= DiscreteGaussian.StddevMax * DiscreteGaussian.StddevMax))
         {
-            throw new ArgumentOutOfRangeException(nameof(variance), variance, $"The variance of Skellam noise is {variance}; above 0 and at most 2^48 is wanted.");
+            throw new ArgumentOutOfRangeException(
+                nameof(variance), variance, $"The variance of Skellam noise is {variance}; above 0 and at most 2^48 is wanted.");
         }
 
         _bits = new SecretBits(randomness);

@@ -2,11 +2,13 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Security.Noise;
 
-/// <summary>The noise of every prefix sum, from a binary tree of noisy nodes: after t steps only as many as t has binary ones.</summary>
+/// <summary>
+/// The noise of every prefix sum, from a binary tree of noisy nodes: after t steps only as many as t has binary ones.
+/// </summary>
 /// <remarks>
-/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021 (DP-FTRL); the better estimate of a node
-/// from itself and its children: J. Honaker, "Efficient use of differentially private binary trees", 2015. A node of height h then has the
-/// variance 1 / (2 - 2^-h) instead of 1. Memory: one vector for each level.
+/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021 (DP-FTRL); the better
+/// estimate of a node from itself and its children: J. Honaker, "Efficient use of differentially private binary trees", 2015. A
+/// node of height h then has the variance 1 / (2 - 2^-h) instead of 1. Memory: one vector for each level.
 /// </remarks>
 internal sealed class TreeNoise
 {
@@ -34,12 +36,14 @@ internal sealed class TreeNoise
     {
         if (destination.Length != _dimension)
         {
-            throw new ArgumentException($"The destination has {destination.Length} elements; {_dimension} are wanted.", nameof(destination));
+            throw new ArgumentException(
+                $"The destination has {destination.Length} elements; {_dimension} are wanted.", nameof(destination));
         }
 
         if (Steps == StepsMax)
         {
-            throw new InvalidOperationException($"A tree of {StepsMax} steps is full; begin a new one with Restart, which the accountant counts.");
+            throw new InvalidOperationException(
+                $"A tree of {StepsMax} steps is full; begin a new one with Restart, which the accountant counts.");
         }
 
         Grow();

@@ -1,9 +1,11 @@
 namespace FedActors.Security.Paillier;
 
-/// <summary>Powers of one number to many exponents: what does not depend on the exponent is computed once. Safe for many threads.</summary>
+/// <summary>
+/// Powers of one number to many exponents: what does not depend on the exponent is computed once. Safe for many threads.
+/// </summary>
 /// <remarks>
-/// C. Lim, P. Lee, "More flexible exponentiation with precomputation", CRYPTO 1994, with one table of 2^8 products: an exponent of b bits costs b / 8
-/// squarings and as many products, whatever its bits are.
+/// C. Lim, P. Lee, "More flexible exponentiation with precomputation", CRYPTO 1994, with one table of 2^8 products: an exponent
+/// of b bits costs b / 8 squarings and as many products, whatever its bits are.
 /// </remarks>
 internal sealed class FixedPower
 {

@@ -4,12 +4,14 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// Multiplication and powers modulo one long odd number. Numbers within are limbs of 64 bits, the lowest first, times R = 2^(64 limbs).
+/// Multiplication and powers modulo one long odd number. Numbers within are limbs of 64 bits, the lowest first, times R = 2^(64
+/// limbs).
 /// </summary>
 /// <remarks>
-/// P. Montgomery, "Modular multiplication without trial division", Mathematics of Computation 1985, in the order of C. Koc, T. Acar, B. Kaliski,
-/// "Analyzing and comparing Montgomery multiplication algorithms", 1996 (CIOS). Every step takes the same time for all numbers but for
-/// <see cref="Power"/>, whose exponents' lengths show, and for the conversions, which are the library's.
+/// P. Montgomery, "Modular multiplication without trial division", Mathematics of Computation 1985, in the order of C. Koc, T.
+/// Acar, B. Kaliski,
+/// "Analyzing and comparing Montgomery multiplication algorithms", 1996 (CIOS). Every step takes the same time for all numbers
+/// but for <see cref="Power"/>, whose exponents' lengths show, and for the conversions, which are the library's.
 /// </remarks>
 internal sealed unsafe class OddModulus
 {
@@ -110,7 +112,10 @@ internal sealed unsafe class OddModulus
         sum[..count].CopyTo(destination);
     }
 
-    /// <summary>One of the numbers that stand behind each other. All are read, so that the index, which is a part of a secret, shows in no address.</summary>
+    /// <summary>
+    /// One of the numbers that stand behind each other. All are read, so that the index, which is a part of a secret, shows in no
+    /// address.
+    /// </summary>
     public void Choose(ReadOnlySpan<ulong> numbers, int index, Span<ulong> chosen)
     {
         chosen.Clear();
@@ -132,7 +137,8 @@ internal sealed unsafe class OddModulus
         }
     }
 
-    internal static int BitOf(ReadOnlySpan<byte> bytes, int bit) => bit / 8 < bytes.Length ? (bytes[bit / 8] >> (bit % 8)) & 1 : 0;
+    internal static int BitOf(ReadOnlySpan<byte> bytes, int bit) =>
+        bit / 8 < bytes.Length ? (bytes[bit / 8] >> (bit % 8)) & 1 : 0;
 
     private static ulong AddProduct(ulong* sum, ulong* a, ulong x, int count)
     {

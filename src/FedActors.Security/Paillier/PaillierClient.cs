@@ -3,12 +3,13 @@ using System.Numerics;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// A client that encrypts its update: it splits it among the holders of keys, and each share is encrypted under its holder's. The server adds what it cannot
-/// read, and a threshold of holders, each of whom sees a share of the sum only, open it.
+/// A client that encrypts its update: it splits it among the holders of keys, and each share is encrypted under its holder's. The
+/// server adds what it cannot read, and a threshold of holders, each of whom sees a share of the sum only, open it.
 /// </summary>
 /// <remarks>
-/// A. Shamir 1979 and P. Paillier 1999. What binds a cipher text to its sum is a tag: a number that client and holder agree on, in a field of its own. The holder adds
-/// up the tags of those who signed that they survived; any other combination of cipher texts than their sum has another tag but for one try in 2^61.
+/// A. Shamir 1979 and P. Paillier 1999. What binds a cipher text to its sum is a tag: a number that client and holder agree on,
+/// in a field of its own. The holder adds up the tags of those who signed that they survived; any other combination of cipher
+/// texts than their sum has another tag but for one try in 2^61.
 /// </remarks>
 internal sealed class PaillierClient : CohortClient
 {
@@ -21,7 +22,8 @@ internal sealed class PaillierClient : CohortClient
     /// <summary>A client before its first stage.</summary>
     /// <param name="setting">With the digest of the model this client received itself.</param>
     public PaillierClient(
-        SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier, Func<PaillierKey> ownKey)
+        SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier,
+        Func<PaillierKey> ownKey)
         : base(setting, slot, randomness, signer, verifier) => (_ownKey, _isHolder) = (ownKey, setting.Holders.Contains(slot));
 
     public override void Hide(ShareInbox inbox, Span<byte> ring, Span<byte> body)
@@ -41,7 +43,9 @@ internal sealed class PaillierClient : CohortClient
         {
             if (_sumKeys.TryGetValue(holders[place], out PaillierPublicKey? key))
             {
-                Encrypt(shares[place], key, Tags(from: Slot, to: holders[place], holders[place]), body.Slice(place * Setting.SumLength, Setting.SumLength));
+                Encrypt(
+                    shares[place], key, Tags(from: Slot, to: holders[place], holders[place]),
+                    body.Slice(place * Setting.SumLength, Setting.SumLength));
             }
 
             Array.Clear(shares[place]);
@@ -54,7 +58,8 @@ internal sealed class PaillierClient : CohortClient
     private protected override PaillierPublicKey? SumKey() => _isHolder ? (_key = _ownKey()).Public : null;
 
     /// <summary>A holder deals with everybody, who deal with holders only.</summary>
-    private protected override IEnumerable<int> PeersAmong(int[] slots, CohortContext cohort) => _isHolder ? slots : slots.Intersect(Setting.Holders);
+    private protected override IEnumerable<int> PeersAmong(int[] slots, CohortContext cohort) =>
+        _isHolder ? slots : slots.Intersect(Setting.Holders);
 
     private protected override Sha256Digest MeetPeers(KeyAdvertisement[] peers, out SealedShare[] sealedShares)
     {
@@ -75,9 +80,11 @@ internal sealed class PaillierClient : CohortClient
     private protected override void RequireAsked(UnmaskRequest request)
     {
         SecAggRule.UnknownSlot.Require(
-            _isHolder && request.Alive.Count + request.Dropped.Count == 0, $"Slot {Slot} holds no shares of secrets{(_isHolder ? "" : ", and no key")} in this attempt.");
+            _isHolder && request.Alive.Count + request.Dropped.Count == 0,
+            $"Slot {Slot} holds no shares of secrets{(_isHolder ? "" : ", and no key")} in this attempt.");
         SecAggRule.WrongLength.Require(
-            request.Sum?.Length == Setting.SumLength, $"The sum for slot {Slot} has {request.Sum?.Length ?? 0} bytes; {Setting.SumLength} are wanted.");
+            request.Sum?.Length == Setting.SumLength,
+            $"The sum for slot {Slot} has {request.Sum?.Length ?? 0} bytes; {Setting.SumLength} are wanted.");
     }
 
     private protected override RevealedShares Open(UnmaskRequest request)
@@ -112,7 +119,8 @@ internal sealed class PaillierClient : CohortClient
         for (int cipher = 0; cipher < tags.Length; cipher++)
         {
             BigInteger one = key.Encrypt(packing.Pack(numbers, cipher, tags[cipher]), Randomness);
-            Invariant.Require(one.TryWriteBytes(destination.Slice(cipher * key.CipherLength, key.CipherLength), out _, isUnsigned: true));
+            Invariant.Require(
+                one.TryWriteBytes(destination.Slice(cipher * key.CipherLength, key.CipherLength), out _, isUnsigned: true));
         }
     }
 

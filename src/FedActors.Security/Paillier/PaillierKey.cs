@@ -2,10 +2,12 @@ using System.Numerics;
 
 namespace FedActors.Security.Paillier;
 
-/// <summary>A Paillier key pair. It belongs to the clients' side: who decrypts must not be the one who adds, or every update lies open.</summary>
+/// <summary>
+/// A Paillier key pair. It belongs to the clients' side: who decrypts must not be the one who adds, or every update lies open.
+/// </summary>
 /// <remarks>
-/// Decryption by the Chinese remainder theorem, section 7 of the paper. The library's big integers and the lengths of exponents do not take the same time for
-/// all numbers: decrypting belongs on a machine whose timing no stranger measures.
+/// Decryption by the Chinese remainder theorem, section 7 of the paper. The library's big integers and the lengths of exponents
+/// do not take the same time for all numbers: decrypting belongs on a machine whose timing no stranger measures.
 /// </remarks>
 internal sealed class PaillierKey
 {
@@ -30,7 +32,8 @@ internal sealed class PaillierKey
             root = Draw(modulus, randomness);
         }
 
-        Public = new PaillierPublicKey(modulus, new OddModulus(modulus * modulus).Power(modulus - (root * root % modulus), modulus));
+        Public =
+            new PaillierPublicKey(modulus, new OddModulus(modulus * modulus).Power(modulus - (root * root % modulus), modulus));
     }
 
     public PaillierPublicKey Public { get; }
@@ -45,13 +48,13 @@ internal sealed class PaillierKey
                 $"A Paillier key has {PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax} bits, a multiple of {PaillierPublicKey.BitsStep}.");
         }
 
-        // Both primes have their two highest bits set, so that the product has exactly the wanted length, and are 3 modulo 4 without a further common factor
-        // of what is one less, so that -1 is no square and the squares are one cycle.
+        // Both primes have their two highest bits set, so that the product has exactly the wanted length, and are 3 modulo 4
+        // without a further common factor of what is one less, so that -1 is no square and the squares are one cycle.
         BigInteger p = DrawPrime(bits / 2, BigInteger.One, randomness), q = DrawPrime(bits / 2, (p - 1) / 2, randomness);
         return new PaillierKey(p, q, randomness);
     }
 
-    /// <summary>The number in a cipher text, or null where it is none of this key.</summary>
+    /// <summary>The number in a cipher text, or null if it is none of this key.</summary>
     public BigInteger? Decrypt(BigInteger cipher)
     {
         if (!Public.IsCipher(cipher))
@@ -79,7 +82,8 @@ internal sealed class PaillierKey
             }
         }
 
-        throw new InvalidOperationException($"No prime among {CandidatesMax} random numbers of {bits} bits: the source of secret randomness is broken.");
+        throw new InvalidOperationException(
+            $"No prime among {CandidatesMax} random numbers of {bits} bits: the source of secret randomness is broken.");
     }
 
     /// <summary>Trial division, then the test of Miller and Rabin with random bases.</summary>
@@ -151,6 +155,7 @@ internal sealed class PaillierKey
 
         public BigInteger Prime => prime;
 
-        public BigInteger Decrypt(BigInteger cipher) => (_square.Power(cipher % (prime * prime), prime - 1) - 1) / prime * _scale % prime;
+        public BigInteger Decrypt(BigInteger cipher) =>
+            (_square.Power(cipher % (prime * prime), prime - 1) - 1) / prime * _scale % prime;
     }
 }

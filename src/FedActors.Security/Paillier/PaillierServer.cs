@@ -2,7 +2,9 @@ using System.Numerics;
 
 namespace FedActors.Security.Paillier;
 
-/// <summary>Adds encrypted updates, of which it can read none, and gets their sum from the shares that the holders of keys have opened.</summary>
+/// <summary>
+/// Adds encrypted updates, of which it can read none, and gets their sum from the shares that the holders of keys have opened.
+/// </summary>
 /// <remarks>Memory: one sum of cipher texts for each holder.</remarks>
 internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifier) : CohortServer(setting, verifier)
 {
@@ -78,7 +80,8 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
         int place = Setting.Holders.ToList().IndexOf(shares.Slot);
         var numbers = new ulong[Setting.Elements];
         SecAggRule.UnknownSlot.Require(
-            place >= 0 && shares.Alive.Count + shares.Dropped.Count == 0, $"Slot {shares.Slot} revealed other shares than those it was asked for.");
+            place >= 0 && shares.Alive.Count + shares.Dropped.Count == 0,
+            $"Slot {shares.Slot} revealed other shares than those it was asked for.");
         SecAggRule.WrongLength.Require(
             shares.Sum?.Length == numbers.Length * sizeof(ulong) && SumField.TryRead(shares.Sum, numbers),
             $"Slot {shares.Slot} opened {shares.Sum?.Length ?? 0} bytes; {numbers.Length} numbers below 2^{SumField.Bits} - 1, eight bytes each, are wanted.");

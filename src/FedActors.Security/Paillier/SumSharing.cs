@@ -3,9 +3,12 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// Splits each number of a vector among holders, so that any threshold of them give it back and fewer say nothing. Sums of shares are the shares of sums.
+/// Splits each number of a vector among holders, so that any threshold of them give it back and fewer say nothing. Sums of shares
+/// are the shares of sums.
 /// </summary>
-/// <remarks>A. Shamir, "How to share a secret", CACM 1979, over <see cref="SumField"/>; holder i has the values at i + 1.</remarks>
+/// <remarks>
+/// A. Shamir, "How to share a secret", CACM 1979, over <see cref="SumField"/>; holder i has the values at i + 1.
+/// </remarks>
 internal static class SumSharing
 {
     /// <summary>One vector of shares for each holder.</summary>
@@ -78,8 +81,8 @@ internal static class SumSharing
 }
 
 /// <summary>
-/// Whole numbers modulo the prime 2^61 - 1, in which sums of updates are shared among several holders. Negative numbers are the upper half. No path
-/// branches on a number's value.
+/// Whole numbers modulo the prime 2^61 - 1, in which sums of updates are shared among several holders. Negative numbers are the
+/// upper half. No path branches on a number's value.
 /// </summary>
 internal static class SumField
 {
@@ -138,7 +141,7 @@ internal static class SumField
         return numbers;
     }
 
-    /// <summary>Reads numbers, eight bytes each, little-endian; false where one is none.</summary>
+    /// <summary>Reads numbers, eight bytes each, little-endian; false if one is none.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, Span<ulong> numbers)
     {
         for (int i = 0; i < numbers.Length; i++)

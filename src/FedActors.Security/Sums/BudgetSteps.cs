@@ -1,6 +1,8 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>Charges one attempt to the privacy ledger. The entry is durable before noise is drawn or a noisy sum is unmasked.</summary>
+/// <summary>
+/// Charges one attempt to the privacy ledger. The entry is durable before noise is drawn or a noisy sum is unmasked.
+/// </summary>
 internal sealed class BudgetSteps(RoundMachine round, ClientPrivacy options)
 {
     private RoundInput.Charged? _charged;

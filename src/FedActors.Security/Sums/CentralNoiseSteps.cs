@@ -15,7 +15,8 @@ internal sealed class CentralNoiseSteps(RoundMachine round, BudgetSteps budget, 
     {
         if (input is RoundInput.Charged charged && budget.OnCharged(charged))
         {
-            round.Plan = round.Plan with { UnclippedCount = round.Plan.Privacy!.CountNoise is null ? null : round.Slots.WithinClip };
+            int? unclipped = round.Plan.Privacy!.CountNoise is null ? null : round.Slots.WithinClip;
+            round.Plan = round.Plan with { UnclippedCount = unclipped };
             round.MakeModel();
         }
     }

@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// A client's half of secure aggregation: keys and shares while it trains, then a masked or encrypted body, and once that is counted
-/// its signature and shares. Tasks without masks are sent in the clear.
+/// A client's half of secure aggregation: keys and shares while it trains, then a masked or encrypted body, and once that is
+/// counted its signature and shares. Tasks without masks are sent in the clear.
 /// </summary>
 internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, IRevealLimit limit) : ISumClient
 {
@@ -30,7 +30,9 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             : ValidateNoise(masked.NoiseDeviation) ?? ValidateNoise(masked.CountDeviation);
     }
 
-    /// <summary>A new aggregator counts attempts from 1 again and may send the same task. It has no use for earlier shares.</summary>
+    /// <summary>
+    /// A new aggregator counts attempts from 1 again and may send the same task. It has no use for earlier shares.
+    /// </summary>
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => task.Masked is { } masked
         && (_part?.Key != task.Key || _part.Task.Masked != masked || (isFirstOfSession && _part.SentIn(SecAggStage.Sharing) is not null));
 
@@ -122,7 +124,9 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
     }
 
-    /// <summary>Answers a stage with the reply that was sent before, or with a new one. A slow one is computed on the work pool.</summary>
+    /// <summary>
+    /// Answers a stage with the reply that was sent before, or with a new one. A slow one is computed on the work pool.
+    /// </summary>
     private void Answer(ClientMachine client, MaskedPart part, SecAggAsk? ask)
     {
         SecAggStage stage = ask?.Stage ?? SecAggStage.Advertising;
@@ -174,8 +178,11 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     private static string? ValidateNoise(long? deviation) => deviation is < 1 or > (long)DiscreteGaussian.StddevMax
         ? $"secure aggregation: noise of {deviation} units cannot be drawn" : null;
 
-    /// <summary>Generated on the work pool when first needed, then reused: a key takes longer than a round of a small model.</summary>
-    private PaillierKey SumKey(int bits) => _sumKey?.Public.Bits == bits ? _sumKey : _sumKey = PaillierKey.Generate(bits, secrets);
+    /// <summary>
+    /// Generated on the work pool when first needed, then reused: a key takes longer than a round of a small model.
+    /// </summary>
+    private PaillierKey SumKey(int bits) =>
+        _sumKey?.Public.Bits == bits ? _sumKey : _sumKey = PaillierKey.Generate(bits, secrets);
 
     private sealed class SlowAnswer(MaskedPart part, SecAggAsk? ask) : StageOrder(ask?.Stage ?? SecAggStage.Advertising)
     {

@@ -34,8 +34,11 @@ internal sealed class MaskedPart : IDisposable
     /// <summary>Hides an update; on whatever thread, once.</summary>
     public CohortClient Client => _client;
 
-    /// <summary>Whether that answer is computed on the work pool: generating a Paillier key, or decrypting a sum with it.</summary>
-    public bool IsSlow(SecAggStage stage) => stage is SecAggStage.Advertising or SecAggStage.Revealing && Setting.Holders.Contains(Key.Slot);
+    /// <summary>
+    /// Whether that answer is computed on the work pool: generating a Paillier key, or decrypting a sum with it.
+    /// </summary>
+    public bool IsSlow(SecAggStage stage) =>
+        stage is SecAggStage.Advertising or SecAggStage.Revealing && Setting.Holders.Contains(Key.Slot);
 
     /// <summary>The reply that was sent in that stage; null if none was.</summary>
     public SecAggReply? SentIn(SecAggStage stage) => _sent.GetValueOrDefault(stage);
@@ -73,7 +76,8 @@ internal sealed class MaskedPart : IDisposable
     {
         IReadOnlyList<KeyAdvertisement> advertised = share.Cohort.Advertised;
         SecAggRule.WrongLength.Require(
-            advertised.Count == share.Certificates.Count, $"There are {advertised.Count} keys and {share.Certificates.Count} certificates; one for each is wanted.");
+            advertised.Count == share.Certificates.Count,
+            $"There are {advertised.Count} keys and {share.Certificates.Count} certificates; one for each is wanted.");
         for (int i = 0; i < advertised.Count; i++)
         {
             _book.Note(advertised[i].Slot, share.Certificates[i], out string? refusal);

@@ -1,6 +1,8 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>The book of one masked attempt: which stage it is at, who is expected to answer in it, who has, and what each was asked.</summary>
+/// <summary>
+/// The book of one masked attempt: which stage it is at, who is expected to answer in it, who has, and what each was asked.
+/// </summary>
 internal sealed class MaskedStages
 {
     private readonly SortedSet<int> _expected = [];
@@ -47,8 +49,9 @@ internal sealed class MaskedStages
     /// <summary>What a slot was asked in this stage; null for stage 0 and for strangers.</summary>
     public SecAggAsk? AskOf(int slot) => _asks.GetValueOrDefault(slot);
 
-    /// <summary>An answer has come; false where none is awaited from that slot in that stage.</summary>
-    public bool StartTaking(int slot, SecAggStage stage) => stage == Stage && !IsBusy && _expected.Remove(slot) && _taking.Add(slot);
+    /// <summary>An answer has come; false if none is awaited from that slot in that stage.</summary>
+    public bool StartTaking(int slot, SecAggStage stage) =>
+        stage == Stage && !IsBusy && _expected.Remove(slot) && _taking.Add(slot);
 
     /// <summary>An answer was looked at.</summary>
     public void EndTaking(int slot) => _taking.Remove(slot);
@@ -62,7 +65,7 @@ internal sealed class MaskedStages
         }
     }
 
-    /// <summary>A slot that was forgotten in this stage can answer after all; false where nothing is awaited from it.</summary>
+    /// <summary>A slot that was forgotten in this stage can answer after all; false if nothing is awaited from it.</summary>
     public bool ComeBack(int slot) => !IsBusy && _away.Remove(slot) && _expected.Add(slot);
 
     /// <summary>Nobody is awaited any more, whoever comes back.</summary>

@@ -1,8 +1,9 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The aggregator's stages of secure aggregation in one attempt: keys and shares before the bodies, signatures and revealed shares
-/// after them. A client that misses a stage has dropped out. If too few are left, the attempt fails and nothing is revealed.
+/// The aggregator's stages of secure aggregation in one attempt: keys and shares before the bodies, signatures and revealed
+/// shares after them. A client that misses a stage has dropped out. If too few are left, the attempt fails and nothing is
+/// revealed.
 /// </summary>
 /// <param name="budget">Null if the sites add no noise.</param>
 internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, BudgetSteps? budget) : ISumSteps
@@ -43,11 +44,15 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
             case RoundInput.StageDue: OnStageDue(); break;
             case RoundInput.StageEnded ended when IsCurrent(ended.Round, ended.Attempt, ended.Stage): OnStageEnded(ended); break;
             case RoundInput.Charged charged when budget?.OnCharged(charged) == true: BeginOpening(); break;
-            case RoundInput.LeadConfirmed confirmed when round.Phase == RoundPhase.Charging: OnLeadConfirmed(confirmed.Outcome); break;
+            case RoundInput.LeadConfirmed confirmed when round.Phase == RoundPhase.Charging:
+                OnLeadConfirmed(confirmed.Outcome);
+                break;
         }
     }
 
-    /// <summary>Repeats the stage's request to clients that have not answered. A body is requested as long as its slot is open.</summary>
+    /// <summary>
+    /// Repeats the stage's request to clients that have not answered. A body is requested as long as its slot is open.
+    /// </summary>
     public void Resend()
     {
         foreach (int slot in (_stages.Stage == SecAggStage.Masking ? Slots.Open() : _stages.Expected).ToArray())
@@ -146,8 +151,8 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Whether the stage outlasts its timeout. Sites unmask a round's sum only twice, and an attempt that fails this late has used one
-    /// of the two. So the remaining clients are awaited, for at most the round's deadline.
+    /// Whether the stage outlasts its timeout. Sites unmask a round's sum only twice, and an attempt that fails this late has
+    /// used one of the two. So the remaining clients are awaited, for at most the round's deadline.
     /// </summary>
     private bool WaitsForMore() =>
         _stages is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }
@@ -200,8 +205,8 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Begins one of the last two stages. Distributed noise is charged just before shares are requested. Because sites unmask a round's
-    /// sum only twice, the store must first have confirmed that this aggregator leads and can commit the result.
+    /// Begins one of the last two stages. Distributed noise is charged just before shares are requested. Because sites unmask a
+    /// round's sum only twice, the store must first have confirmed that this aggregator leads and can commit the result.
     /// </summary>
     private void BeginOpening()
     {

@@ -1,11 +1,15 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>The aggregator's half of one attempt whose updates are hidden: used by one piece of work after the other, on the work pool.</summary>
+/// <summary>
+/// The aggregator's half of one attempt whose updates are hidden: used by one piece of work after the other, on the work pool.
+/// </summary>
 /// <param name="book">Empty; knows sites by their certificates.</param>
-/// <param name="centres">How many updates the body of each slot is the sum of; null where each is one.</param>
+/// <param name="centres">How many updates the body of each slot is the sum of; null if each is one.</param>
 internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<int>? centres = null)
 {
-    private readonly CohortServer _server = task.Setting.IsMasked ? new SecAggServer(task.Setting, book) { Centres = centres } : new PaillierServer(task.Setting, book) { Centres = centres };
+    private readonly CohortServer _server = task.Setting.IsMasked
+        ? new SecAggServer(task.Setting, book) { Centres = centres }
+        : new PaillierServer(task.Setting, book) { Centres = centres };
     private readonly SortedDictionary<int, byte[]> _certificates = [];
     private SecAggSum? _sum;
 
@@ -18,9 +22,14 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
         string? refusal = reply switch
         {
             SecAggReply.Keys keys => TakeKeys(plan, slot, keys),
-            SecAggReply.Shares shares => shares.Sealed.Slot != slot ? OtherSlot(slot, shares.Sealed.Slot) : Refusal(() => _server.Take(shares.Sealed)),
-            SecAggReply.Signature signature => signature.Signed.Slot != slot ? OtherSlot(slot, signature.Signed.Slot) : Refusal(() => _server.Take(signature.Signed)),
-            SecAggReply.Revealed revealed => revealed.Opened.Slot != slot ? OtherSlot(slot, revealed.Opened.Slot) : Refusal(() => _server.Take(revealed.Opened)),
+            SecAggReply.Shares shares =>
+                shares.Sealed.Slot != slot ? OtherSlot(slot, shares.Sealed.Slot) : Refusal(() => _server.Take(shares.Sealed)),
+            SecAggReply.Signature signature => signature.Signed.Slot != slot
+                ? OtherSlot(slot, signature.Signed.Slot)
+                : Refusal(() => _server.Take(signature.Signed)),
+            SecAggReply.Revealed revealed => revealed.Opened.Slot != slot
+                ? OtherSlot(slot, revealed.Opened.Slot)
+                : Refusal(() => _server.Take(revealed.Opened)),
             _ => throw new InvariantBrokenException($"There is no stage for {reply.GetType().Name}."),
         };
         return new RoundInput.ReplyTaken(plan.Round, plan.Attempt, slot, reply.Stage, refusal, _server.HasEnough);
@@ -41,7 +50,8 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
                     break;
                 case SecAggStage.Sharing:
                     _server.CloseSharing();
-                    asks = [.. slots.Select(slot => (slot, _server.InboxOf(slot) is { } inbox ? new SecAggAsk.Mask(inbox) : null))];
+                    asks =
+                        [.. slots.Select(slot => (slot, _server.InboxOf(slot) is { } inbox ? new SecAggAsk.Mask(inbox) : null))];
                     break;
                 case SecAggStage.Masking:
                     SurvivorList survivors = _server.CloseBodies();
@@ -54,7 +64,8 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
             }
         });
         return new RoundInput.StageEnded(
-            plan.Round, plan.Attempt, stage, refusal, [.. asks.Where(ask => ask.Ask is not null).Select(ask => (ask.Slot, ask.Ask!))]);
+            plan.Round, plan.Attempt, stage, refusal,
+            [.. asks.Where(ask => ask.Ask is not null).Select(ask => (ask.Slot, ask.Ask!))]);
     }
 
     public string? Fold(int slot, IUpdateSource body) => Refusal(() => _server.Fold(slot, body));

@@ -1,6 +1,8 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>What <see cref="SecureSum"/> computes and stores: the masked or plain sum, the noise on it, and the privacy ledger.</summary>
+/// <summary>
+/// What <see cref="SecureSum"/> computes and stores: the masked or plain sum, the noise on it, and the privacy ledger.
+/// </summary>
 internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
 {
     private readonly ISumWork _plain = PlainSum.Instance.CreateWork(ports);
@@ -20,7 +22,7 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
             _ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId, ports.Ledger!.Read(privacy.Population));
         }
 
-        return _ledger?.Standing;
+        return _ledger?.Budget;
     }
 
     public void Open(RoundEffect.OpenSum attempt, int dimension, IReadOnlyList<TensorShape> buffers)
@@ -55,7 +57,9 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
 
         var sum = (ModelSum)_plain.Total();
         SumNoise.AddTo(sum, privacy, ports.Secrets!);
-        return plan.UnclippedCount is { } within ? SumNoise.NextClipNorm(privacy, adaptive, within, sum.Count, ports.Secrets!) : null;
+        return plan.UnclippedCount is { } within
+            ? SumNoise.NextClipNorm(privacy, adaptive, within, sum.Count, ports.Secrets!)
+            : null;
     }
 
     public RoundInput Perform(RoundEffect.SumStep step) => step switch
@@ -73,7 +77,7 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
         RoundEffect.TakeReply take =>
             new RoundInput.ReplyTaken(take.Plan.Round, take.Plan.Attempt, take.Slot, take.Reply.Stage, reason, IsEnough: false),
         RoundEffect.EndStage end => new RoundInput.StageEnded(end.Plan.Round, end.Plan.Attempt, end.Stage, reason, []),
-        RoundEffect.Charge charge => new RoundInput.Charged(CommitOutcome.Unknown, DrawOf(charge), _ledger!.Standing),
+        RoundEffect.Charge charge => new RoundInput.Charged(CommitOutcome.Unknown, DrawOf(charge), _ledger!.Budget),
         RoundEffect.ConfirmLead => new RoundInput.LeadConfirmed(CommitOutcome.Unknown),
         _ => throw ISumWork.Unknown(step),
     };
@@ -89,7 +93,7 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
             _ledger!.Add(draw);
         }
 
-        return new RoundInput.Charged(outcome, draw, _ledger!.Standing);
+        return new RoundInput.Charged(outcome, draw, _ledger!.Budget);
     }
 
     /// <summary>The noise hides a site only up to the clip bound, so the aggregator checks the bound itself.</summary>

@@ -8,13 +8,15 @@ internal sealed record UpdateMasking(
     : MaskingOrder(Update, Weight)
 {
     /// <returns>
-    /// What is sent: the ring's elements or cipher texts as they are, four bytes in the place of each float; without what was measured, which would leave the centre
-    /// unmasked. Null where refused.
+    /// What is sent: the ring's elements or cipher texts as they are, four bytes in the place of each float; without what was
+    /// measured, which would leave the site unmasked. Null if refused.
     /// </returns>
     public override LocalUpdate.Ready? Run(out string? refusal)
     {
         SecAggSetting setting = Task.Setting;
-        float[] ring = LargeVectors.AllocateUninitialized(setting.RingValues), body = setting.IsMasked ? ring : new float[setting.BodyValues];
+        float[] ring = LargeVectors.AllocateUninitialized(setting.RingValues), body = setting.IsMasked
+            ? ring
+            : new float[setting.BodyValues];
         IReadOnlyList<NamedMetric>? metrics = setting.MetricSlots > 0 ? Update.Note.Metrics : null;
         Span<byte> digits = setting.Encoding.BytesOf(ring, setting.CountsClip ? 1 : 0, setting.MetricElements);
         setting.Encoding.Write(MetricDigits.Write(metrics, setting.MetricSlots), digits);
@@ -75,7 +77,8 @@ internal sealed record UpdateMasking(
             }
             else
             {
-                encoding.Encode(Update.Values.AsSpan(at, count), Math.Clamp(Weight, 1, encoding.WeightMax), piece, rounding: null, noise);
+                encoding.Encode(
+                    Update.Values.AsSpan(at, count), Math.Clamp(Weight, 1, encoding.WeightMax), piece, rounding: null, noise);
             }
         }
     }

@@ -120,7 +120,7 @@ internal sealed class ChargeChecker(SimulatedRun run, Action<Violation> report) 
             }
 
             last = charge.LedgerVersion;
-            double epsilon = new PrivacyLedger(privacy, Options.CohortSize, record.RunId, [.. draws.Take((int)last)]).Standing.Epsilon;
+            double epsilon = new PrivacyLedger(privacy, Options.CohortSize, record.RunId, [.. draws.Take((int)last)]).Budget.Epsilon;
             Require(
                 "charge-is-right", Math.Abs(epsilon - charge.Epsilon) <= Tolerance && charge.Epsilon <= privacy.EpsilonMax,
                 $"round {record.Round} says epsilon {charge.Epsilon}; the {last} entries up to it cost {epsilon}, allowed are {privacy.EpsilonMax}");

@@ -111,7 +111,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
         Epoch corrected = _ground.Lead(SomeSeeds.A);
         _ground.Store.Runs.Correct(run with { Configuration = Records.Digest("configuration"), Settings = "1.1" }, SomeSeeds.A, corrected);
         PrivacyDraw[] draws = [failed, failed with { Version = 2, NoiseMultiplier = 1.1 }];
-        Commit(Charge(2) with { Epsilon = new PrivacyLedger(Privacy, 100, "run", draws).Standing.Epsilon });
+        Commit(Charge(2) with { Epsilon = new PrivacyLedger(Privacy, 100, "run", draws).Budget.Epsilon });
 
         Assert.Empty(StoreAudit.Check(_ground.Store, settingsOf: run => new StoredSettings(run.Configuration, new RunOptions
         {
@@ -242,7 +242,7 @@ public sealed class ChargeAndReceiptAuditTests : IDisposable
     {
         double rate = mechanism == PrivacyMechanism.Central ? 0.1 : 1;
         PrivacyDraw[] draws = [.. Enumerable.Range(1, version).Select(number => new PrivacyDraw(Population, number, "run", new RoundNumber(number), 1, new Epoch(1), 1.1, rate))];
-        double epsilon = new PrivacyLedger(Privacy, 100, "run", draws).Standing.Epsilon;
+        double epsilon = new PrivacyLedger(Privacy, 100, "run", draws).Budget.Epsilon;
         return new PrivacyCharge(mechanism, Population, version, epsilon, 1e-5, AccountantKind.Rdp, 1.1, rate, 1, 1);
     }
 
