@@ -48,6 +48,6 @@ internal static class StoredEnds
         // Reading needs no lease.
         var ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId,
             store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population));
-        return SecureSumLimits.BudgetSpent(privacy, ledger.Standing) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
+        return SecureSumLimits.BudgetSpent(privacy, ledger.Budget) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
     }
 }
