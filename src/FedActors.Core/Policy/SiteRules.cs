@@ -18,7 +18,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             return null;
         }
 
-        effects.Add(new ClientEffect.Report($"policy, rule {refusal.Rule}: the task of round {task.Key.Round} is refused. {refusal.Detail}."));
+        effects.Add(new ClientEffect.Report(
+            $"policy, rule {refusal.Rule}: the task of round {task.Key.Round} is refused. {refusal.Detail}."));
         return $"policy: {refusal.Rule}";
     }
 
@@ -34,12 +35,13 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
     }
 
     /// <summary>
-    /// Records the privacy cost of an update before it leaves, once per attempt and session. A hidden update is recorded later, by
-    /// <see cref="Reveal"/>.
+    /// Records the privacy cost of an update before it leaves, once per attempt and session. A hidden update is recorded later,
+    /// by <see cref="Reveal"/>.
     /// </summary>
     public string? Release(ClientMessage.TrainTask task)
     {
-        if (task.Masked is null && _paidFor != task.Key && site.Memory is { } memory && SitePolicy.CostOf(task) is > 0 and var cost)
+        if (task.Masked is null && _paidFor != task.Key && site.Memory is { } memory
+            && SitePolicy.CostOf(task) is > 0 and var cost)
         {
             _paidFor = task.Key;
             return memory.Spend(cost) || site.Policy?.TotalEpsilonMax is null ? null : "policy: total-epsilon-max";
@@ -54,7 +56,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         if (run is not null && committed is not null && site.Memory?.Commit(run, committed) is { } contradiction)
         {
             effects.Add(new ClientEffect.Report(
-                $"policy, rule chain: the aggregator of run {run} has told two stories, and no further task of it is taken. {contradiction}."));
+                $"policy, rule chain: the aggregator of run {run} has told two stories, "
+                + $"and no further task of it is taken. {contradiction}."));
         }
     }
 
@@ -64,11 +67,15 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         site.Memory?.RevealFlaw(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom);
 
     public string? Reveal(ClientMessage.TrainTask task) =>
-        site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false ? null
+        site.Memory?.Reveal(task.Masked!.Setting.RunId, task.TrainedFor, task.TrainedFrom, SitePolicy.CostOf(task)) != false
+            ? null
         : Validate(task)
-            ?? $"secure aggregation: this centre reveals no shares for round {task.TrainedFor}, because it could not write that down";
+            ?? $"secure aggregation: this centre reveals no shares for round {task.TrainedFor}, "
+                + "because it could not write that down";
 
-    /// <summary>The task must continue the chain of records that this site has seen. If it does, its round counts as begun.</summary>
+    /// <summary>
+    /// The task must continue the chain of records that this site has seen. If it does, its round counts as begun.
+    /// </summary>
     private PolicyRefusal? FollowChain(ClientMessage.TrainTask task, List<ClientEffect> effects)
     {
         if (site.Memory is not { } memory || task.Terms is not { RunId: var run })
@@ -86,7 +93,8 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
         int? perDay = site.Policy?.RoundsPerDay;
         if (!memory.Begin(run, task.TrainedFor, perDay, task.TrainedFrom, task.After is not null))
         {
-            return new PolicyRefusal("rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
+            return new PolicyRefusal(
+                "rounds-per-day", $"run {run}: today's {perDay} rounds are used up, or could not be counted");
         }
 
         // The first call kept nothing if the site has only now joined the run.

@@ -6,7 +6,9 @@ internal sealed record SiteSecurity
     /// <summary>Where keys, masks and noise come from; null for a site that takes no masked task.</summary>
     public ISecretRandomness? Secrets { get; init; }
 
-    /// <summary>The site's identity and how it verifies others; null for a site that takes no masked task and signs no receipt.</summary>
+    /// <summary>
+    /// The site's identity and how it verifies others; null for a site that takes no masked task and signs no receipt.
+    /// </summary>
     public ISiteTrust? Trust { get; init; }
 
     /// <summary>What the site takes part in; null for anything.</summary>

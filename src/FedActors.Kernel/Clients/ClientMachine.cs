@@ -1,9 +1,9 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// One site's part in a run: greet, take a task, fetch the model, train, upload, offer, and repeat until answered. A newer task replaces
-/// an older one. A finished update is kept until its round is committed, so that the same round costs no second training, even after
-/// the node or the aggregator has died. The machine is pure: its host performs its effects.
+/// One site's part in a run: greet, take a task, fetch the model, train, upload, offer, and repeat until answered. A newer task
+/// replaces an older one. A finished update is kept until its round is committed, so that the same round costs no second
+/// training, even after the node or the aggregator has died. The machine is pure: its host performs its effects.
 /// </summary>
 public sealed class ClientMachine(ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null)
 {
@@ -33,7 +33,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // The last declined task, so that the answer can be repeated.
     private (ClientMessage.TrainTask Task, string Reason, bool IsOfTraining)? _declined;
 
-    /// <summary>Whether this is a region, which joins only after <see cref="ClientInput.Resized"/> has described its sites.</summary>
+    /// <summary>Whether this is a region, which joins only after <see cref="ClientInput.Resized"/>.</summary>
     public bool IsRegion { get; init; }
 
     /// <summary>The randomness for receipts; null for a client that signs none.</summary>
@@ -53,8 +53,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     public TaskKey? Task => _task?.Key;
 
     /// <summary>
-    /// The key under which the current fetch, training or upload was started: that of the current task, or of an earlier one that asked
-    /// for the same training.
+    /// The key under which the current fetch, training or upload was started: that of the current task, or of an earlier one that
+    /// asked for the same training.
     /// </summary>
     public TaskKey Work { get; private set; }
 
@@ -80,7 +80,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case ClientInput.Resized resized: OnResized(resized); break;
             case ClientInput.FromAggregator received: OnMessage(received); break;
             case ClientInput.Fetched fetched when IsAt(fetched.Key, ClientPhase.Fetching): OnFetched(fetched); break;
-            case ClientInput.FetchFailed { IsGone: true } gone when IsAt(gone.Key, ClientPhase.Fetching): Decline(gone.Reason); break;
+            case ClientInput.FetchFailed { IsGone: true } gone when IsAt(gone.Key, ClientPhase.Fetching):
+                Decline(gone.Reason);
+                break;
             case ClientInput.FetchFailed failed when IsAt(failed.Key, ClientPhase.Fetching): RetryLater(failed.Reason); break;
             case ClientInput.Trained trained when IsAt(trained.Key, ClientPhase.Training): OnTrained(trained.Update); break;
             case ClientInput.TrainingFailed failed when IsAt(failed.Key, ClientPhase.Training):
@@ -111,7 +113,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         {
             case ClientMessage.TrainTask task: OnTask(task); break;
             case ClientMessage.Answer answer: OnAnswer(answer); break;
-            case ClientMessage.Cancel cancel when Task == cancel.Key: EndTask(null, "the round closed without this update"); break;
+            case ClientMessage.Cancel cancel when Task == cancel.Key:
+                EndTask(null, "the round closed without this update");
+                break;
             case ClientMessage.RoundCommitted committed: OnCommitted(committed); break;
             case ClientMessage.Receipted receipted: OnReceipt(receipted.Receipt); break;
             case ClientMessage.RunEnded ended: OnRunEnded(ended.Reason); break;
@@ -181,19 +185,21 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     // 2. It takes a task.
 
     /// <summary>
-    /// A repeated task is acknowledged again, an older one is ignored, and a newer one replaces the current one. A new aggregator counts
-    /// attempts from 1 again, so the first task of a session is never too old.
+    /// A repeated task is acknowledged again, an older one is ignored, and a newer one replaces the current one. A new aggregator
+    /// counts attempts from 1 again, so the first task of a session is never too old.
     /// </summary>
     private void OnTask(ClientMessage.TrainTask task)
     {
         bool isFirstOfSession = !_hasSeenTask;
         _hasSeenTask = true;
-        if (!isFirstOfSession && Task is { } current && (task.Key.Round, task.Key.Attempt).CompareTo((current.Round, current.Attempt)) < 0)
+        if (!isFirstOfSession && Task is { } current
+            && (task.Key.Round, task.Key.Attempt).CompareTo((current.Round, current.Attempt)) < 0)
         {
             return;
         }
 
-        if (_declined is var (declined, reason, _) && declined.Key == task.Key && declined.Terms == task.Terms && declined.AsksTheSameAs(task))
+        if (_declined is var (declined, reason, _) && declined.Key == task.Key && declined.Terms == task.Terms
+            && declined.AsksTheSameAs(task))
         {
             Send(new AggregatorMessage.TaskDeclined(task.Key, reason));
         }
@@ -221,13 +227,15 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             && (Phase is ClientPhase.Fetching or ClientPhase.Training || (Task == task.Key && !isNewAttempt));
         if (!continues && _task is { } replaced)
         {
-            if (Phase is ClientPhase.Uploading or ClientPhase.Offering && (_reoffered ?? _finished) is { } sent && !sent.Answers(task))
+            if (Phase is ClientPhase.Uploading or ClientPhase.Offering && (_reoffered ?? _finished) is { } sent
+                && !sent.Answers(task))
             {
                 // Its update is on the way and may still count.
                 _late.Keep(replaced, sent, isCounted: false, _effects);
             }
 
-            EndTask(null, replaced.IsKept && replaced.AsksTheSameAs(task) ? $"it goes into {task.Key}" : $"replaced by {task.Key}");
+            bool isHandedIn = replaced.IsKept && replaced.AsksTheSameAs(task);
+            EndTask(null, isHandedIn ? $"it goes into {task.Key}" : $"replaced by {task.Key}");
         }
 
         _task = task;
@@ -274,7 +282,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         _self.Downloaded(fetched.BytesPerSecond);
         _retries = 0;
         Enter(ClientPhase.Training);
-        var training = new TrainingTask(_task.RunSeed, _task.TrainedFor, client, _task.Local) { Region = IsRegion ? RegionTask.Of(_task) : null };
+        RegionTask? forRegion = IsRegion ? RegionTask.Of(_task) : null;
+        var training = new TrainingTask(_task.RunSeed, _task.TrainedFor, client, _task.Local) { Region = forRegion };
         Emit(new ClientEffect.Train(Work, fetched.Model, training, _task.LastCounted) { Asked = _task });
         if (_isTrainingTimeOver)
         {
@@ -337,8 +346,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     private void Offer()
     {
         (Phase, _retries) = (ClientPhase.Offering, 0);
-        _seal = _task is { IsKept: false, Terms: { Receipts: not ReceiptDemand.Off } terms } && Trust is not null && Secrets is not null
-            ? ReceiptSeal.Sign(terms.RunId, _task.Key, client, _task.Model, _body!.Note, Secrets, Trust) : null;
+        bool needsReceipt = _task is { IsKept: false, Terms.Receipts: not ReceiptDemand.Off };
+        _seal = needsReceipt && Trust is not null && Secrets is not null
+            ? ReceiptSeal.Sign(_task!.Terms!.RunId, _task.Key, client, _task.Model, _body!.Note, Secrets, Trust) : null;
         SendOffer();
     }
 
@@ -363,7 +373,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         switch (answer.Outcome)
         {
             case UpdateAnswer.BodyMissing: OnBodyMissing(); return;
-            case UpdateAnswer.CountedLate when (_reoffered ?? _finished) is { } sent: _late.Keep(_task!, sent, isCounted: true, _effects); break;
+            case UpdateAnswer.CountedLate when (_reoffered ?? _finished) is { } sent:
+                _late.Keep(_task!, sent, isCounted: true, _effects);
+                break;
             // The same update would be refused again, so the next task of this round trains again.
             case UpdateAnswer.RefusedInvalid when _reoffered is null: DropFinished(); break;
         }
@@ -427,7 +439,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             return;
         }
 
-        if (Phase is ClientPhase.Fetching or ClientPhase.Training or ClientPhase.Masking or ClientPhase.Uploading)
+        if (Phase.HasWork())
         {
             Emit(new ClientEffect.CancelWork(Work));
         }
@@ -438,8 +450,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Emit(new ClientEffect.CancelTimer(ClientTimer.TrainingEnd));
         }
 
-        // The round of a counted update may still fail. If tasks name the last counted round, the next task settles the update instead.
-        // A region settles at once: it can take that back, and gets no further task after its last round.
+        // The round of a counted update may still fail. If tasks name the last counted round, the next task settles the update
+        // instead. A region settles at once: it can take that back, and gets no further task after its last round.
         bool settles = answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate && (IsRegion || task.LastCounted is null);
         Emit(new ClientEffect.TaskEnded(task.Key, answer, detail, settles));
         (_task, _body, _reoffered, Phase) = (null, null, null, ClientPhase.Idle);

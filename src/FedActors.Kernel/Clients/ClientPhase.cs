@@ -19,3 +19,10 @@ public enum ClientPhase
     /// <summary>A newer incarnation took over, or the host asked to stop.</summary>
     Stopped,
 }
+
+internal static class ClientPhases
+{
+    /// <summary>Whether the host runs a transfer or computation in that phase, which can be cancelled.</summary>
+    public static bool HasWork(this ClientPhase phase) =>
+        phase is ClientPhase.Fetching or ClientPhase.Training or ClientPhase.Masking or ClientPhase.Uploading;
+}

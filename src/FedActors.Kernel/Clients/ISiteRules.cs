@@ -9,7 +9,9 @@ internal interface ISiteRules
     /// <summary>Why the site declines the task, as the aggregator is told; null if it accepts.</summary>
     string? Admit(ClientMessage.TrainTask task, List<ClientEffect> effects) => null;
 
-    /// <summary>The part of the note that may leave the site. A run that protects updates gets nothing that was measured.</summary>
+    /// <summary>
+    /// The part of the note that may leave the site. A run that protects updates gets nothing that was measured.
+    /// </summary>
     UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note) => task.MayBeTold == SiteMetrics.All ? note
         : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip) { Region = note.Region };
 

@@ -1,12 +1,14 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// A client's late updates whose fate is open. A late update counts in a round that may never be committed, and no later aggregator
-/// asks for it, because its own round is over. So the client keeps it until a round is committed, and offers it to each new leader.
+/// A client's late updates whose fate is open. A late update counts in a round that may never be committed, and no later
+/// aggregator asks for it, because its own round is over. So the client keeps it until a round is committed, and offers it to
+/// each new leader.
 /// </summary>
 internal sealed class LateOffers
 {
-    // There is more than one only if rounds are shorter than an upload. Each is as long as the model; the oldest is dropped first.
+    // There is more than one only if rounds are shorter than an upload. Each is as long as the model; the oldest is dropped
+    // first.
     private const int KeptMax = 4;
 
     private readonly List<LateOffer> _kept = [];
@@ -16,7 +18,9 @@ internal sealed class LateOffers
 
     public bool Contains(TaskKey key) => IndexOf(key) >= 0;
 
-    /// <summary>Keeps an update that has no final answer. One that is hidden, or costs privacy whenever it leaves, is not kept.</summary>
+    /// <summary>
+    /// Keeps an update that has no final answer. One that is hidden, or costs privacy whenever it leaves, is not kept.
+    /// </summary>
     public void Keep(ClientMessage.TrainTask task, FinishedUpdate finished, bool isCounted, List<ClientEffect> effects)
     {
         if (task is not { Masked: null, IsKept: false, Terms: null or { Privacy: null } })

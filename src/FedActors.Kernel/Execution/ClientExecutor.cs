@@ -1,15 +1,19 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Steps one centre's <see cref="ClientMachine"/> and performs its effects in order, whoever gives it its turns.</summary>
+/// <summary>Steps one site's <see cref="ClientMachine"/> and performs its effects in order, whoever gives it its turns.</summary>
 /// <param name="machine">Decides everything.</param>
 /// <param name="port">The way to the aggregator.</param>
-/// <param name="observe">Told when training begins, a task ends, something is to be reported or the client stops; may be null.</param>
-/// <param name="keepReceipt">Takes a receipt at once and returns what writes it, which is done on the work pool; null where none is kept.</param>
-/// <param name="finished">Where a finished update outlives the process; null where it does not.</param>
+/// <param name="observe">
+/// Told when training begins, a task ends, something is to be reported or the client stops; may be null.
+/// </param>
+/// <param name="keepReceipt">
+/// Takes a receipt at once and returns what writes it, which is done on the work pool; null if none is kept.
+/// </param>
+/// <param name="finished">Where a finished update outlives the process; null if it does not.</param>
 public sealed class ClientExecutor(
     ClientMachine machine,
     IClientPort port,
-    ITrainingService ground,
+    ITrainingService training,
     Action<ClientEffect>? observe = null,
     IFinishedUpdates? finished = null,
     Func<CountersignedReceipt, Action>? keepReceipt = null)
@@ -36,7 +40,9 @@ public sealed class ClientExecutor(
         StartStoring(host);
     }
 
-    /// <summary>The machine outlives a failed turn, its timers do not: greet again, and take the present step again.</summary>
+    /// <summary>
+    /// Recovers from a failed turn. The machine survives it but its timers do not, so it greets and repeats its step.
+    /// </summary>
     public void GoOnAfter(Exception cause, IExecutorHost<ClientInput> host)
     {
         if (machine is { Phase: ClientPhase.Training })
@@ -57,23 +63,23 @@ public sealed class ClientExecutor(
             case ClientEffect.Train train:
                 if (train.LastCounted is { Value: > 0 } counted)
                 {
-                    ground.Settle(machine.Client, counted);
+                    training.Settle(machine.Client, counted);
                 }
 
                 observe?.Invoke(effect);
-                ground.Start(train.Key, train.Task, train.Model, host.Self);
+                training.Start(train.Key, train.Task, train.Model, host.Self);
                 break;
-            case ClientEffect.FinishTraining finish: ground.Finish(finish.Key); break;
+            case ClientEffect.FinishTraining finish: training.Finish(finish.Key); break;
             case ClientEffect.Mask mask: Mask(mask, host); break;
             case ClientEffect.AnswerStage answer: Answer(answer.Order, host); break;
             case ClientEffect.Upload upload: port.Upload(upload.Key, upload.Update, host.Self); break;
             case ClientEffect.KeepFinished or ClientEffect.DropFinished:
-                // Either makes up for everything before, so that only the last one need be done.
+                // Each replaces all earlier ones, so only the last is performed.
                 _toStore = effect;
                 break;
             case ClientEffect.KeepReceipt keep: KeepReceipt(keep.Receipt, host); break;
             case ClientEffect.CancelWork cancel:
-                ground.Cancel(cancel.Key);
+                training.Cancel(cancel.Key);
                 port.Cancel(cancel.Key);
                 break;
             case ClientEffect.SetTimer timer:
@@ -83,7 +89,7 @@ public sealed class ClientExecutor(
             case ClientEffect.TaskEnded ended:
                 if (ended.Settles)
                 {
-                    ground.Settle(machine.Client, ended.Key.Round);
+                    training.Settle(machine.Client, ended.Key.Round);
                 }
 
                 observe?.Invoke(effect);
@@ -99,7 +105,8 @@ public sealed class ClientExecutor(
 
     private static void Mask(ClientEffect.Mask mask, IExecutorHost<ClientInput> host) => host.RunWork(
         () => (Update: mask.Order.Run(out string? refusal), Refusal: refusal),
-        outcome => outcome.Status != WorkStatus.Completed ? new ClientInput.MaskingFailed(mask.Key, outcome.Error?.Message ?? "cancelled", IsSpoilt: outcome.Error is ArgumentException)
+        outcome => outcome.Status != WorkStatus.Completed
+            ? new ClientInput.MaskingFailed(mask.Key, outcome.Error?.Message ?? "cancelled", outcome.Error is ArgumentException)
             : outcome.Result.Update is { } update ? new ClientInput.Masked(mask.Key, update)
             : new ClientInput.MaskingFailed(mask.Key, outcome.Result.Refusal ?? "refused", IsSpoilt: false));
 
@@ -120,24 +127,28 @@ public sealed class ClientExecutor(
                     write();
                     return true;
                 },
-                outcome => new ClientInput.ReceiptKept(outcome.Status == WorkStatus.Completed ? null : outcome.Error?.Message ?? "the work pool did not do it"));
+                outcome => new ClientInput.ReceiptKept(ErrorOf(outcome)));
         }
     }
 
     private static ClientInput Due(ClientTimer timer) =>
         timer switch { ClientTimer.Heartbeat => HeartbeatDue, ClientTimer.Retry => RetryDue, _ => TrainingEndDue };
 
-    /// <summary>One at a time and on the work pool: a large update takes a while to write, and greetings must not wait for it.</summary>
+    /// <summary>
+    /// One at a time and on the work pool: a large update takes a while to write, and greetings must not wait for it.
+    /// </summary>
     private void StartStoring(IExecutorHost<ClientInput> host)
     {
         if (finished is { } store && !_isStoring && _toStore is { } effect)
         {
             _isStoring = true;
             _toStore = null;
-            host.RunWork(() => Store(store, effect), outcome => new ClientInput.Stored(
-                outcome.Status == WorkStatus.Completed ? null : outcome.Error?.Message ?? "the work pool did not do it"));
+            host.RunWork(() => Store(store, effect), outcome => new ClientInput.Stored(ErrorOf(outcome)));
         }
     }
+
+    private static string? ErrorOf(WorkOutcome<bool> outcome) =>
+        outcome.Status == WorkStatus.Completed ? null : outcome.Error?.Message ?? "the work pool did not do it";
 
     private static bool Store(IFinishedUpdates store, ClientEffect effect)
     {

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// Steps a run's <see cref="RunMachine"/> and performs its effects in order, whoever gives it its turns. What takes long is <see cref="RoundWork"/>, done
-/// elsewhere, one piece at a time; it comes back as an input, so that a large model never delays a heartbeat. Only folds of small models are done at once.
+/// Steps a run's <see cref="RunMachine"/> and performs its effects in order, whoever gives it its turns. What takes long is
+/// <see cref="RoundWork"/>, done elsewhere, one piece at a time; it comes back as an input, so that a large model never delays a
+/// heartbeat. Only folds of small models are done at once.
 /// </summary>
 internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggregation aggregation)
 {
@@ -31,7 +32,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         }
     }
 
-    /// <summary>One step of the machine and its effects; false where a test ends this aggregator in the middle of them.</summary>
+    /// <summary>One step of the machine and its effects; false if a test ends this aggregator in the middle of them.</summary>
     private bool Step(RunInput message, IExecutorHost<RunInput> host)
     {
         _effects.Clear();
@@ -69,7 +70,9 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
             case RoundEffect.SendToAll all: ports.Links.SendToAll(all.Message); break;
             case RoundEffect.DropBody drop: ports.UpdateStore.Drop(drop.Client, drop.Body); break;
             case RoundEffect.DropBodies drop: ports.UpdateStore.Drop(drop.Client); break;
-            case RoundEffect.SetTimer timer: host.StartTimer((int)timer.Timer, timer.Due, new RunInput.TimerDue(timer.Timer)); break;
+            case RoundEffect.SetTimer timer:
+                host.StartTimer((int)timer.Timer, timer.Due, new RunInput.TimerDue(timer.Timer));
+                break;
             case RoundEffect.CancelTimer timer: host.CancelTimer((int)timer.Timer); break;
             case RoundEffect.Report report: Report(report.Event); break;
             case RoundEffect.Notice notice: aggregation.Notify(notice); break;
@@ -92,7 +95,10 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         ports.Observe?.Invoke(ports.Clock(), happened);
     }
 
-    /// <summary>The next piece of work, in the order in which the machine asked; each answers with one message, which is returned where it is there at once.</summary>
+    /// <summary>
+    /// Starts the next piece of work, in the order in which the machine asked. Each answers with one input. That of a small
+    /// fold, which is done at once, is returned.
+    /// </summary>
     private RunInput.ForRound? StartWork(IExecutorHost<RunInput> host)
     {
         while (!_isWorking && _waiting.TryDequeue(out RoundEffect? effect))
@@ -106,12 +112,20 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= ports.FoldInTurnMax:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
-                    // Our trouble, not the update's fault: its sender is asked for it again.
-                    Run(host, () => new RoundInput.Folded(order, _work.Fold(order)), end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
+                    // A failure here is not the update's fault, so its sender is asked for it again.
+                    Run(
+                        host, () => new RoundInput.Folded(order, _work.Fold(order)),
+                        end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
                     break;
                 case RoundEffect.SumStep step: Run(host, () => _work.Perform(step), end => NotPerformed(step, Why(end))); break;
-                case RoundEffect.Close close: Run(host, () => new RoundInput.Closed(_work.Close(close.Plan)), end => NotClosed(close.Plan.Round, end)); break;
-                case RoundEffect.Commit commit: AskStore(host, commit.Record.Round, () => _work.Commit(commit), () => new RoundInput.Committed(CommitOutcome.Unknown)); break;
+                case RoundEffect.Close close:
+                    Run(host, () => new RoundInput.Closed(_work.Close(close.Plan)), end => NotClosed(close.Plan.Round, end));
+                    break;
+                case RoundEffect.Commit commit:
+                    AskStore(
+                        host, commit.Record.Round, () => _work.Commit(commit),
+                        () => new RoundInput.Committed(CommitOutcome.Unknown));
+                    break;
                 case RoundEffect.Job job: Run(host, () => _work.Perform(job), end => job.Failed(Why(end), MayPass(end))); break;
                 default: throw new InvariantBrokenException($"An aggregator has no way to perform {effect.GetType().Name}.");
             }
@@ -136,28 +150,29 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         }
     }
 
-    /// <summary>Has work done elsewhere.</summary>
-    /// <param name="otherwise">What its end means to the machine where it has no result.</param>
+    /// <summary>Runs work on the pool.</summary>
+    /// <param name="otherwise">The input for the machine if the work has no result.</param>
     private void Run(IExecutorHost<RunInput> host, Func<RoundInput> work, Func<WorkOutcome<RoundInput>, RoundInput> otherwise)
     {
         _isWorking = true;
         host.RunWork(work, outcome => outcome.Error switch
         {
             OutOfMemoryException error => throw NoMemory(error),
-            // A bug: tried again, it would come again, and nobody would hear of it.
+            // A bug. A retry would only repeat and hide it.
             InvariantBrokenException error => throw error,
             _ => new RunInput.ForRound(outcome.Status == WorkStatus.Completed ? outcome.Result : otherwise(outcome)),
         });
     }
 
-    /// <summary>Work for the store: where it has not answered, nobody knows whether it was done, and the machine asks again.</summary>
-    private void AskStore(IExecutorHost<RunInput> host, RoundNumber round, Func<RoundInput> work, Func<RoundInput> unknown) => Run(host, work, end =>
+    /// <summary>Runs a write to the store. If that fails, its outcome is unknown and the machine asks again.</summary>
+    private void AskStore(IExecutorHost<RunInput> host, RoundNumber round, Func<RoundInput> work, Func<RoundInput> unknown) =>
+        Run(host, work, end =>
     {
         Report(new RunEvent.JournalTrouble(round, Why(end)));
         return unknown();
     });
 
-    // What becomes of work that did not end well.
+    // Failed work.
 
     private RoundInput NotPerformed(RoundEffect.SumStep step, string reason)
     {
@@ -169,17 +184,19 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         return _work.Sum.Failed(step, reason);
     }
 
-    /// <summary>Ends the aggregator where the model is gone for good: without it no attempt at the round can be closed.</summary>
-    private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) => end.Error is MalformedInputException && !aggregation.CanClose
+    /// <summary>Ends the aggregator if the model is gone for good, because no attempt could close without it.</summary>
+    private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) =>
+        end.Error is MalformedInputException && !aggregation.CanClose
         ? throw end.Error
         : new RoundInput.CloseFailed($"round {round} could not be closed: {Why(end)}", MayPass(end));
 
     private static bool MayPass(WorkOutcome<RoundInput> end) => end.Error is IOException || end.Status == WorkStatus.Rejected;
 
     private static string Why<TResult>(WorkOutcome<TResult> outcome) =>
-        outcome.Error?.Message ?? (outcome.Status == WorkStatus.Rejected ? "the system gives this process no thread for it" : "cancelled");
+        outcome.Error?.Message
+            ?? (outcome.Status == WorkStatus.Rejected ? "the system gives this process no thread for it" : "cancelled");
 
-    /// <summary>A damaged or missing file is the operator's matter and keeps its message, and so is memory; anything else is ours.</summary>
+    /// <summary>Damaged files and lack of memory are reported to the operator as they are. Anything else is a bug.</summary>
     private Exception NotOpened(WorkOutcome<RunInput.Start> outcome) => outcome.Error switch
     {
         MalformedInputException or IOException => outcome.Error,
@@ -189,11 +206,12 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     };
 
     /// <summary>
-    /// Ends the aggregator: that gives back more memory than anything else could, and whoever leads next, here or on a larger machine, goes on after the
-    /// last committed round.
+    /// Ends the aggregator: that gives back more memory than anything else could, and whoever leads next, here or on a larger
+    /// machine, resumes after the last committed round.
     /// </summary>
     private OutOfMemoryException NoMemory(OutOfMemoryException error) => new(
         aggregation.Dimension == 0 ? "the memory of this process does not suffice to open the run's model"
-            : $"the memory of this process does not suffice: model and sum of {aggregation.Dimension} parameters take {BytesPerParameter * (long)aggregation.Dimension >> 20} MiB, and the rest of it more",
+            : $"the memory of this process does not suffice: model and sum of {aggregation.Dimension} parameters take "
+                + $"{BytesPerParameter * (long)aggregation.Dimension >> 20} MiB, and the rest of it more",
         error);
 }

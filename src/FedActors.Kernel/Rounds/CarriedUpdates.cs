@@ -27,25 +27,34 @@ internal sealed class CarriedUpdates
     public int CountedUpdates => _updates.Count - _folding.Count;
 
     /// <summary>The update that this client made for that round and that goes into this one, or null.</summary>
-    public AcceptedUpdate? Find(RoundNumber round, ClientId client) => _updates.Find(update => update.Key.Round == round && update.Client == client);
+    public AcceptedUpdate? Find(RoundNumber round, ClientId client) =>
+        _updates.Find(update => update.Key.Round == round && update.Client == client);
 
     /// <summary>What was said of the update made for that task; only for those that were taken in.</summary>
     public UpdateNote NoteOf(TaskKey key) => _offers[key].Note;
 
     /// <summary>Whether that body, or with null any body of the client, still has to be folded.</summary>
     public bool IsFolding(ClientId client, Sha256Digest? body) =>
-        _updates.Exists(update => update.Client == client && (body is null || update.Body == body) && _folding.Contains(update.Key));
+        _updates.Exists(
+            update => update.Client == client && (body is null || update.Body == body) && _folding.Contains(update.Key));
 
-    /// <summary>Whether that body, or with null any body of the client, is needed: to be folded now, or again in the next attempt.</summary>
+    /// <summary>
+    /// Whether that body, or with null any body of the client, is needed: to be folded now, or again in the next attempt.
+    /// </summary>
     public bool Holds(ClientId client, Sha256Digest? body) =>
         _updates.Exists(update => update.Client == client && (body is null || update.Body == body));
 
-    /// <summary>What an attempt that has failed leaves for the next one: what was counted here, and what was on its way into the sum.</summary>
+    /// <summary>
+    /// What an attempt that has failed leaves for the next one: what was counted here, and what was on its way into the sum.
+    /// </summary>
     public IEnumerable<LateUpdate> Left => _updates.Select(update => _offers[update.Key]).Select(
-        offer => new LateUpdate(offer.Key, offer.Client, offer.Incarnation, offer.Note, offer.WasCounted || !_folding.Contains(offer.Key)));
+        offer => new LateUpdate(
+            offer.Key, offer.Client, offer.Incarnation, offer.Note, offer.WasCounted || !_folding.Contains(offer.Key)));
 
     /// <summary>Has a late update folded at a discounted weight, or refuses it.</summary>
-    /// <param name="isVersion">Whether the run has versions instead of rounds, so that the update is not reported as late.</param>
+    /// <param name="isVersion">
+    /// Whether the run has versions instead of rounds, so that the update is not reported as late.
+    /// </param>
     public void Admit(RoundInput.CarriedUpdate input, bool isVersion)
     {
         Invariant.Require(_round.Phase == RoundPhase.Collecting);
@@ -56,7 +65,8 @@ internal sealed class CarriedUpdates
             string reason = invalid ?? "the round has no room for it beside its own cohort";
             UpdateAnswer outcome = invalid is null ? UpdateAnswer.RefusedLate : UpdateAnswer.RefusedInvalid;
             _round.Emit(new RoundEffect.DropBody(input.Client, input.Note.Body));
-            _round.Emit(new RoundEffect.Send(input.Client, input.Incarnation, new ClientMessage.Answer(input.Key, outcome, reason)));
+            _round.Emit(
+                new RoundEffect.Send(input.Client, input.Incarnation, new ClientMessage.Answer(input.Key, outcome, reason)));
             Report(input.Key, input.Client, isCounted: false, reason, isVersion);
             return;
         }
@@ -64,7 +74,8 @@ internal sealed class CarriedUpdates
         _room -= weight;
         _folding.Add(input.Key);
         _offers[input.Key] = input;
-        _updates.Add(new AcceptedUpdate(input.Key, input.Client, input.Incarnation, input.Note.Examples, weight, input.Note.Body));
+        _updates.Add(
+            new AcceptedUpdate(input.Key, input.Client, input.Incarnation, input.Note.Examples, weight, input.Note.Body));
         _round.Fold(input.Key, input.Client, input.Note, weight);
     }
 
@@ -81,7 +92,9 @@ internal sealed class CarriedUpdates
             _updates.RemoveAt(index);
         }
 
-        UpdateAnswer outcome = isCounted ? UpdateAnswer.CountedLate : isMissing ? UpdateAnswer.BodyMissing : UpdateAnswer.RefusedLate;
+        UpdateAnswer outcome = isCounted
+            ? UpdateAnswer.CountedLate
+            : isMissing ? UpdateAnswer.BodyMissing : UpdateAnswer.RefusedLate;
         var answer = new ClientMessage.Answer(order.Key, outcome, isMissing ? null : result.Detail);
         _round.Emit(new RoundEffect.Send(order.Client, incarnation, answer));
 

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// How the updates of a round are summed, seen from the aggregator: in the clear (<see cref="PlainSum"/>), masked, encrypted or with
-/// noise. The client's half is <see cref="ISumClient"/>.
+/// How the updates of a round are summed, seen from the aggregator: in the clear (<see cref="PlainSum"/>), masked, encrypted or
+/// with noise. The client's half is <see cref="ISumClient"/>.
 /// </summary>
 internal interface ISumProtocol
 {
@@ -25,8 +25,8 @@ internal interface ISumProtocol
 }
 
 /// <summary>
-/// What a sum protocol does at each point of one attempt. It acts through its <see cref="RoundMachine"/> and is as pure. The defaults
-/// are those of a plain sum.
+/// What a sum protocol does at each point of one attempt. It acts through its <see cref="RoundMachine"/> and is as pure. The
+/// defaults are those of a plain sum.
 /// </summary>
 internal interface ISumSteps
 {
@@ -76,7 +76,9 @@ internal interface ISumWork
     /// <summary>False if an update broke off while it was added.</summary>
     bool IsIntact { get; }
 
-    /// <summary>Reads what the protocol has stored, when the run is opened. Returns the privacy budget, if there is one.</summary>
+    /// <summary>
+    /// Reads what the protocol has stored, when the run is opened. Returns the privacy budget, if there is one.
+    /// </summary>
     PrivacyStanding? Load() => null;
 
     /// <summary>Starts an empty sum.</summary>
@@ -89,7 +91,9 @@ internal interface ISumWork
     /// <summary>The exact sum of the updates.</summary>
     IClosedSum Total();
 
-    /// <summary>Prepares <see cref="Total"/> for release. Returns the next round's clip bound, if the protocol adapts it.</summary>
+    /// <summary>
+    /// Prepares <see cref="Total"/> for release. Returns the next round's clip bound, if the protocol adapts it.
+    /// </summary>
     double? Release(RoundPlan plan) => null;
 
     /// <summary>Performs one of the protocol's own effects and returns the input that answers it.</summary>
@@ -103,4 +107,5 @@ internal interface ISumWork
 
 /// <summary>What the work of a sum protocol may use. A host leaves null what its runs do not need.</summary>
 internal sealed record SumPorts(
-    IRoundJournal Journal, IRangeRunner? Ranges, IPrivacyLedgerStore? Ledger, ISecretRandomness? Secrets, Func<ISiteBook>? OpenBook);
+    IRoundJournal Journal, IRangeRunner? Ranges, IPrivacyLedgerStore? Ledger, ISecretRandomness? Secrets,
+    Func<ISiteBook>? OpenBook);

@@ -34,10 +34,15 @@ public abstract record RoundEffect
     /// <summary>Whatever that client has put down will not be needed: it is no member any more.</summary>
     public sealed record DropBodies(ClientId Client) : RoundEffect;
 
-    /// <summary>Make, store and measure the next model; answered by <see cref="RoundInput.Closed"/> or <see cref="RoundInput.CloseFailed"/>.</summary>
+    /// <summary>
+    /// Make, store and measure the next model; answered by <see cref="RoundInput.Closed"/> or
+    /// <see cref="RoundInput.CloseFailed"/>.
+    /// </summary>
     public sealed record Close(RoundPlan Plan) : RoundEffect;
 
-    /// <summary>Keep the receipts, then append the record to the journal; answered by <see cref="RoundInput.Committed"/>.</summary>
+    /// <summary>
+    /// Keep the receipts, then append the record to the journal; answered by <see cref="RoundInput.Committed"/>.
+    /// </summary>
     /// <param name="Receipts">The receipts whose root it has; null for none.</param>
     public sealed record Commit(RoundRecord Record, RoundReceipts? Receipts = null) : RoundEffect;
 
@@ -60,19 +65,25 @@ public abstract record RoundEffect
         internal virtual RoundNumber? StoreRound => null;
     }
 
-    /// <summary>Look at a client's answer in a stage of secure aggregation; answered by <see cref="RoundInput.ReplyTaken"/>.</summary>
+    /// <summary>
+    /// Look at a client's answer in a stage of secure aggregation; answered by <see cref="RoundInput.ReplyTaken"/>.
+    /// </summary>
     public sealed record TakeReply(RoundPlan Plan, int Slot, SecAggReply Reply) : SumStep;
 
     /// <summary>End a stage of secure aggregation; answered by <see cref="RoundInput.StageEnded"/>.</summary>
     public sealed record EndStage(RoundPlan Plan, SecAggStage Stage) : SumStep;
 
-    /// <summary>Write into the privacy ledger that noise is about to be drawn; answered by <see cref="RoundInput.Charged"/>.</summary>
+    /// <summary>
+    /// Write into the privacy ledger that noise is about to be drawn; answered by <see cref="RoundInput.Charged"/>.
+    /// </summary>
     public sealed record Charge(RoundPlan Plan, Epoch Epoch) : SumStep
     {
         internal override RoundNumber? StoreRound => Plan.Round;
     }
 
-    /// <summary>Find out from the journal whether this aggregator may still commit; answered by <see cref="RoundInput.LeadConfirmed"/>.</summary>
+    /// <summary>
+    /// Find out from the journal whether this aggregator may still commit; answered by <see cref="RoundInput.LeadConfirmed"/>.
+    /// </summary>
     public sealed record ConfirmLead(RoundNumber Round, Epoch Epoch) : SumStep
     {
         internal override RoundNumber? StoreRound => Round;

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// One attempt at one round: ask the cohort, take updates until enough are in or the deadline has come, close, commit. Read it from
-/// <see cref="Begin"/> downwards. The machine is pure: it has no clock, socket or randomness, and its host performs its effects.
+/// One attempt at one round: ask the cohort, take updates until enough are in or the deadline has come, close, commit. Read it
+/// from <see cref="Begin"/> downwards. It is pure, without clock, socket or randomness: its host performs its effects.
 /// </summary>
 public sealed class RoundMachine
 {
@@ -25,7 +25,7 @@ public sealed class RoundMachine
         _sum = setting.Options.Sum.CreateSteps(this);
         _buffer = setting.Options.Versions is null || _sum.HidesUpdates ? null : new UpdateBuffer(this, setting.Options.Deadline);
         int cohort = _buffer is null ? plan.Slots.Count : plan.UploadsWanted;
-        var terms = new RunTerms(setting.Options.RunId, cohort, plan.UploadsMin, Privacy: null, setting.Options.Receipts);
+        var terms = new RunTerms(setting.Options.RunId, cohort, plan.UploadsMin, null, setting.Options.Receipts);
         _tasks = new RoundTasks(setting, _sum.Promise(terms));
     }
 
@@ -115,7 +115,7 @@ public sealed class RoundMachine
 
     private void OnResendDue()
     {
-        if (Phase is not (RoundPhase.Collecting or RoundPhase.Draining or RoundPhase.Unmasking))
+        if (!Phase.AwaitsClients())
         {
             return;
         }
@@ -178,7 +178,7 @@ public sealed class RoundMachine
 
     private void DropOut(int slot) => End(slot, SlotOutcome.DroppedOut, "the member was lost");
 
-    /// <summary>A client that is back, perhaps after a restart, resumes its slot. If it does not know its task, it is asked again.</summary>
+    /// <summary>A client that is back resumes its slot, also after a restart, and is asked again if it lost its task.</summary>
     private void OnGreeted(RoundInput.Greeted input)
     {
         if (Slots.Find(input.Client) is not { } slot)
@@ -231,7 +231,7 @@ public sealed class RoundMachine
 
     // 2. Updates are admitted and folded into the sum.
 
-    /// <summary>Admission: the right client, for the first time, with a weight that it may claim. The fold checks the body.</summary>
+    /// <summary>Admits the right client, once, with a weight that it may claim. The fold checks the body.</summary>
     private void OnUpdateReady(RoundInput.UpdateReady input)
     {
         if (!Plan.Has(input.Key, input.Client, input.Incarnation))
@@ -269,7 +269,8 @@ public sealed class RoundMachine
         }
 
         Slots.SetFolding(slot, note, planned.Incarnation);
-        Fold(Plan.KeyOf(slot), planned.Client, note, planned.Deferred?.Weight ?? note.Region?.Weight ?? _setting.WeightOf(note.Examples));
+        long weight = planned.Deferred?.Weight ?? note.Region?.Weight ?? _setting.WeightOf(note.Examples);
+        Fold(Plan.KeyOf(slot), planned.Client, note, weight);
     }
 
     internal void Fold(TaskKey key, ClientId client, UpdateNote note, long weight)
@@ -284,7 +285,8 @@ public sealed class RoundMachine
 
     private void OnFolded(FoldOrder order, AdmissionResult result)
     {
-        if (order.Into != Plan.Round || order.Attempt != Plan.Attempt || Phase is not (RoundPhase.Collecting or RoundPhase.Draining))
+        if (order.Into != Plan.Round || order.Attempt != Plan.Attempt
+            || Phase is not (RoundPhase.Collecting or RoundPhase.Draining))
         {
             return;
         }
@@ -331,7 +333,7 @@ public sealed class RoundMachine
         }
     }
 
-    /// <summary>The slot is open again. Its client is asked for the body, if it is still there and the round still takes updates.</summary>
+    /// <summary>Reopens the slot and asks for the body, if the client is still there and the round takes updates.</summary>
     private void OnBodyMissing(int slot)
     {
         Slots.SetTraining(slot);
@@ -497,13 +499,14 @@ public sealed class RoundMachine
         Phase = RoundPhase.Committed;
         Carried.DropBodies();
         Report(new RunEvent.RoundCommitted(Record!));
-        Emit(new RoundEffect.SendToAll(new ClientMessage.RoundCommitted(Plan.Round, Record!.NextModel, Record.Hash, Record.Previous)));
+        var message = new ClientMessage.RoundCommitted(Plan.Round, Record!.NextModel, Record.Hash, Record.Previous);
+        Emit(new RoundEffect.SendToAll(message));
         ReceiptCollector.Send(Record, committed.Receipts, _effects);
     }
 
     /// <summary>
-    /// The store did not confirm a write. Either another aggregator leads, or the outcome is unknown and the write is repeated without
-    /// limit: a new attempt would need the same store, and would throw the updates away.
+    /// The store did not confirm a write. Either another aggregator leads, or the outcome is unknown and the write is repeated
+    /// without limit: a new attempt would need the same store, and would throw the updates away.
     /// </summary>
     internal void OnNotStored(CommitOutcome outcome)
     {
@@ -537,7 +540,7 @@ public sealed class RoundMachine
         }
     }
 
-    /// <summary>Ends the attempt; false if it had ended before. An attempt that is given up on request is not reported as failed.</summary>
+    /// <summary>Ends the attempt without reporting a failure; false if it had ended before.</summary>
     private bool Abandon(string reason)
     {
         if (Phase is RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced)
@@ -593,8 +596,8 @@ public sealed class RoundMachine
     public bool Asks(ClientId client) => Slots.Find(client) is not null;
 
     /// <summary>Whether that client was asked and may still deliver.</summary>
-    public bool Awaits(ClientId client) =>
-        Slots.Find(client) is { } slot && (Slots.IsOpen(slot) || Slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
+    public bool Awaits(ClientId client) => Slots.Find(client) is { } slot
+        && (Slots.IsOpen(slot) || Slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
 
     internal bool HasRoom => _buffer?.HasRoom ?? true;
 

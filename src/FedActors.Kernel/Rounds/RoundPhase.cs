@@ -30,3 +30,10 @@ public enum RoundPhase
     /// <summary>The journal refused the record: a newer epoch leads.</summary>
     Fenced,
 }
+
+internal static class RoundPhases
+{
+    /// <summary>Whether clients may still owe an answer in that phase.</summary>
+    public static bool AwaitsClients(this RoundPhase phase) =>
+        phase is RoundPhase.Collecting or RoundPhase.Draining or RoundPhase.Unmasking;
+}

@@ -6,13 +6,15 @@ internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
     public ClientMessage.TrainTask For(RoundPlan plan, int slot, Instant now)
     {
         PlannedSlot planned = plan.Slots[slot];
-        TimeSpan? trainFor = planned.Budget is not { } budget ? null : budget.TrainUntil > now ? budget.TrainUntil - now : TimeSpan.Zero;
+        TimeSpan? trainFor = planned.Budget is not { } budget ? null
+            : budget.TrainUntil > now ? budget.TrainUntil - now : TimeSpan.Zero;
         return new ClientMessage.TrainTask(
             plan.KeyOf(slot), plan.Model, plan.Seed ?? setting.Options.Seed, plan.LocalOf(slot), plan.Deadline - now,
             trainFor, plan.Masked, terms, planned.Deferred, LastCounted: planned.LastCounted)
         {
             After = setting.Link,
-            Region = planned.Region is not { } region ? null : new RegionOrder(plan.Scale, planned.ExamplesMax, region.WeightTotal),
+            Region = planned.Region is not { } region ? null
+                : new RegionOrder(plan.Scale, planned.ExamplesMax, region.WeightTotal),
         };
     }
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Turns an attempt into one version of an asynchronous run. Clients are invited as they become free. Every update fills the buffer,
-/// whichever version it started from, and clients that still train when it is full are not disturbed.
+/// Turns an attempt into one version of an asynchronous run. Clients are invited as they become free. Every update fills the
+/// buffer, whichever version it started from, and clients that still train when it is full are not disturbed.
 /// </summary>
 internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
 {

@@ -7,7 +7,8 @@ namespace FedActors.Security.Sums;
 /// <param name="CohortSize">How many updates a round wants.</param>
 /// <param name="ClipNorm">The run's bound on an update's norm. With privacy, each round's own bound replaces it.</param>
 internal sealed record SecureSum(
-    string RunId, int CohortSize, int UploadsMin, double ClipNorm, ClientPrivacy? Privacy, SecAggOptions? Encryption) : ISumProtocol
+    string RunId, int CohortSize, int UploadsMin, double ClipNorm, ClientPrivacy? Privacy,
+    SecAggOptions? Encryption) : ISumProtocol
 {
     // Paillier sums are short, so they have room for fewer named metrics than masked ones.
     private const int PaillierMetricSlots = 8;
@@ -39,19 +40,23 @@ internal sealed record SecureSum(
 
     /// <summary>What the first round asks of a full cohort; null unless updates are both hidden and private.</summary>
     /// <param name="finest">The scale of the same round in the clear.</param>
-    public MaskedTask? NoisyTask(int cohort, FixedPointScale finest) => Privacy?.ForRound(ClipNorm, CohortSize) is not { } privacy ? null
+    public MaskedTask? NoisyTask(int cohort, FixedPointScale finest) =>
+        Privacy?.ForRound(ClipNorm, CohortSize) is not { } privacy ? null
         : TaskFor(new RoundNumber(1), 1, default, cohort, privacy, SumNoise.ScaleFor(privacy, finest), cohort);
 
     private BudgetSteps? BudgetOf(RoundMachine round) => round.Plan.Privacy is null ? null : new BudgetSteps(round, Privacy!);
 
     private MaskedTask? TaskFor(
-        RoundNumber round, int attempt, Sha256Digest model, int cohort, RoundPrivacy? privacy, FixedPointScale scale, int sites) =>
+        RoundNumber round, int attempt, Sha256Digest model, int cohort, RoundPrivacy? privacy, FixedPointScale scale,
+        int sites) =>
         Encryption?.TaskFor(
-            RunId, round, attempt, model, cohort, Math.Min(UploadsMin, cohort), privacy?.ClipNorm ?? ClipNorm, privacy, scale.Exponent, sites);
+            RunId, round, attempt, model, cohort, Math.Min(UploadsMin, cohort), privacy?.ClipNorm ?? ClipNorm, privacy,
+            scale.Exponent, sites);
 
     private static RoundPlan WithPrivacy(RoundPlan plan, RoundPrivacy privacy)
     {
-        LocalTraining Clipped(LocalTraining local) => local with { ClipNorm = privacy.ClipNorm, TellWithinClip = privacy.CountNoise is not null };
+        LocalTraining Clipped(LocalTraining local) =>
+            local with { ClipNorm = privacy.ClipNorm, TellWithinClip = privacy.CountNoise is not null };
 
         return plan with
         {
@@ -69,7 +74,8 @@ internal sealed record SecureSum(
     /// <summary>Makes room for named metrics, unless a client would not know the longer vector.</summary>
     private static MaskedTask WithMetrics(MaskedTask masked, RoundPlan plan, Func<ClientId, Capabilities?> capabilitiesOf)
     {
-        SecAggSetting setting = masked.Setting with { MetricSlots = masked.Setting.IsMasked ? MetricDigits.SlotsMax : PaillierMetricSlots };
+        SecAggSetting setting =
+            masked.Setting with { MetricSlots = masked.Setting.IsMasked ? MetricDigits.SlotsMax : PaillierMetricSlots };
         bool isKnown = plan.Slots.All(slot => slot.Region is null && capabilitiesOf(slot.Client) is not { MasksMetrics: false });
         return isKnown && setting.Validate() is null ? masked with { Setting = setting } : masked;
     }

@@ -1,5 +1,6 @@
 using FedActors.Core.Clients;
 using FedActors.Core.Identity;
+using FedActors.Core.Payloads;
 using FedActors.Core.Policy;
 using FedActors.Core.Privacy;
 using FedActors.Core.Protocol;
