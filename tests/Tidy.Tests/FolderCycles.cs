@@ -1,17 +1,14 @@
 namespace Tidy.Tests;
 
-/// <summary>Finds dependency cycles between the folders of one project. The project's root is a folder, and so is each subfolder.</summary>
+/// <summary>Finds dependency cycles between the folders of a project. Its root and each subfolder count as folders.</summary>
 public static class FolderCycles
 {
-    /// <summary>The references between different folders of the same project.</summary>
-    public static IReadOnlyList<TypeReference> References(IEnumerable<SourceFile> sources, Func<string, bool> isChecked) =>
-        new TypeReferences(sources).Find((from, to) =>
-            Folder(from) != Folder(to) && SourceTree.ProjectOf(from) == SourceTree.ProjectOf(to) && isChecked(SourceTree.ProjectOf(from)));
-
     /// <summary>One finding for each dependency that has to go. Those with the fewest references are chosen first.</summary>
-    public static IEnumerable<Finding> Check(IEnumerable<TypeReference> references)
+    public static IEnumerable<Finding> Check(IEnumerable<SourceFile> sources)
     {
-        ILookup<(string From, string To), TypeReference> edges = references.ToLookup(use => (Folder(use.FromPath), Folder(use.ToPath)));
+        ILookup<(string From, string To), TypeReference> edges = new TypeReferences(sources)
+            .Find((from, to) => Folder(from) != Folder(to) && SourceTree.ProjectOf(from) == SourceTree.ProjectOf(to))
+            .ToLookup(use => (Folder(use.FromPath), Folder(use.ToPath)));
         List<(string From, string To)> kept = [];
         foreach (IGrouping<(string From, string To), TypeReference> edge in edges.OrderByDescending(edge => edge.Count()))
         {
@@ -22,12 +19,13 @@ public static class FolderCycles
             }
 
             string cycle = string.Join(" -> ", back.Prepend(edge.Key.From).Select(ShortName));
-            string uses = string.Join(", ", edge.Select(use => $"{Path.GetFileName(use.FromPath)}:{use.Line} uses {use.Type}"));
-            yield return new Finding(edge.First().FromPath, edge.First().Line, $"cycle {cycle}; its thinnest edge is the first: {uses}");
+            IEnumerable<string> uses = edge.Select(use => $"{Path.GetFileName(use.FromPath)}:{use.Line} uses {use.Type}");
+            string message = $"cycle {cycle}; its thinnest edge is the first: {string.Join(", ", uses)}";
+            yield return new Finding(edge.First().FromPath, edge.First().Line, message);
         }
     }
 
-    public static string Folder(string path) => path[..path.LastIndexOf('/')];
+    private static string Folder(string path) => path[..path.LastIndexOf('/')];
 
     private static string ShortName(string folder) => folder.Split('/', 3) is [_, _, var inside] ? inside : "(root)";
 

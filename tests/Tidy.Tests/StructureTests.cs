@@ -3,26 +3,15 @@ namespace Tidy.Tests;
 /// <summary>A reader can take one folder or one project at a time.</summary>
 public sealed class StructureTests
 {
-    // Temporary: these projects are being restructured. Remove a name as soon as its project passes.
-    private static readonly string[] StillCyclic =
-    [
-
-
-    ];
-
-    private static readonly string[] StillLarge =
-    [
-    ];
-
     [Fact]
     public void The_folders_of_a_project_depend_on_each_other_in_one_direction() => SourceTree.RequireNone(
         "Folders must not form a dependency cycle. Move the type to the folder that needs it, or pass in what is used of it.",
-        FolderCycles.Check(FolderCycles.References(SourceTree.Sources, project => !StillCyclic.Contains(project))));
+        FolderCycles.Check(SourceTree.Sources));
 
     [Fact]
     public void No_project_has_more_than_18000_lines() => SourceTree.RequireNone(
         "A project is small enough to learn. Split it by job.",
-        ProjectSizes.Check(SourceTree.Sources.Where(file => !StillLarge.Contains(SourceTree.ProjectOf(file.Path)))));
+        ProjectSizes.Check(SourceTree.Sources));
 
     [Theory]
     [InlineData("Low field;")]
@@ -59,7 +48,8 @@ public sealed class StructureTests
 
     [Fact]
     public void Types_of_one_folder_may_use_each_other() =>
-        Assert.Empty(Cycles(new("src/FedActors.P/A/A.cs", "class A { B b; }"), new("src/FedActors.P/A/B.cs", "class B { A a; }")));
+        Assert.Empty(Cycles(
+            new("src/FedActors.P/A/A.cs", "class A { B b; }"), new("src/FedActors.P/A/B.cs", "class B { A a; }")));
 
     [Fact]
     public void One_line_too_many_in_a_project_is_found()
@@ -70,7 +60,7 @@ public sealed class StructureTests
         Assert.Equal("src/FedActors.P", Assert.Single(ProjectSizes.Check([full, new("src/FedActors.P/B.cs", "\n")])).Path);
     }
 
-    private static IEnumerable<Finding> Cycles(params SourceFile[] files) => FolderCycles.Check(FolderCycles.References(files, _ => true));
+    private static IEnumerable<Finding> Cycles(params SourceFile[] files) => FolderCycles.Check(files);
 
     // Folder A uses folder B twice. Neither namespace matches its folder.
     private static IEnumerable<Finding> TwoFolders(string memberOfB) => Cycles(

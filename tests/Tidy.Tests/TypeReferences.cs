@@ -8,8 +8,8 @@ namespace Tidy.Tests;
 public sealed record TypeReference(string FromPath, int Line, string Type, string ToPath);
 
 /// <summary>
-/// Finds the types that each source file names or calls extension members of. The compiler resolves the names, because global usings
-/// hide them and a public type may have a namespace other than its folder.
+/// Finds the types that each source file names or calls extension members of. The compiler resolves the names, because
+/// global usings hide them and a public type may have a namespace other than its folder.
 /// </summary>
 public sealed class TypeReferences
 {
@@ -21,16 +21,18 @@ public sealed class TypeReferences
 
     public TypeReferences(IEnumerable<SourceFile> sources)
     {
-        SyntaxTree[] trees = [.. sources.AsParallel().AsOrdered().Select(file => CSharpSyntaxTree.ParseText(file.Text, path: file.Path))];
+        SyntaxTree[] trees =
+            [.. sources.AsParallel().AsOrdered().Select(file => CSharpSyntaxTree.ParseText(file.Text, path: file.Path))];
         _compilation = CSharpCompilation.Create(
-            "sources", [.. trees, CSharpSyntaxTree.ParseText(ImplicitUsings)], [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
+            "sources", [.. trees, CSharpSyntaxTree.ParseText(ImplicitUsings)],
+            [MetadataReference.CreateFromFile(typeof(object).Assembly.Location)]);
         _pathsByName = trees.SelectMany(tree => DeclaredNames(tree).Select(name => (Name: name, Path: tree.FilePath)))
             .ToLookup(declared => declared.Name, declared => declared.Path);
     }
 
-    /// <summary>The references for which <paramref name="wanted"/> accepts the paths of the using and the declaring file.</summary>
-    public IReadOnlyList<TypeReference> Find(Func<string, string, bool> wanted) =>
-        [.. _compilation.SyntaxTrees.AsParallel().AsOrdered().SelectMany(tree => Find(tree, path => wanted(tree.FilePath, path)))];
+    /// <summary>The references whose using and declaring file <paramref name="wanted"/> accepts.</summary>
+    public IEnumerable<TypeReference> Find(Func<string, string, bool> wanted) => _compilation.SyntaxTrees.AsParallel().AsOrdered()
+        .SelectMany(tree => Find(tree, path => wanted(tree.FilePath, path))).ToList();
 
     private IEnumerable<TypeReference> Find(SyntaxTree tree, Func<string, bool> wanted)
     {
@@ -38,9 +40,10 @@ public sealed class TypeReferences
         HashSet<string> found = [];
         foreach (SimpleNameSyntax name in tree.GetRoot().DescendantNodes().OfType<SimpleNameSyntax>())
         {
-            // Resolving is the slow part. It is needed only for a name that a wanted file declares, and only until that file is found.
+            // Resolving is slow, so it is done only for a name that a wanted file declares, until that file is found.
             string text = name.Identifier.ValueText;
-            if (!_pathsByName[text].Concat(_pathsByName[text + "Attribute"]).Any(path => wanted(path) && !found.Contains(text + path)))
+            IEnumerable<string> declaring = _pathsByName[text].Concat(_pathsByName[text + "Attribute"]);
+            if (!declaring.Any(path => wanted(path) && !found.Contains(text + path)))
             {
                 continue;
             }
@@ -49,7 +52,8 @@ public sealed class TypeReferences
             {
                 if (wanted(path) && found.Add(text + path))
                 {
-                    yield return new TypeReference(tree.FilePath, name.GetLocation().GetLineSpan().StartLinePosition.Line + 1, type, path);
+                    int line = name.GetLocation().GetLineSpan().StartLinePosition.Line + 1;
+                    yield return new TypeReference(tree.FilePath, line, type, path);
                 }
             }
         }
@@ -61,20 +65,22 @@ public sealed class TypeReferences
         IEnumerable<ISymbol> symbols = info.Symbol is { } resolved ? [resolved] : info.CandidateSymbols;
         if (!symbols.Any() && name.Parent is MemberAccessExpressionSyntax or MemberBindingExpressionSyntax)
         {
-            // The receiver's type comes from a package, which this compilation lacks: any extension method of this name may be meant.
+            // The receiver's type is from a package, which this compilation lacks: any such extension method may be meant.
             symbols = model.Compilation.GetSymbolsWithName(name.Identifier.ValueText, SymbolFilter.Member)
-                .Where(symbol => symbol is IMethodSymbol { IsExtensionMethod: true, Parameters: [{ Type.TypeKind: TypeKind.Error }, ..] });
+                .OfType<IMethodSymbol>()
+                .Where(method => method is { IsExtensionMethod: true, Parameters: [{ Type.TypeKind: TypeKind.Error }, ..] });
         }
 
         return symbols.Select(symbol => symbol switch
             {
                 INamedTypeSymbol type => type,
-                IMethodSymbol { IsExtensionMethod: true } or IMethodSymbol { MethodKind: MethodKind.Constructor } => symbol.ContainingType,
+                IMethodSymbol { IsExtensionMethod: true } => symbol.ContainingType,
+                IMethodSymbol { MethodKind: MethodKind.Constructor } => symbol.ContainingType,
                 { ContainingType.IsExtension: true } => symbol.ContainingType.ContainingType,
                 _ => null,
             })
             .OfType<INamedTypeSymbol>()
-            .SelectMany(type => type.DeclaringSyntaxReferences.Select(declaration => (type.Name, declaration.SyntaxTree.FilePath)));
+            .SelectMany(type => type.DeclaringSyntaxReferences.Select(place => (type.Name, place.SyntaxTree.FilePath)));
     }
 
     private static IEnumerable<string> DeclaredNames(SyntaxTree tree) => tree.GetRoot()

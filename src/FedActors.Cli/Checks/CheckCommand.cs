@@ -26,7 +26,7 @@ internal static class CheckCommand
         }.Does(parsed =>
         {
             using var site = CheckedSite.Read(parsed.GetValue(file)!, parsed.Settings, parsed.GetValue(run), parsed.GetValue(dataSet));
-            FetchedPictures.Require(site.Options.Data, parsed.GetValue(data));
+            DownloadedImages.Require(site.Options.Data, parsed.GetValue(data));
             FederatedTask task = FederatedTaskFactory.Create(site.Options, parsed.GetValue(data));
             using (task.Processes)
             {

@@ -70,7 +70,7 @@ internal static class DataShowCommand
 
     private static void ShowPictures(string directory, IReadOnlyList<string> settings)
     {
-        LabelledPictures data = LabelledPictures.Read(directory, Data(settings, "pictures").Pictures, Environment.ProcessorCount);
+        LabelledImages data = LabelledImages.Read(directory, Data(settings, "pictures").Pictures, Environment.ProcessorCount);
         PictureShape shape = data.Train.Picture!;
         string[] lines =
         [

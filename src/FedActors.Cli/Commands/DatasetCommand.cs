@@ -29,7 +29,7 @@ internal static class DatasetCommand
     private static int Fetch(DatasetManifest manifest, string directory) => Session.Interruptible(stop =>
     {
         stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped; what has arrived is kept. Go on: {CommandText.Of("data", manifest.Name, "--to", directory)}");
-        IReadOnlyList<string> files = FetchedPictures.Fetch(manifest, directory, Console.Out, stop.Token);
+        IReadOnlyList<string> files = DownloadedImages.Fetch(manifest, directory, Console.Out, stop.Token);
         Console.Out.WriteLine($"{manifest.Name}: {files.Count} files in {directory}, all with the right contents");
         return ExitCode.Done;
     });

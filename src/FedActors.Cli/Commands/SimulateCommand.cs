@@ -38,7 +38,7 @@ internal static class SimulateCommand
         SettingWarnings.Print(Scenario.Ineffective(path, overrides));
         foreach (ScenarioRunOptions run in Scenario.ReadRuns(path, overrides))
         {
-            FetchedPictures.Require(run.Options.Data, overrides.DataDirectory);
+            DownloadedImages.Require(run.Options.Data, overrides.DataDirectory);
         }
 
         return Scenario.Load(path, overrides);

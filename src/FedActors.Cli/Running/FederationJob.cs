@@ -18,7 +18,7 @@ internal static class FederationJob
 
         options = request.Changes.Threads is { } threads ? options with { Threads = threads } : options;
         SayWhatIsIgnored(request, root);
-        FetchedPictures.Require(options.Data, request.Changes.DataDirectory);
+        DownloadedImages.Require(options.Data, request.Changes.DataDirectory);
         bool hasTable = options.Data.IsTable;
         FederationOptions begun = !hasTable || directory.CommittedRounds == 0 ? options
             : options with { Data = options.Data with { AgreedSchema = directory.ColumnsBefore ?? options.Data.AgreedSchema, Csv = options.Data.Csv with { KeepsOrder = true } } };

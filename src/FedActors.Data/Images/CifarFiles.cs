@@ -48,7 +48,7 @@ internal sealed class CifarFiles
     }
 
     /// <exception cref="MalformedInputException">A file is damaged, or something else is wanted than they have.</exception>
-    public LabelledPictures Read(ImageOptions options)
+    public LabelledImages Read(ImageOptions options)
     {
         PictureShape shape = ShapeFor(options);
         string[] names = Names();
@@ -65,7 +65,7 @@ internal sealed class CifarFiles
         ExampleSet trained = Chosen(Load(_train, shape));
         ExampleSet? tested = File.Exists(test) ? Chosen(Load([test], shape)) : null;
         IReadOnlyList<string> kept = wanted.Length == 0 ? names : options.Classes;
-        return new LabelledPictures(trained, tested, kept,
+        return new LabelledImages(trained, tested, kept,
             [$"{_directory}: {trained.Count} pictures{(tested is null ? "" : $" and {tested.Count} for testing")} of {shape} in {kept.Count} classes ({ImageFolder.Some(kept)})"]);
     }
 

@@ -19,8 +19,10 @@ internal sealed class SourceRows : IDisposable
         {
             // A query's rows always need fingerprints, and their spelling is known, so another core makes them during the scan.
             options = (isSql ? SqlSource.AsWritten(options) : options) with { OpenFile = _snapshot is null ? null : _snapshot.Open };
+#pragma warning disable RS0030 // Fingerprints depend on the rows alone, not on the thread or on timing.
             Table = Table.Open(path, options, isReadNext, (layout, rows) => _early = isSql && layout.Unnamed.Count == 0
                 ? Task.Run(() => RowFingerprints.Of(layout.Names.Index(), options, rows)) : null);
+#pragma warning restore RS0030
         }
         catch
         {

@@ -138,7 +138,7 @@ internal static class ImageLoader
     internal static SiteExamples Load(FederationOptions options, string? dataDirectory)
     {
         ImageOptions said = OptionsOf(options.Data);
-        LabelledPictures data = LabelledPictures.Read(DirectoryOf(options.Data, dataDirectory), said, options.ThreadCount);
+        LabelledImages data = LabelledImages.Read(DirectoryOf(options.Data, dataDirectory), said, options.ThreadCount);
         SiteExamples divided = ExampleLoader.Drawn(options, data.Train, data.Test is null ? options.Data.TestShare : 0);
         return divided with { Test = data.Test ?? divided.Test, ClassNames = data.Classes, Schema = data.Schema, Notes = data.Notes };
     }

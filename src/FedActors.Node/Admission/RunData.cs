@@ -11,7 +11,7 @@ internal sealed class RunData : IDisposable
     /// <summary>How the site would read its pictures by itself; null if it has none.</summary>
     public Schema? Pictures { get; private init; }
 
-    /// <summary>See <see cref="LabelledPictures.CountByClass"/>.</summary>
+    /// <summary>See <see cref="LabelledImages.CountByClass"/>.</summary>
     public IReadOnlyList<long>? PicturesByClass { get; private init; }
 
     /// <summary>
@@ -48,8 +48,8 @@ internal sealed class RunData : IDisposable
         (string directory, ImageOptions wanted) = (ImageLoader.DirectoryOf(data), ImageLoader.OptionsOf(data));
         return new RunData
         {
-            Pictures = LabelledPictures.Look(directory, wanted),
-            PicturesByClass = LabelledPictures.CountByClass(directory, wanted),
+            Pictures = LabelledImages.Look(directory, wanted),
+            PicturesByClass = LabelledImages.CountByClass(directory, wanted),
         };
     }
 

@@ -189,13 +189,13 @@ internal sealed class ReportPage(ReportContents contents)
         }
 
         _html.Append("<div class=\"pair\">\n");
-        foreach ((string title, string body) in CentresSection.Draw(centres))
+        foreach ((string title, string body) in SitesSection.Draw(centres))
         {
             Section(title, body);
         }
 
         _html.Append("</div>\n");
-        Section("Centre by centre", CentresSection.Table(centres));
+        Section("Centre by centre", SitesSection.Table(centres));
     }
 
     private void DrawPartition()

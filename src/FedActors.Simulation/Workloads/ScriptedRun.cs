@@ -1,4 +1,5 @@
 using FedActors.Hocon;
+using FedActors.Hocon.Values;
 using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Simulation.Workloads;

@@ -4,7 +4,7 @@ using FedActors.Learning.Partitions;
 
 namespace FedActors.Learning.Tests.Partitions;
 
-public sealed class PartitionPictureTests
+public sealed class PartitionChartTests
 {
     private static readonly XNamespace Svg = "http://www.w3.org/2000/svg";
 

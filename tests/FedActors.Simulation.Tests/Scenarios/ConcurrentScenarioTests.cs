@@ -1,4 +1,5 @@
 using Contracts;
+using FedActors.Hocon.Values;
 using FedActors.Reports.Summaries;
 using FedActors.Hocon;
 using FedActors.Simulation.Scenarios;

@@ -5,7 +5,7 @@ using Microsoft.Data.Sqlite;
 
 namespace FedActors.Storage.Tests.Sqlite;
 
-public sealed class SqliteWordsTests
+public sealed class SqliteErrorsTests
 {
     private const int IoError = 10, WriteFailed = IoError | (3 << 8), FlushFailed = IoError | (4 << 8), NoSpace = 28, Failed = 5;
     private static readonly int Quota = OperatingSystem.IsMacOS() ? 69 : 122;

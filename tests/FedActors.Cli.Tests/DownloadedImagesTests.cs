@@ -5,12 +5,12 @@ using System.Text;
 namespace FedActors.Cli.Tests;
 
 /// <summary>A run that wants pictures which are not on the machine. Its mirror is a server of the test.</summary>
-public sealed class FetchedPicturesTests : IDisposable
+public sealed class DownloadedImagesTests : IDisposable
 {
     private readonly WorkDirectory _directory = new();
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
 
-    public FetchedPicturesTests()
+    public DownloadedImagesTests()
     {
         _listener.Start();
         new Thread(Refuse) { IsBackground = true }.Start();

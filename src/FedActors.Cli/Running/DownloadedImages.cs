@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Running;
 
 /// <summary>Fashion-MNIST for runs that want it on a machine that lacks it.</summary>
-internal static class FetchedPictures
+internal static class DownloadedImages
 {
     /// <summary>Fetches the pictures into <c>data/</c> where a run names none and there are none.</summary>
     /// <param name="given">The folder of the command line; null for none.</param>

@@ -4,7 +4,7 @@ namespace FedActors.Data.Images;
 /// <param name="Test">What is kept for testing; null where nobody has set any apart.</param>
 /// <param name="Classes">A name for each class.</param>
 /// <param name="Notes">What was read, as sentences without their end.</param>
-internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IReadOnlyList<string> Classes, IReadOnlyList<string> Notes)
+internal sealed record LabelledImages(ExampleSet Train, ExampleSet? Test, IReadOnlyList<string> Classes, IReadOnlyList<string> Notes)
 {
     /// <summary>What pictures have in the place of a column to predict.</summary>
     public const string Label = "class";
@@ -45,7 +45,7 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
     /// <summary>Reads folders by class, or the files of CIFAR.</summary>
     /// <param name="threadsMax">The most threads; they change nothing in what is read.</param>
     /// <exception cref="MalformedInputException">There are none, or they do not fit into memory.</exception>
-    public static LabelledPictures Read(string directory, ImageOptions options, int threadsMax)
+    public static LabelledImages Read(string directory, ImageOptions options, int threadsMax)
     {
         if (CifarFiles.Find(directory) is { } cifar)
         {
@@ -62,7 +62,7 @@ internal sealed record LabelledPictures(ExampleSet Train, ExampleSet? Test, IRea
         }
 
         string tested = test.Count > 0 ? $" and {test.Count} for testing" : "";
-        return new LabelledPictures(train, test.Count > 0 ? test : null, folder.Classes,
+        return new LabelledImages(train, test.Count > 0 ? test : null, folder.Classes,
         [
             $"{directory}: {train.Count} pictures{tested} of {folder.Shape} in {folder.Classes.Count} classes ({ImageFolder.Some(folder.Classes)})", .. folder.Notes,
             .. flaws.Take(BrokenNamed).Select(file => $"{Path.GetRelativePath(directory, file.Key)} cannot be read and is left out: {file.Value}"),

@@ -1,7 +1,7 @@
 namespace FedActors.Reports.Pages;
 
 /// <summary>What the report's page says of the centres: who took part, whom the last model serves how well, what each was worth.</summary>
-internal static class CentresSection
+internal static class SitesSection
 {
     private const int TableRowsMax = 40;
 

@@ -6,9 +6,9 @@ using FedActors.Learning.Tests.Datasets;
 using Sdcb.SimdCodecs.Jpeg;
 using Sdcb.SimdCodecs.Png;
 
-namespace FedActors.Learning.Tests.Pictures;
+namespace FedActors.Learning.Tests.Images;
 
-public sealed class LabelledPicturesTests : IDisposable
+public sealed class LabelledImagesTests : IDisposable
 {
     private static readonly byte[] Red = [255, 0, 0, 255], Blue = [0, 0, 255, 255];
 
@@ -24,7 +24,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("dog/2.png", PngWriter.Encode([.. Red, .. Red], 2, 1));
         Write("dog/3.png", PngWriter.Encode([.. Red, .. Red], 2, 1));
 
-        LabelledPictures data = Read(new ImageOptions());
+        LabelledImages data = Read(new ImageOptions());
 
         Assert.Equal(["cat", "dog"], data.Classes);
         Assert.Equal([0, 1, 1, 1], data.Train.Labels.ToArray().Order());
@@ -40,7 +40,7 @@ public sealed class LabelledPicturesTests : IDisposable
             Write(file, PngWriter.Encode(Red, 1, 1));
         }
 
-        LabelledPictures data = Read(new ImageOptions());
+        LabelledImages data = Read(new ImageOptions());
 
         Assert.Equal((2, 1), (data.Train.Count, data.Test!.Count));
         Assert.Equal([1], data.Test.Labels.ToArray());
@@ -64,7 +64,7 @@ public sealed class LabelledPicturesTests : IDisposable
         byte[] turned = [0x49, 0x49, 0x2A, 0, 8, 0, 0, 0, 1, 0, 0x12, 0x01, 3, 0, 1, 0, 0, 0, 6, 0, 0, 0, 0, 0, 0, 0];
         Write("a/1.jpg", JpegEncoder.Encode(pixels, 32, 16, 3, new JpegEncodeOptions { Exif = turned }));
 
-        LabelledPictures data = Read(new ImageOptions { Grey = true });
+        LabelledImages data = Read(new ImageOptions { Grey = true });
 
         Assert.Equal(new PictureShape(1, 32, 16), data.Train.Picture);
         Assert.True(data.Train.Features[0] > 0.9 && data.Train.Features[15] > 0.9 && data.Train.Features[31 * 16] < 0.1);
@@ -97,7 +97,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("b/notes.txt", "a cat"u8.ToArray());
         Write("b/.DS_Store", [0]);
 
-        LabelledPictures data = Read(new ImageOptions());
+        LabelledImages data = Read(new ImageOptions());
 
         Assert.Equal(2, data.Train.Count);
         Assert.Contains(data.Notes, note => note.StartsWith($"{Path.Combine("a", "2.png")} cannot be read and is left out", StringComparison.Ordinal));
@@ -129,7 +129,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Write("hund/1.png", PngWriter.Encode(Red, 1, 1));
         Write("bird/1.png", PngWriter.Encode(Red, 1, 1));
 
-        LabelledPictures data = Read(new ImageOptions { Classes = ["dog", "cat"], Spellings = [new Spelling("hund", "dog")] });
+        LabelledImages data = Read(new ImageOptions { Classes = ["dog", "cat"], Spellings = [new Spelling("hund", "dog")] });
 
         Assert.Equal((1, 2, 0), (data.Train.Count, data.Train.ClassCount, data.Train.Labels[0]));
         Assert.Contains("passed over, because the run has no such class: bird", data.Notes);
@@ -144,7 +144,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Write(train, [.. picture, .. picture]);
         Write(test, picture);
 
-        LabelledPictures data = Read(new ImageOptions());
+        LabelledImages data = Read(new ImageOptions());
 
         Assert.Equal((2, 1, classes), (data.Train.Count, data.Test!.Count, data.Classes.Count));
         Assert.Equal((7, 1f, 0f), (data.Train.Labels[1], data.Train.Features[3072 + 1023], data.Train.Features[3072 + 1024]));
@@ -153,7 +153,7 @@ public sealed class LabelledPicturesTests : IDisposable
         Assert.Contains("Fetch the set again", Assert.Throws<MalformedInputException>(() => Read(new ImageOptions())).Message);
     }
 
-    private LabelledPictures Read(ImageOptions options) => LabelledPictures.Read(_directory.Path, options, threadsMax: 2);
+    private LabelledImages Read(ImageOptions options) => LabelledImages.Read(_directory.Path, options, threadsMax: 2);
 
     private void Write(string name, byte[] contents)
     {
