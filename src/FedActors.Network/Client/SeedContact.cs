@@ -10,6 +10,9 @@ internal sealed class SeedContact
     /// <summary>Why the node is not in touch; null while it is.</summary>
     public string? Trouble => _trouble;
 
+    /// <summary>Rises each time that the seed which leads is found to be away.</summary>
+    public int Misses { get; private set; }
+
     public void Hear(LinkEvent happened)
     {
         switch (happened)
@@ -39,6 +42,7 @@ internal sealed class SeedContact
             // Between two runs a node dials all seeds in turn: one that is down says nothing of the one that answers.
             if (seed is null || _answering is null || seed == _answering)
             {
+                Misses++;
                 (_answering, _trouble) = (null, seed is null ? reason : $"{seed.GetLeftPart(UriPartial.Authority)}: {reason}");
             }
         }

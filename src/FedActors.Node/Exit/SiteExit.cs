@@ -34,6 +34,9 @@ internal sealed class SiteExit(
 
     public bool IsConcurrent => lane.Length > 0;
 
+    /// <summary>Changes if the seed that leads was away or is another one, so that it may be of another release now.</summary>
+    public (int Misses, Uri? Leader) SeedsSeen => (transport.Contact.Misses, _seeds.Leader);
+
     /// <summary>Asks which runs are led beside the queue.</summary>
     /// <param name="known">The version of the last answer, which makes the seed wait a moment for another; -1 for none.</param>
     /// <exception cref="NoSeedException">None answered.</exception>

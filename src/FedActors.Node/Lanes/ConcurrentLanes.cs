@@ -1,8 +1,7 @@
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Asks the seeds which runs are led beside the queue, and follows each on a thread of its own until it ends. What goes wrong in
-/// one of these runs stays in its lane. Safe for many threads.
+/// Asks the seeds which runs are led beside the queue, and follows each on a thread of its own. Safe for many threads.
 /// </summary>
 /// <param name="queue">The queue's lane, from which the others take what the node shares.</param>
 internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
@@ -11,22 +10,18 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     public const int LanesMax = 512;
 
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(250), AskAgainMax = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AskOlderSeeds = TimeSpan.FromMinutes(1), QueueHeadStart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan QueueHeadStart = TimeSpan.FromSeconds(1);
 
-    private readonly Dictionary<string, (StopRequest Stop, Task Ended)> _lanes = [];
+    private readonly Dictionary<string, Task> _lanes = [];
     private readonly CancellationTokenSource _closing = new();
     private Task _watching = Task.CompletedTask;
     private volatile bool _hasFoundRuns;
 
-    /// <summary>How long a lane rests after a failure.</summary>
-    public static TimeSpan RetryAfterFailure { get; } = TimeSpan.FromSeconds(10);
+    // Seeds of earlier releases log each question that they do not know, so they are asked again only after a change.
+    private (int Misses, Uri? Leader)? _olderSeeds;
 
     /// <summary>Whether this process has ever followed a concurrent run.</summary>
     public bool HasFoundRuns => _hasFoundRuns;
-
-    public static void LogFailure(NodeContext node, string reason) => node.Log.Event(LogLevel.Error, "run-trouble",
-        $"this node has left {(node.Lane.IsQueue ? "the queue's" : "the")} run: {reason.TrimEnd('.')}. "
-        + $"It tries again in {RetryAfterFailure.TotalSeconds} s, and stays in its other runs", ("reason", reason));
 
     public void Begin() => _watching = Task.Run(WatchAsync);
 
@@ -35,7 +30,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(queue.Process.Token);
         patience.CancelAfter(AskAgainMax);
-        Start(AskAsync(-1, patience.Token).GetAwaiter().GetResult().List?.Runs ?? []);
+        Start(AskAsync(-1, patience.Token).GetAwaiter().GetResult()?.Runs ?? []);
     }
 
     /// <summary>Returns when no concurrent run is left, or the node stops.</summary>
@@ -53,17 +48,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     }
 
     /// <summary>Asks all lanes to say goodbye and to keep their state; does not wait for them.</summary>
-    public void Stop()
-    {
-        lock (_lanes)
-        {
-            _ = _closing.CancelAsync();
-            foreach ((StopRequest stop, _) in _lanes.Values)
-            {
-                stop.Ask("the node stops", HostExit.Done);
-            }
-        }
-    }
+    public void Stop() => _closing.Cancel();
 
     public void Dispose()
     {
@@ -75,7 +60,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     {
         lock (_lanes)
         {
-            return [.. _lanes.Values.Select(lane => lane.Ended)];
+            return [.. _lanes.Values];
         }
     }
 
@@ -84,11 +69,11 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         (int known, bool isFirst, TimeSpan pause) = (-1, true, AskAgain);
         while (!_closing.IsCancellationRequested)
         {
-            (ConcurrentRunList? list, bool areSeedsOlder) = await AskAsync(known, _closing.Token);
+            ConcurrentRunList? list = await AskAsync(known, _closing.Token);
             known = list?.Version ?? -1;
             if (list is null)
             {
-                await PauseAsync(areSeedsOlder ? AskOlderSeeds : pause);
+                await PauseAsync(pause);
                 pause = 2 * pause < AskAgainMax ? 2 * pause : AskAgainMax;
                 continue;
             }
@@ -108,17 +93,32 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     private async Task PauseAsync(TimeSpan time) =>
         await Task.Delay(time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    private async Task<(ConcurrentRunList? List, bool AreSeedsOlder)> AskAsync(int known, CancellationToken cancellation)
+    /// <returns>Null if no seed gives the list now.</returns>
+    private async Task<ConcurrentRunList?> AskAsync(int known, CancellationToken cancellation)
     {
+        (int Misses, Uri? Leader) seeds = queue.Exit.SeedsSeen;
+        lock (_lanes)
+        {
+            if (_olderSeeds == seeds)
+            {
+                return null;
+            }
+        }
+
         try
         {
-            return (await queue.Exit.ConcurrentRunsAsync(known, cancellation), false);
+            return await queue.Exit.ConcurrentRunsAsync(known, cancellation);
         }
         catch (Exception error)
         {
             // The queue's lane meets the same trouble and reports it.
             queue.Log.Event(LogLevel.Debug, "runs-unknown", $"the concurrent runs are not known: {error.Message}");
-            return (null, error is ProblemException { Problem.Reason: Reasons.NotFound });
+            lock (_lanes)
+            {
+                _olderSeeds = error is ProblemException { Problem.Reason: Reasons.NotFound } ? seeds : null;
+            }
+
+            return null;
         }
     }
 
@@ -138,58 +138,20 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
 
                 _hasFoundRuns = true;
                 queue.Site.Limit.TryEnter(run);
-                var stop = new StopRequest();
-                _lanes[run] = (stop, Task.Factory.StartNew(
-                    () => Follow(run, stop), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default));
+                _lanes[run] = Task.Factory.StartNew(
+                    () => Follow(run), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             }
         }
     }
 
-    private void Follow(string run, StopRequest stop)
+    /// <summary>After a failure the next list starts the lane again, if the run is still led.</summary>
+    private void Follow(string run)
     {
-        NodeContext node = ContextOf(run, stop);
-        (string reason, HostExit exit) = FollowOnce(node);
-        if (exit != HostExit.Done)
-        {
-            // The next list starts the lane again if the run is still led.
-            LogFailure(node, reason);
-            _closing.Token.WaitHandle.WaitOne(RetryAfterFailure);
-        }
-        else if (!_closing.IsCancellationRequested)
-        {
-            Close(node, reason);
-        }
-
-        queue.Training.Forget(run);
+        new ConcurrentLane(queue, run).Follow(_closing.Token);
         lock (_lanes)
         {
             _lanes.Remove(run);
         }
-    }
-
-    private static (string Reason, HostExit Exit) FollowOnce(NodeContext node)
-    {
-        try
-        {
-            using var admission = new RunAdmission(node.Site, node.Lane.Name, node.Log, TimeProvider.System);
-            node.Lane.CreateDirectory();
-            new RunFollower(node, admission, hasServed: true).Run();
-            return node.Stop.Wait();
-        }
-        catch (Exception error)
-        {
-            return (HostFailure.MessageOf(error), HostExit.Failed);
-        }
-    }
-
-    private NodeContext ContextOf(string run, StopRequest stop)
-    {
-        ILogger log = queue.Log.ForRun(run);
-        return queue with
-        {
-            Options = queue.Options with { ExitWhenRunEnds = true },
-            Lane = queue.Lane with { Name = run }, Log = log, Stop = stop, Exit = queue.Exit.ForLane(run, log),
-        };
     }
 
     /// <summary>Removes what is left of runs that ended while the node was down.</summary>
@@ -199,35 +161,12 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         {
             foreach (NodeLane lane in NodeLane.Unfinished(queue.Lane.NodeState).Where(lane => !led.Contains(lane.Name)))
             {
-                NodeContext node = ContextOf(lane.Name, queue.Stop);
-                if (await node.Exit.AskAsync(-1, _closing.Token) is { Stage: RunStage.Ended } ended)
-                {
-                    Close(node, ended.Detail ?? "the run has ended");
-                }
+                await new ConcurrentLane(queue, lane.Name).CloseIfEndedAsync(_closing.Token);
             }
         }
         catch (Exception error)
         {
-            LogNotTidied(queue.Log, error);
+            queue.Log.Event(LogLevel.Warning, "not-tidied", $"files of ended runs are left in node.state: {error.Message}");
         }
     }
-
-    /// <summary>Removes the files of a run that has ended, and logs the end.</summary>
-    private static void Close(NodeContext node, string end)
-    {
-        try
-        {
-            node.Site.Approvals.ClearCurrent(node.Lane.Name);
-            node.Lane.DeleteDirectory(keepsMemory: end.Contains(RunNotice.Ended.FailureForSites, StringComparison.Ordinal));
-        }
-        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
-        {
-            LogNotTidied(node.Log, error);
-        }
-
-        node.Log.Event(LogLevel.Information, "run-ended", end, ("detail", end));
-    }
-
-    private static void LogNotTidied(ILogger log, Exception error) =>
-        log.Event(LogLevel.Warning, "not-tidied", $"files of an ended run are left in node.state: {error.Message}");
 }

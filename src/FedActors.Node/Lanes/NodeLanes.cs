@@ -62,8 +62,8 @@ internal sealed class NodeLanes(NodeContext node)
                 reason = HostFailure.MessageOf(error);
             }
 
-            ConcurrentLanes.LogFailure(node, reason);
-            if (node.Process.Wait(ConcurrentLanes.RetryAfterFailure))
+            LaneFailure.LogAndRest(node, reason, node.Process.Token);
+            if (node.Process.IsRequested)
             {
                 return node.Process.Wait();
             }
