@@ -142,3 +142,10 @@ class ClusterRunTests(InFolder):
         self.assertEqual([None] * 4, [site.get("accuracy") for site in records(masked.sites())])
         self.assertIn("nothing is trained", command("site", "log", "--kit", "a"))
         self.assertEqual(trained, first.wait().metrics())
+
+        # A run that waits for a fifth site holds up the queue, but not a run that is started now.
+        cluster.start("run.conf", {"name": "waiting", "run.members-min": 5, "data.centres": 5})
+        beside = cluster.start("run.conf", {**evaluation, "name": "beside"}, now=True).wait(timeout=120)
+        self.assertEqual(trained, beside.metrics())
+        self.assertEqual([("waiting", "waiting"), ("beside", "ended")], [(run["runId"], run["phase"]) for run in cluster.status()["runs"]])
+        self.assertEqual("waiting", cluster.get_run().name)

@@ -1,3 +1,4 @@
+using FedActors.Cli.Cluster;
 using FedActors.Cli.Commands;
 using FedActors.Cli.Screens;
 using FedActors.Core.Metrics;
@@ -24,6 +25,36 @@ public sealed class StatusCommandTests
             "store: postgresql, answers",
         ],
         StatusCommand.Lines(Leading, Now));
+
+    [Fact]
+    public void Concurrent_runs_follow_the_queue_each_with_what_it_waits_for() => Assert.Equal(
+        [
+            "run trial: waiting, 7 of 10 rounds committed",
+            "it waits for nodes: 1 of 2 can take part",
+            "run done: ended, 3 of 3 rounds committed; concurrent",
+            "run quick: paused, 1 of 3 rounds committed; concurrent",
+            "  an operator has paused it",
+            "1 node connected; run trial has 2 members",
+        ],
+        StatusCommand.Lines(WithConcurrent(Leading.Run!), Now)[1..7]);
+
+    [Fact]
+    public void A_command_without_a_run_names_those_under_way_once_the_run_of_the_queue_has_ended()
+    {
+        Assert.Null(RunWords.OthersUnderWay(WithConcurrent(Leading.Run!)));
+        Assert.Equal(
+            "without --run this is about run trial, which has ended. Under way: quick; name one with --run.",
+            RunWords.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
+    }
+
+    [Fact]
+    public void A_seed_of_an_earlier_release_is_not_asked_what_it_would_answer_for_another_run()
+    {
+        RunWords.RequireKnown(Leading, "trial");
+        RunWords.RequireKnown(WithConcurrent(Leading.Run!), "quick");
+        Assert.Contains(
+            "earlier release", Assert.Throws<Core.MalformedInputException>(() => RunWords.RequireKnown(Leading, "quick")).Message, StringComparison.Ordinal);
+    }
 
     [Fact]
     public void The_cluster_tells_who_is_away_and_where_the_aggregator_is()
@@ -66,4 +97,15 @@ public sealed class StatusCommandTests
         Assert.Single(lines, line => line.Contains("no route", StringComparison.Ordinal));
         Assert.Equal("alarm: the certificate ends", lines[^1]);
     }
+
+    private static SeedStatus WithConcurrent(RunStatus queue) => Leading with
+    {
+        Run = queue,
+        Runs =
+        [
+            queue,
+            new RunStatus("done", "run", "ended", 3, 3, null, null, null, Detail: "it has ended") { IsConcurrent = true },
+            new RunStatus("quick", "pause", "paused", 1, 3, null, null, null, Detail: "an operator has paused it") { IsConcurrent = true },
+        ],
+    };
 }

@@ -23,6 +23,9 @@ public sealed class DemoTests : IDisposable
         JsonElement told = JsonDocument.Parse(await output).RootElement;
         Assert.InRange(told.GetProperty("accuracy").GetDouble(), 0.4, 1);
         Assert.Equal(5, told.GetProperty("nodes").GetInt32());
+        JsonElement[] runs = [.. told.GetProperty("runs").EnumerateArray()];
+        Assert.Equal(["demo", "beside"], runs.Select(run => run.GetProperty("runId").GetString()));
+        Assert.InRange(runs[1].GetProperty("roundsAfterRestart").GetInt32(), 1, runs[1].GetProperty("committedRounds").GetInt32());
         Assert.True(File.Exists(Path.Combine(_directory, told.GetProperty("modelFile").GetString()!)));
         Assert.All(children, child => Assert.True(IsGone(child)));
     }

@@ -89,6 +89,42 @@ public abstract class ModelRetentionContract
     }
 
     [Fact]
+    public void A_run_that_begins_beside_another_leaves_its_uncommitted_model()
+    {
+        TrainedRun first = new TrainedRun(StoreOfA, SomeSeeds.A, "first").Commit(1);
+        first.Models.Put(TrainedRun.ModelOf(2));
+
+        _ = new TrainedRun(StoreOfA, SomeSeeds.A, "second", epoch: first.Epoch);
+
+        Assert.Equal([0, 1, 2], Stored());
+    }
+
+    [Fact]
+    public void A_model_of_two_concurrent_runs_goes_when_neither_needs_it()
+    {
+        var slow = new TrainedRun(StoreOfA, SomeSeeds.A, "slow");
+        var quick = new TrainedRun(StoreOfA, SomeSeeds.A, "quick", epoch: slow.Epoch);
+
+        slow.Commit(2);
+        quick.Commit(10);
+        Assert.Equal([0, 1, 2, 7, 8, 9, 10], Stored());
+
+        slow.Commit(12);
+        Assert.Equal([0, 7, 8, 9, 10, 11, 12, 13, 14], Stored());
+    }
+
+    [Fact]
+    public void Weights_taken_from_a_run_under_way_stay_for_the_run_that_starts_from_them()
+    {
+        TrainedRun first = new TrainedRun(StoreOfA, SomeSeeds.A).Commit(2);
+        StoreOfA.KeepUpload(first.Last!.NextModel, stream => SafetensorsWriter.Write(stream, TrainedRun.ModelOf(2)));
+
+        first.Commit(8);
+
+        Assert.Equal([0, 2, 7, 8, 9, 10], Stored());
+    }
+
+    [Fact]
     public void Restarted_aggregator_finds_the_model_of_the_last_round()
     {
         Sha256Digest last = new TrainedRun(StoreOfA, SomeSeeds.A).Commit(3).Last!.NextModel;

@@ -17,10 +17,10 @@ internal sealed class TrainedRun
     private readonly IModelStore _models;
     private readonly string _runId;
 
-    public TrainedRun(FederationStore store, SeedIncarnation seed, string runId = Records.Run, int keptMax = 4)
+    public TrainedRun(FederationStore store, SeedIncarnation seed, string runId = Records.Run, int keptMax = 4, Epoch? epoch = null)
     {
         _runId = runId;
-        Epoch = new PatientLease(store.Lease).Claim(SomeSeeds.Claim(seed, over: store.Lease.Look().Epoch)).Epoch;
+        Epoch = epoch ?? new PatientLease(store.Lease).Claim(SomeSeeds.Claim(seed, over: store.Lease.Look().Epoch)).Epoch;
         store.Runs.Open(new RegisteredRun(runId, Records.Digest("configuration"), "{}", ModelFile.Digest(ModelOf(0)), RunWish.Run, default));
         _models = store.OpenModels(runId, Shape, seed, Epoch, keptMax);
         _journal = store.OpenJournal(seed);

@@ -10,7 +10,8 @@ internal static class DemoCommand
     {
         Option<string?> output = Options.Text("--out", "DIR", "Where the model and the logs of the processes go; runs/demo unless given. An earlier demo's are replaced.");
         return new DocumentedCommand("demo",
-            "Run a real cluster on this machine: one seed and four nodes over mutual TLS, a fifth that joins, one that is killed, then the seed. Half a minute.", "fedactors demo") { output, Options.Json }
+            "Run a real cluster with two runs on this machine: one seed and four nodes over mutual TLS, a fifth that joins, one that is killed, "
+            + "then the seed. Half a minute.", "fedactors demo") { output, Options.Json }
             .Does(parsed => Run(parsed.GetValue(output) ?? Path.Combine("runs", "demo"), parsed.WantsJson));
     }
 
@@ -51,14 +52,23 @@ internal static class DemoCommand
         {
             Console.Out.Write(new JsonObject
             {
-                ["committedRounds"] = board.Round,
-                ["accuracy"] = board.Accuracy ?? 0,
-                ["loss"] = board.Loss ?? 0,
-                ["modelDigest"] = board.Model,
+                ["committedRounds"] = board.First.Round,
+                ["accuracy"] = board.First.Accuracy ?? 0,
+                ["loss"] = board.First.Loss ?? 0,
+                ["modelDigest"] = board.First.Model,
                 ["modelFile"] = model,
                 ["nodes"] = board.Sites.Count,
                 ["endDetail"] = ending,
                 ["wallSeconds"] = took.TotalSeconds,
+                ["runs"] = JsonAnswer.List(board.Studies, study => new JsonObject
+                {
+                    ["runId"] = study.Name,
+                    ["committedRounds"] = study.Round,
+                    ["roundsAfterRestart"] = study.RoundsAfterKill,
+                    ["accuracy"] = study.Accuracy ?? 0,
+                    ["loss"] = study.Loss ?? 0,
+                    ["modelDigest"] = study.Model,
+                }),
             }.ToJsonString());
             return;
         }
@@ -66,8 +76,10 @@ internal static class DemoCommand
         foreach (string line in (string[])
             [
                 "",
-                $"demo: {board.Round} rounds are committed, and the deaths of a node and of the leading seed cost none of them; it took {Figures.Seconds(took.TotalSeconds)}",
-                $"accuracy {Figures.Percent(board.Accuracy)}, loss {Figures.Loss(board.Loss)}",
+                $"demo: {board.Studies.Sum(study => study.Round)} rounds are committed in two runs, and the deaths of a node and of the leading seed cost none of them; "
+                    + $"it took {Figures.Seconds(took.TotalSeconds)}",
+                .. board.Studies.Select(study => $"run {study.Name}: {study.Round} rounds, {study.RoundsAfterKill} of them after both deaths; "
+                    + $"accuracy {Figures.Percent(study.Accuracy)}, loss {Figures.Loss(study.Loss)}"),
                 .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates counted{(site.State == "killed" ? ", killed on the way" : "")}"),
                 $"model file {model}",
                 "",

@@ -23,7 +23,7 @@ internal static class StartCommand
             }
 
             Console.Out.WriteLine(Screen.Printable(started.IsConcurrent
-                ? $"run {started.RunId} is started beside the others; commands act on it with --run {started.RunId}"
+                ? $"run {started.RunId} is started beside the others; to see it: {CommandText.Of("status", "--run", started.RunId)}"
                 : $"run {started.RunId} is started; it begins when those before it have ended"));
         });
     }

@@ -1,41 +1,33 @@
-using Spectre.Console;
-using Spectre.Console.Rendering;
-using Table = Spectre.Console.Table;
-
 namespace FedActors.Cli.Demo;
 
 /// <summary>What the demo's processes have said, put together. Safe for many threads.</summary>
 internal sealed class DemoBoard
 {
     private const int NewsMax = 200;
-    private const double RoundLineSeconds = 0.5;
+    private const double RoundLineSeconds = 1;
 
     private readonly Lock _gate = new();
     private readonly Dictionary<string, DemoSite> _sites = [];
     private readonly List<string> _news = [];
     private readonly Func<double> _seconds;
     private Dictionary<string, string> _cluster = [];
-    private double _roundSaidAt = double.MinValue;
     private double? _trainingSince;
     private bool _isClosed;
-    private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     public DemoBoard(Func<double> seconds) => _seconds = seconds;
 
     public Action<string>? Said { get; set; }
 
-    public Task<string> Ended => _ended.Task;
+    /// <summary>The seed's own run.</summary>
+    public DemoStudy First { get; } = new(DemoFederation.FirstRun);
 
-    public int Round { get; private set; }
+    /// <summary>The run that is started beside it.</summary>
+    public DemoStudy Second { get; } = new(DemoFederation.SecondRun);
 
-    /// <summary>The part of the run's time that is over, from 0 to 1.</summary>
+    public IReadOnlyList<DemoStudy> Studies => [First, Second];
+
+    /// <summary>The part of the first run's time that is over, from 0 to 1.</summary>
     public double Trained => _trainingSince is { } since ? Math.Min(1, (_seconds() - since) / DemoFederation.Training.TotalSeconds) : 0;
-
-    public double? Accuracy { get; private set; }
-
-    public double? Loss { get; private set; }
-
-    public string? Model { get; private set; }
 
     public string? Address { get; private set; }
 
@@ -46,6 +38,18 @@ internal sealed class DemoBoard
     public void Start(string site) => Set(site, row => row with { State = "starting" });
 
     public void Kill(string site) => Set(site, row => row with { State = "killed" });
+
+    /// <summary>Notes how far each run was when the seed was killed.</summary>
+    public void KillSeed()
+    {
+        lock (_gate)
+        {
+            foreach (DemoStudy study in Studies)
+            {
+                (study.BeforeKill, study.ResumedAfter) = ((study.Round, study.Model), study.Round == 0 ? 0 : null);
+            }
+        }
+    }
 
     public void SeeCluster(IReadOnlyList<ClusterRow> members)
     {
@@ -91,32 +95,36 @@ internal sealed class DemoBoard
 
     public void HearSeed(JsonElement line)
     {
-        string happened = Text(line, "event") ?? "";
-        switch (happened)
+        DemoStudy study = StudyOf(line);
+        lock (_gate)
         {
-            case "serving": Address = Text(line, "address"); break;
-            case "round":
-                (Round, _trainingSince) = ((int)(Number(line, "round") ?? 0), _trainingSince ?? _seconds());
-                (Accuracy, Loss) = (Number(line, "accuracy"), Number(line, "loss"));
-                if (_seconds() - _roundSaidAt >= RoundLineSeconds)
-                {
-                    _roundSaidAt = _seconds();
-                    Say($"round {Round,3}  accuracy {Figures.Percent(Accuracy)}  loss {Figures.Loss(Loss)}  {Number(line, "counted")} of {Number(line, "asked")} nodes counted{Missing(line)}");
-                }
-
-                break;
-            case "joined" or "left" or "resumed" or "round-failed" or "stepped-down" or "aggregator-failed" or "store-lost" when !_ended.Task.IsCompleted: Say($"seed: {Text(line, "text")}"); break;
-            case "run-ended":
-                (Round, Model) = ((int)(Number(line, "rounds") ?? Round), Text(line, "model"));
-                _ended.TrySetResult(Text(line, "detail") ?? "");
-                break;
+            switch (Text(line, "event"))
+            {
+                case "serving": Address = Text(line, "address"); break;
+                case "round": HearRound(study, line); break;
+                case "resumed" when Number(line, "round") is { } round:
+                    study.Round = (int)round;
+                    study.ResumedAfter ??= study.Round;
+                    Say($"seed: run {study.Name} resumes after round {round}");
+                    break;
+                case "joined" or "left" when study == Second: break;
+                case "joined" or "left" or "round-failed" or "stepped-down" or "aggregator-failed" or "store-lost" when !study.Ended.IsCompleted:
+                    Say($"seed: {Text(line, "text")}");
+                    break;
+                case "run-ended":
+                    (study.Round, study.Model) = ((int)(Number(line, "rounds") ?? study.Round), Text(line, "model"));
+                    study.End(Text(line, "detail") ?? "", hasFailed: Text(line, "reason") == nameof(RunEndReason.Failed));
+                    break;
+            }
         }
     }
 
     public void HearNode(string site, JsonElement line)
     {
+        // A node's row counts its updates in both runs, and has the state of the first.
         switch (Text(line, "event"))
         {
+            case "started" or "connected" or "disconnected" when StudyOf(line) == Second: break;
             case "started": Set(site, row => row with { Examples = (int)(Number(line, "examples") ?? 0), State = "connecting" }); break;
             case "connected": Set(site, row => row with { State = "training" }); break;
             case "disconnected": Set(site, row => row with { State = "connecting" }); break;
@@ -124,6 +132,21 @@ internal sealed class DemoBoard
                 bool isCounted = Text(line, "answer") == "Counted";
                 Set(site, row => row with { State = "training", Counted = row.Counted + (isCounted ? 1 : 0), Seconds = Number(line, "seconds") ?? row.Seconds });
                 break;
+        }
+    }
+
+    private DemoStudy StudyOf(JsonElement line) => Text(line, "run") == Second.Name ? Second : First;
+
+    private void HearRound(DemoStudy study, JsonElement line)
+    {
+        _trainingSince ??= _seconds();
+        (study.Round, study.Model) = ((int)(Number(line, "round") ?? 0), Text(line, "model"));
+        (study.Accuracy, study.Loss) = (Number(line, "accuracy"), Number(line, "loss"));
+        if (_seconds() - study.ShownAt >= RoundLineSeconds)
+        {
+            study.ShownAt = _seconds();
+            Say($"{study.Name,-6}  round {study.Round,3}  accuracy {Figures.Percent(study.Accuracy)}  loss {Figures.Loss(study.Loss)}  "
+                + $"{Number(line, "counted")} of {Number(line, "asked")} nodes counted{Missing(line)}");
         }
     }
 
@@ -161,47 +184,4 @@ internal sealed record DemoSite(string Name)
     public int Counted { get; init; }
 
     public double? Seconds { get; init; }
-}
-
-/// <summary>Shows the demo: a table that is redrawn on a terminal, lines in a pipe, nothing where JSON is wanted.</summary>
-internal sealed class DemoDisplay(Screen screen, DemoBoard board)
-{
-    private const int NewsShown = 8, BarColumns = 40;
-
-    public TResult Show<TResult>(Func<TResult> work)
-    {
-        switch (screen.Progress)
-        {
-            case ProgressKind.Lines:
-                board.Said = line => Console.Out.WriteLine(Screen.Printable(line));
-                return work();
-            case ProgressKind.Live: return Screen.DrawWhile(work, screen.ProgressConsole, Draw);
-            default: return work();
-        }
-    }
-
-    internal Rows Draw()
-    {
-        int filled = (int)(BarColumns * board.Trained);
-        Table table = new Table().Border(TableBorder.Simple);
-        foreach (string head in (string[])["node", "examples", "state", "cluster", "counted", "a round takes"])
-        {
-            table.AddColumn(new TableColumn(head).RightAligned().NoWrap());
-        }
-
-        foreach (DemoSite site in board.Sites)
-        {
-            string colour = site.State switch { "training" => "green", "killed" => "red", _ => "yellow" };
-            table.AddRow(site.Name, site.Examples > 0 ? $"{site.Examples}" : "-", $"[{colour}]{site.State}[/]", site.Cluster, $"{site.Counted}", site.Seconds is { } seconds ? Figures.Seconds(seconds) : "-");
-        }
-
-        List<IRenderable> lines =
-        [
-            new Markup($"[bold]demo[/]  round [bold]{board.Round}[/]   accuracy [bold]{Figures.Percent(board.Accuracy)}[/]   loss [bold]{Figures.Loss(board.Loss)}[/]   [grey]Ctrl-C stops[/]"),
-            new Markup($"[green]{new string('━', filled)}[/][grey]{new string('─', BarColumns - filled)}[/]"),
-            table,
-        ];
-        lines.AddRange(board.Last(NewsShown).Select(news => new Markup($"[grey]{Markup.Escape(Screen.Printable(news))}[/]").Overflow(Overflow.Ellipsis)));
-        return new Rows(lines);
-    }
 }

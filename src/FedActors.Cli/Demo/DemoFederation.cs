@@ -3,15 +3,17 @@ using System.Net.Sockets;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>The demo's own federation in a temporary directory: its certificate authority, its kits, its run. Gone when it is disposed.</summary>
+/// <summary>The demo's own federation in a temporary directory: its certificate authority, its kits, its runs. Gone when it is disposed.</summary>
 internal sealed class DemoFederation : IDisposable
 {
-    /// <summary>How long the run trains: as long as the demo's story takes, however fast the machine is.</summary>
+    public const string FirstRun = "demo", SecondRun = "beside";
+
+    /// <summary>How long the first run trains: as long as the demo's story takes, however fast the machine is.</summary>
     public static readonly TimeSpan Training = TimeSpan.FromSeconds(18);
 
     /// <summary>Five centres of different size, each with its own classifier: the unequal kind of federation.</summary>
     private static readonly string s_run = $$"""
-        name = demo
+        name = {{FirstRun}}
         description = "One seed and five unequal nodes, as processes on this machine."
         seed = 8
         run { rounds = 100000, cohort = 5, uploads-min = 2, members-min = 4, deadline = 10 s, time-budget = {{Training.TotalSeconds}} s }
@@ -35,6 +37,17 @@ internal sealed class DemoFederation : IDisposable
         SeedKit = Issue(new IssueOrder { Role = PeerRole.Seed, Name = "seed-1", Hosts = ["localhost", "127.0.0.1"] });
         OperatorKit = Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" });
     }
+
+    /// <summary>The same sites and model with FedProx in place of FedAvg. It has no time limit: the demo stops it.</summary>
+    public static string SecondSettings { get; } = $"""
+        {s_run}
+        name = {SecondRun}
+        description = "FedProx on the same sites, beside the first run."
+        run.time-budget = null
+        strategy.name = fedprox
+        training.batch-size = 50
+        training.learning-rate = 0.05
+        """;
 
     public string Address { get; }
 

@@ -53,6 +53,9 @@ internal sealed class DemoProcess : IDisposable
         }
     }
 
+    /// <summary>Waits until a process that ends has been heard to its last line.</summary>
+    public void WaitForLastLine() => _process.WaitForExit();
+
     public void AskToStop() => _process.StandardInput.Close();
 
     public void End(TimeSpan patience)

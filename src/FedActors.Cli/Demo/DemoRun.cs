@@ -1,6 +1,11 @@
+using System.Diagnostics;
+
 namespace FedActors.Cli.Demo;
 
-/// <summary>The demo's story: four nodes begin, a fifth joins, one is killed, then the seed that leads, and the run goes on. Leaves no process behind.</summary>
+/// <summary>
+/// The demo's story: four nodes begin a run, a second run is started beside it, a fifth node joins, one is killed, then the seed that leads, and
+/// both runs continue. Leaves no process behind.
+/// </summary>
 internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 {
     public const string ModelFile = "model.safetensors";
@@ -11,6 +16,9 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     // However slow the machine is, each part of the story gets its turn within the run's time.
     private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5), Look = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30), StopMax = TimeSpan.FromSeconds(3);
+
+    // On a slow machine the first run's time may be spent before the seed is back.
+    private static readonly TimeSpan RestartMax = TimeSpan.FromSeconds(12);
 
     private readonly DemoFederation _federation = new();
     private readonly Dictionary<string, DemoProcess> _processes = [];
@@ -30,12 +38,15 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         SiteKit kit = SiteKit.Load(OperatorReader.Read(ConfigurationLoader.Load(Path.Combine(_federation.OperatorKit, "operator.conf"), [])).Kit);
         using var transport = new PeerTransport(new SiteCredentials(kit));
         var seeds = new SeedClient(transport, [_federation.Address]);
+        long restarted;
         using (new ClusterWatch(seeds, board))
         {
-            Until(() => board.Round > 0, TimeSpan.MaxValue, stop);
+            Until(() => board.First.Round > 0 || board.First.Ended.IsCompleted, TimeSpan.MaxValue, stop);
+            board.Say($"demo: run {board.Second.Name} is started beside run {board.First.Name}, as by fedactors start --now");
+            Ask(() => seeds.StartNowAsync(DemoFederation.SecondSettings, stop), stop);
             board.Say($"demo: {Fifth} is started while the run goes on");
             StartNode(Fifth, First.Length);
-            Until(() => Site(Fifth) is { Counted: > 0, Cluster: "up" }, JoiningMax, stop);
+            Until(() => Site(Fifth) is { Counted: > 0, Cluster: "up" } && board.Second.Round > 0, JoiningMax, stop);
 
             board.Say($"demo: kill -9 of {Victim}");
             board.Kill(Victim);
@@ -44,15 +55,23 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
             board.Say($"demo: kill -9 of {Seed}, which leads; it is started again, as a service manager would");
             Kill(Seed);
+            _processes[Seed].WaitForLastLine();
+            board.KillSeed();
             StartSeed();
-            Until(() => false, TimeSpan.MaxValue, stop);
+            restarted = Stopwatch.GetTimestamp();
+            Until(() => board.First.Ended.IsCompleted, TimeSpan.MaxValue, stop);
         }
 
-        string ending = board.Ended.GetAwaiter().GetResult();
-        ModelPlace place = FindModel(seeds, stop);
+        RequireSurvived(board.First, seeds, hadTime: Stopwatch.GetElapsedTime(restarted) > RestartMax, stop);
+        Until(() => board.Second.RoundsAfterKill > 0 || board.Second.Ended.IsCompleted, StartMax, stop);
+        Ask(() => seeds.WishAsync(board.Second.Name, RunWish.Stop, stop), stop);
+        Until(() => board.Second.Ended.IsCompleted, StopMax, stop);
+        RequireSurvived(board.Second, seeds, hadTime: true, stop);
+
+        ModelPlace place = Ask(() => seeds.ModelAsync(board.First.Name, cancellation: stop), stop);
         seeds.ExportAsync(place, ModelPath).GetAwaiter().GetResult();
         ClusterCard.OfAsync(seeds, place).GetAwaiter().GetResult().CopyTo(ModelPath, ModelPath);
-        return ending;
+        return board.First.Ended.GetAwaiter().GetResult();
     }
 
     public void Dispose()
@@ -109,28 +128,39 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         _processes[name].Kill();
     }
 
-    /// <summary>Waits for something to happen, or for the run's end; no process may end meanwhile that the demo has not killed itself.</summary>
+    /// <summary>Waits for something to happen; no process may end meanwhile that the demo has not killed itself.</summary>
     private void Until(Func<bool> happened, TimeSpan most, CancellationToken stop)
     {
-        for (TimeSpan waited = TimeSpan.Zero; waited < most && !happened() && !board.Ended.IsCompleted; waited += Look)
+        for (TimeSpan waited = TimeSpan.Zero; waited < most && !happened(); waited += Look)
         {
             stop.WaitHandle.WaitOne(Look);
             stop.ThrowIfCancellationRequested();
-            if (!board.Ended.IsCompleted && _processes.Values.FirstOrDefault(process => !_killed.Contains(process.Name) && !process.IsRunning) is { } broken)
+            if (_processes.Values.FirstOrDefault(process => !_killed.Contains(process.Name) && !process.IsRunning) is { } broken)
             {
-                throw new ProcessEndedException(broken.Obituary(RecordOf(broken.Name)));
+                throw new DemoFailedException(broken.Obituary(RecordOf(broken.Name)));
             }
         }
     }
 
-    /// <summary>On a slow machine the run may end at the moment when the seed is killed; then it answers once it has started again.</summary>
-    private static ModelPlace FindModel(SeedClient seeds, CancellationToken stop)
+    /// <summary>Checks against the store that a run has lost no round and has continued.</summary>
+    private void RequireSurvived(DemoStudy study, SeedClient seeds, bool hadTime, CancellationToken stop)
+    {
+        int round = Math.Max(1, study.BeforeKill?.Round ?? 1);
+        IReadOnlyList<Network.Admin.RoundRow> stored = Ask(() => seeds.RoundsAsync(study.Name, round, 1, stop), stop);
+        if (study.WhyNotSurvived(stored is [var found] ? found.Model : null, hadTime) is { } reason)
+        {
+            throw new DemoFailedException($"run {study.Name} has not survived the killed node and seed: {reason}. The logs are in {output}.");
+        }
+    }
+
+    /// <summary>On a slow machine a run may end at the moment when the seed is killed; then it answers once it has started again.</summary>
+    private static TAnswer Ask<TAnswer>(Func<Task<TAnswer>> question, CancellationToken stop)
     {
         for (TimeSpan waited = TimeSpan.Zero; ; waited += Look)
         {
             try
             {
-                return seeds.ModelAsync("demo", cancellation: stop).GetAwaiter().GetResult();
+                return question().GetAwaiter().GetResult();
             }
             catch (NoSeedException) when (waited < StartMax)
             {

@@ -36,7 +36,7 @@ internal static class ErrorLine
 
     private static string MessageOf(Exception cause) => cause switch
     {
-        UsageException or NoSeedException or ProcessEndedException => cause.Message,
+        UsageException or NoSeedException or DemoFailedException => cause.Message,
         ProblemException problem => $"the seed refused ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before anything was committed.",
         OutOfMemoryException => "the memory does not suffice. Fewer threads (--threads) or a smaller model need less.",

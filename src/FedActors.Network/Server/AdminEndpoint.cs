@@ -22,14 +22,19 @@ internal sealed class AdminEndpoint(ISeedView view)
 
     internal Task<Problem?> Status(HttpContext context) => Tell(context, view.Status(), AdminJson.Default.SeedStatus);
 
-    internal Task<Problem?> RunStatus(HttpContext context) =>
-        Ask(context, () => (view.Status(RunOf(context), out Problem? problem), problem), AdminJson.Default.RunStatus);
+    internal Task<Problem?> RunStatus(HttpContext context) => Ask(
+        context,
+        () => view.Status(RunOf(context), out Problem? problem) is { } status ? (status, null) : (null, problem ?? NoSuchRun(RunOf(context))),
+        AdminJson.Default.RunStatus);
 
     internal Task<Problem?> Figures(HttpContext context, NetworkMetrics metrics) =>
         TellBytes(context, Encoding.UTF8.GetBytes(MetricsPage.Of(view.Status(), metrics)), MetricsPage.ContentType);
 
-    internal Task<Problem?> Members(HttpContext context) =>
-        Ask(context, () => view.Members(context.Request.Query["run"]), AdminJson.Default.IReadOnlyListMemberRow);
+    internal Task<Problem?> Members(HttpContext context)
+    {
+        string? run = context.Request.Query["run"];
+        return Ask(context, () => view.Members(run) is { } rows ? (rows, null) : (null, NoSuchRun(run)), AdminJson.Default.IReadOnlyListMemberRow);
+    }
 
     internal Task<Problem?> Runs(HttpContext context) => Ask(context, view.Runs, AdminJson.Default.IReadOnlyListRunRow);
 
@@ -137,6 +142,9 @@ internal sealed class AdminEndpoint(ISeedView view)
     private static string RunOf(HttpContext context) => $"{context.GetRouteValue("run")}".Replace("%2F", "/", StringComparison.OrdinalIgnoreCase);
 
     private static string NameOf(HttpContext context) => Peer.Of(context).Identity.Name;
+
+    private static Problem NoSuchRun(string? run) =>
+        new(404, Reasons.NotFound, $"There is no run named {run}; `fedactors runs` lists the runs.", Retryable: false);
 
     private static Problem Malformed(string detail) => new(400, Reasons.Malformed, detail, Retryable: false);
 

@@ -76,7 +76,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
 
     private int ConcurrentMax() => IsQueueBusy() ? runsMax - 1 : runsMax;
 
-    private bool IsQueueBusy() => !state.Queue.HasEnded || StartedRuns.After(runs.Store, state.Queue.RunId).Any();
+    private bool IsQueueBusy() => !state.Queue.HasEnded || runs.Queued().Count > 0;
 
     private Problem? ProblemOf(StartOutcome outcome, string run) => outcome switch
     {

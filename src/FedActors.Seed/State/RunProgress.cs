@@ -202,7 +202,10 @@ internal sealed class RunProgress
                     break;
                 case RunEvent.JournalTrouble trouble: NotTaken(trouble); break;
                 case RunEvent.RoundCommitted committed:
-                    (_open, _committed, _notice, _notTaken) = (null, committed.Record.Round.Value, null, null);
+                    (_open, _committed, _notTaken) = (null, committed.Record.Round.Value, null);
+
+                    // A run that is paused still commits its open round.
+                    _notice = _phase == "paused" ? new RunNotice.Paused() : null;
                     _metrics = committed.Record.Metrics;
                     _epsilon = committed.Record.Privacy?.Epsilon;
                     break;

@@ -12,7 +12,12 @@ public sealed partial class GrafanaTests
     {
         SeedStatus status = new EmptyView().Status();
         using var metrics = new NetworkMetrics();
-        string[] served = [.. StateFigure.Of(status).Select(figure => $"fedactors_{figure.Name}"), .. Served().Matches(MetricsPage.Of(status, metrics)).Select(match => match.Groups[1].Value)];
+        string[] served =
+        [
+            .. StateFigure.Of(status).Select(figure => $"fedactors_{figure.Name}"),
+            .. RunFigure.All.Select(figure => $"fedactors_{figure.Name}"),
+            .. Served().Matches(MetricsPage.Of(status, metrics)).Select(match => match.Groups[1].Value),
+        ];
         string[] asked = [.. Asked().Matches(File.ReadAllText(Path.Combine(AppContext.BaseDirectory, "Grafana", "fedactors.json"))).Select(match => match.Value).Distinct()];
         Assert.NotEmpty(asked);
         Assert.Empty(asked.Except(served));

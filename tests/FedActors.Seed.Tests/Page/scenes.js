@@ -18,14 +18,14 @@ window.answer = async (path, { body }) => {
   if (!seed) throw new TypeError('no answer');
   askedAt.push(performance.now());
   if (body) posted = `${path} ${body}`;
-  const isKnown = new URLSearchParams(path.split('?')[1]).get('run') === seed.run.runId;
-  const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, ...(isKnown && { rounds: { numbers: [] } }) };
+  const query = new URLSearchParams(path.split('?')[1]), run = seed.runs?.find(each => each.runId === query.get('show')) ?? seed.run, isKnown = query.get('run') === run.runId;
+  const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, run, ...(isKnown && { rounds: { numbers: [] } }) };
   return { ok: true, json: async () => structuredClone(told) };
 };
 
 async function look() {
   if (!frame) {
-    frame = Object.assign(document.createElement('iframe'), { width: 390, srcdoc: html.replace('\'use strict\';', '$& window.fetch = parent.answer; window.confirm = () => true;') });
+    frame = Object.assign(document.createElement('iframe'), { width: 390, srcdoc: html.replace('\'use strict\';', '$& window.fetch = parent.answer; window.confirm = () => true; history.replaceState = () => {};') });
     await new Promise(done => { frame.onload = done; document.body.append(frame); });
   }
   await new Promise(done => setTimeout(done, 2500));
@@ -90,9 +90,31 @@ const scenes = {
     seed.queued = ['<b>a/b</b>'];
     await press('#next button');
     equal('v1/runs {"settings":"name = trial-2\\nseed = 2"}', posted);
-    says('#queued', 'Next run: <b>a/b</b>');
+    says('#queued', 'Next in the queue: <b>a/b</b>');
     await press('#queued button');
     equal('v1/runs/%3Cb%3Ea%2Fb%3C%2Fb%3E/wish {"wish":"stop"}', posted);
+  },
+  async 'each run has a card, and wishes go to the one that is shown'() {
+    await look();
+    equal(true, find('#runs').hidden);
+    seed.runs = [seed.run, { runId: `quick-${'x'.repeat(80)}`, wish: 'run', phase: 'waiting', committed: 3, roundsMax: 20, detail: 'it waits for nodes', isConcurrent: true }];
+    await look();
+    says('#runs', 'waits 3 of 20 rounds. It waits for nodes.');
+    equal(frame.contentDocument.documentElement.clientWidth, frame.contentDocument.documentElement.scrollWidth);
+    await press('#runs button:last-child');
+    equal(seed.runs[1].runId, textOf('#title'));
+    equal('true', frame.contentDocument.activeElement.getAttribute('aria-current'));
+    await press('#pause');
+    equal(`v1/runs/${seed.runs[1].runId}/wish {"wish":"pause"}`, posted);
+    seed.runs.pop();
+    await look();
+    says('#detail', 'is not led now, so this is run trial');
+  },
+  async 'a run is started beside the others'() {
+    await look();
+    await press('summary');
+    await press('#next button[value=now]');
+    equal('v1/concurrent-runs {"settings":"name = trial-2\\n"}', posted);
   },
   async 'a wish keeps the focus, and its answer goes with the run'() {
     await look();

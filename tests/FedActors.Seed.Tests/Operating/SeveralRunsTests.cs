@@ -1,0 +1,246 @@
+using System.Text.Json.Nodes;
+using Contracts;
+using FedActors.Configuration;
+using FedActors.Configuration.Options;
+using FedActors.Core.Edges;
+using FedActors.Core.Identity;
+using FedActors.Core.Leadership;
+using FedActors.Core.Privacy;
+using FedActors.Core.Rounds;
+using FedActors.Daemon.Logging;
+using FedActors.Network.Admin;
+using FedActors.Network.Server;
+using FedActors.Network.Wire;
+using FedActors.Seed.Hosting;
+using FedActors.Seed.Operating;
+using FedActors.Seed.Page;
+using FedActors.Seed.State;
+using FedActors.Storage;
+using Shared;
+
+namespace FedActors.Seed.Tests.Operating;
+
+/// <summary>What operators see and do at a leader that has the queue's run <c>trial</c> and room for three runs.</summary>
+public sealed class SeveralRunsTests : IDisposable
+{
+    private static readonly RunEnd Done = new(RunEndReason.RoundsDone, 10, default, "all 10 rounds are committed");
+
+    private readonly TestFederation _federation = new();
+    private readonly HostLog _log = new(new LogOptions(), TextWriter.Null, TimeProvider.System);
+    private readonly SeedIncarnation _self = new("seed-1", Guid.NewGuid());
+    private readonly SeedState _state = new(() => new Instant(0), Options("trial").Run);
+    private readonly StoreConnection _store;
+    private readonly SeedView _view;
+    private readonly Epoch _epoch;
+
+    public SeveralRunsTests()
+    {
+        _federation.Seed();
+        var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
+        _store = new StoreConnection($"{address}", () => FederationStore.Open(address, new StoreOptions()), _log, TimeProvider.System);
+        Assert.True(_store.TryOpen());
+        _view = new SeedView(_state, _store, _federation.Load("seed-1"), _log, TimeProvider.System) { OwnRun = Options("trial"), RunsMax = 3 };
+        _epoch = _store.Store.Lease.Claim(new LeaseClaim(_self, "https://seed-1:7443", TimeSpan.FromHours(1))).Epoch;
+        _state.Lead("seed-1", "https://seed-1:7443", _epoch);
+        _state.Queue.Resume(_epoch, null, RunWish.Run);
+    }
+
+    public void Dispose()
+    {
+        _state.Dispose();
+        _store.Dispose();
+        _log.Dispose();
+        _federation.Dispose();
+    }
+
+    [Fact]
+    public void A_run_is_queued_unless_it_is_started_now_and_the_queue_skips_concurrent_runs()
+    {
+        Lead("beside");
+        Assert.Null(Start("later", now: false));
+
+        Assert.Equal(["later"], _view.Catalog.Queued());
+        Assert.Equal(
+            [("trial", false, "waiting"), ("beside", true, "waiting"), ("later", false, "queued")],
+            _view.Runs().Select(run => (run.RunId, run.IsConcurrent, run.State)));
+        Assert.Equal("it is queued behind run trial", _view.Status("later", out _)!.Detail);
+    }
+
+    [Fact]
+    public void The_limit_counts_the_queue_only_while_it_has_a_run()
+    {
+        Lead("a");
+        Lead("b");
+        Problem refused = Start("c")!;
+        Assert.Equal((409, Reasons.TooManyRuns), (refused.Status, refused.Reason));
+        Assert.Contains("is 3 (seed-node.limits.runs-max), and it is reached by trial, a, b", refused.Detail, StringComparison.Ordinal);
+        Assert.DoesNotContain(_view.Runs(), run => run.RunId == "c");
+
+        _state.Queue.End(Done);
+        Assert.Null(Start("c"));
+        Assert.Equal(Reasons.TooManyRuns, Start("d", now: false)?.Reason);
+    }
+
+    [Theory]
+    [InlineData("trial", true)]
+    [InlineData("a", true)]
+    [InlineData("a", false)]
+    public void A_name_is_given_once(string name, bool now)
+    {
+        Lead("a");
+        Assert.Contains($"there is a run named {name} already", Start(name, now)!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_seed_that_stands_by_neither_starts_nor_queues_a_run_that_is_to_begin_now()
+    {
+        Lead("a");
+        _state.NotLead(("seed-2", "https://seed-2:7443"), new Epoch(9));
+
+        Assert.Equal(Reasons.NotLeader, Start("b")?.Reason);
+        Assert.Equal(["trial", "a"], _view.Runs().Select(run => run.RunId));
+        Assert.Empty(_view.Status().Runs!);
+    }
+
+    [Fact]
+    public void Each_run_says_what_it_waits_for_and_its_advice_names_it()
+    {
+        RunProgress paused = Lead("a");
+        paused.Hear(new RunEvent.Paused());
+        paused.Hear(new RunEvent.RoundCommitted(Records.Make(1, _epoch, null)));
+        Lead("b c").Hear(new RunEvent.WaitingForMembers(1, 2));
+        _state.Queue.Hear(new RunEvent.Paused());
+
+        SeedStatus status = _view.Status();
+        Assert.Equal(("trial", "`fedactors resume` has it go on"), (status.Run!.RunId, status.Run.Next));
+        Assert.Equal([("trial", "paused"), ("a", "paused"), ("b c", "waiting")], status.Runs!.Select(run => (run.RunId, run.Phase)));
+        Assert.StartsWith("`fedactors resume --run a`", status.Runs![1].Next, StringComparison.Ordinal);
+        Assert.Contains("`fedactors resume --run \"b c\" --members-min 1`", status.Runs[2].Next, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Wishes_and_quorums_reach_only_the_run_that_is_named()
+    {
+        Lead("a");
+        Lead("b");
+        _view.SetWish("a", RunWish.Pause, "olga", out _);
+        _view.Resume("b", new QuorumChange(1, null), "olga", out _);
+
+        Assert.Equal(["run", "pause", "run"], _view.Runs().Select(run => run.Wish));
+        Assert.Equal([null, null, 1], _view.Runs().Select(run => _store.Store.Quorums.Of(run.RunId).MembersMin));
+    }
+
+    [Fact]
+    public void A_wish_for_the_ended_run_of_the_queue_names_the_runs_under_way()
+    {
+        Lead("a");
+        _state.Queue.End(Done);
+        _view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem);
+        Assert.EndsWith("Under way: a; name one with --run.", problem!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void The_next_leader_knows_how_a_concurrent_run_ended_and_resumes_only_a_failed_one()
+    {
+        End(Lead("done"), Done);
+        End(Lead("failed"), new RunEnd(RunEndReason.Failed, 4, default, "nobody came"));
+        _state.Lead("seed-1", "https://seed-1:7443", _epoch);
+
+        RunStatus failed = _view.Status("failed", out _)!;
+        Assert.Equal(("ended", true, "it has failed: nobody came"), (failed.Phase, failed.IsFailing, failed.Detail));
+        Assert.Contains("`fedactors resume --run failed` then continues with round 5", failed.Next, StringComparison.Ordinal);
+        Assert.Equal(["waiting", "ended", "failed"], _view.Runs().Select(run => run.State));
+
+        _view.SetWish("done", RunWish.Run, "olga", out Problem? over);
+        _view.SetWish("failed", RunWish.Run, "olga", out Problem? none);
+        Assert.Equal((Reasons.RunEnded, null), (over?.Reason, none));
+        Assert.Equal(["failed"], _store.Store.ConcurrentRuns.Active());
+    }
+
+    [Fact]
+    public void Members_and_reports_count_in_their_own_run_only()
+    {
+        Lead("a");
+        var anna = new ClientId(1);
+        _store.Store.Sites.Register(new SiteName("anna", anna), Guid.NewGuid());
+        RoundRecord first = Records.Make(1, _epoch, null, run: "a") with
+        {
+            Accepted = [new AcceptedUpdate(new TaskKey(new RoundNumber(1), 1, 0), anna, new Incarnation(1), 10, 10, default)],
+        };
+        Assert.Equal(CommitOutcome.Committed, _store.Store.OpenJournal(_self).Append(first));
+        Assert.True(_view.Report("a", anna, new Core.Metrics.CentreReport(1, 0.5), out _));
+
+        Assert.Equal((1, 0), (_view.Members("a")![0].Counted, _view.Members()![0].Counted));
+        Assert.Equal((0.5, null), (_view.Centres("a")!.Rows[0].Accuracy, _view.Centres("trial")!.Rows[0].Accuracy));
+        Assert.Null(_view.Members("nobody's"));
+    }
+
+    [Fact]
+    public void Metrics_have_a_series_for_each_run_and_keep_those_of_the_queue()
+    {
+        Lead("a\"b").Resume(_epoch, Records.Make(7, _epoch, null), RunWish.Run);
+        using var network = new NetworkMetrics();
+
+        string[] lines = MetricsPage.Of(_view.Status(), network).Split('\n');
+
+        Assert.Equal(
+            ["fedactors_rounds_committed 0", "fedactors_run_rounds_committed{run=\"trial\"} 0", "fedactors_run_rounds_committed{run=\"a\\\"b\"} 7"],
+            lines.Where(line => !line.StartsWith('#') && line.Contains("rounds_committed", StringComparison.Ordinal)));
+        Assert.Contains("fedactors_runs 2", lines);
+    }
+
+    [Fact]
+    public async Task The_page_shows_the_chosen_run_and_a_site_reads_no_other_site_s_words()
+    {
+        Lead("a").Hear(new RunEvent.RoundFailed(new RoundNumber(1), 1, "ben says: disk full"));
+        _federation.Node("anna", 1);
+        var page = new PageSource(_view, _federation.Load("seed-1"), TimeProvider.System);
+        async Task<JsonNode> Read(string reader, string? show) => JsonNode.Parse(await page.ReadAsync(
+            _federation.Load(reader).Identity, new PageQuery(show, null, 0, 0, null), TestContext.Current.CancellationToken))!;
+
+        JsonNode ofQueue = await Read("seed-1", null), chosen = await Read("seed-1", "a"), ofSite = await Read("anna", "a");
+
+        Assert.Equal(["trial", "a", "a"], new[] { ofQueue, chosen, ofSite }.Select(data => $"{data["run"]!["runId"]}"));
+        Assert.Contains("ben says", $"{ofQueue["runs"]![1]!["detail"]}", StringComparison.Ordinal);
+        Assert.DoesNotContain("ben says", $"{ofSite}", StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Of_many_runs_that_have_ended_only_the_last_stay_in_memory()
+    {
+        RunProgress open = _state.AddConcurrent(Options("open").Run);
+        for (int number = 0; number < 30; number++)
+        {
+            _state.AddConcurrent(Options($"run-{number}").Run).End(Done);
+        }
+
+        Assert.Equal(["trial", "open", .. Enumerable.Range(21, 9).Select(number => $"run-{number}")], _state.Runs.Select(run => run.RunId));
+        Assert.NotSame(_state.Queue.Exports, open.Exports);
+    }
+
+    private static string Settings(string name) => $"name = {JsonValue.Create(name).ToJsonString()}, data.source = declared, run.members-min = 2";
+
+    private static FederationOptions Options(string name) => FederationReader.ReadText(Settings(name), "run.conf");
+
+    private Problem? Start(string name, bool now = true)
+    {
+        RunRow? started = _view.Start(Settings(name), "olga", out Problem? problem, now);
+        Assert.Equal(problem is null ? now : (bool?)null, started?.IsConcurrent);
+        return problem;
+    }
+
+    /// <summary>Starts a run now, and does what its lane does first.</summary>
+    private RunProgress Lead(string name)
+    {
+        Assert.Null(Start(name));
+        RunProgress progress = _state.AddConcurrent(Options(name).Run);
+        progress.Resume(_epoch, null, RunWish.Run);
+        return progress;
+    }
+
+    private void End(RunProgress run, RunEnd end)
+    {
+        run.End(end);
+        Assert.True(_store.Store.ConcurrentRuns.End(run.RunId, end, _self, _epoch));
+    }
+}

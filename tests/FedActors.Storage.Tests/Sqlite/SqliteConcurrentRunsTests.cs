@@ -1,0 +1,12 @@
+namespace FedActors.Storage.Tests.Sqlite;
+
+public sealed class SqliteConcurrentRunsTests : ConcurrentRunsContract, IDisposable
+{
+    private readonly SqliteGround _ground = new();
+
+    private protected override FederationStore StoreOfA => _ground.Store;
+
+    private protected override FederationStore StoreOfB => _ground.Store;
+
+    public void Dispose() => _ground.Dispose();
+}
