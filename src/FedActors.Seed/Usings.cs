@@ -4,7 +4,7 @@ global using FedActors.Hocon.Values;
 global using FedActors.Seed.Hosting;
 global using FedActors.Seed.Lanes;
 global using FedActors.Seed.Leadership;
-global using FedActors.Seed.Operating;
+global using FedActors.Seed.Operations;
 global using FedActors.Seed.Page;
 global using FedActors.Seed.Regions;
 global using FedActors.Seed.Registration;

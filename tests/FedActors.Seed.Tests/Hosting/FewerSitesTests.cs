@@ -12,7 +12,7 @@ using FedActors.Network.Admin;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
 using FedActors.Seed.Registration;
-using FedActors.Seed.Operating;
+using FedActors.Seed.Operations;
 using FedActors.Seed.State;
 using FedActors.Storage;
 using FedActors.Storage.Opening;

@@ -4,7 +4,7 @@ using FedActors.Core.Identity;
 using FedActors.Core.Rounds;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
-using FedActors.Seed.Operating;
+using FedActors.Seed.Operations;
 
 namespace FedActors.Seed.Tests.Hosting;
 

@@ -11,7 +11,7 @@ using FedActors.Daemon.Logging;
 using FedActors.Network.Wire;
 using FedActors.Seed.Tables;
 using FedActors.Seed.Hosting;
-using FedActors.Seed.Operating;
+using FedActors.Seed.Operations;
 using FedActors.Seed.State;
 using FedActors.Storage;
 using FedActors.Storage.Opening;

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>What operators see of this seed and ask of it. It reports the seed's own status, and hands each other job to its class.</summary>
 internal sealed class SeedView : ISeedView, IRunResults

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>What has come of runs: their rounds, their columns, and how the sites evaluate their models.</summary>
 internal sealed class RunResults(SeedState state, RunCatalog runs, ParticipationBooks participation, ILogger log)

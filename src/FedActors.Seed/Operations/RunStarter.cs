@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Registers the runs that operators start, in the queue or beside it, within the limit of runs under way.</summary>
 /// <param name="runsMax">The most runs under way: the concurrent ones, and the queue while it has a run.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Who took part in each run, unless its sampling is secret. Safe for many threads.</summary>
 internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)

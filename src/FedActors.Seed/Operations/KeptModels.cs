@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Which committed models are still in the store, told to whoever asks for one that is not.</summary>
 internal static class KeptModels

@@ -7,18 +7,19 @@ using FedActors.Core.Identity;
 using FedActors.Core.Leadership;
 using FedActors.Core.Privacy;
 using FedActors.Core.Rounds;
+using FedActors.Core.Training;
 using FedActors.Daemon.Logging;
 using FedActors.Network.Admin;
 using FedActors.Network.Server;
 using FedActors.Network.Wire;
 using FedActors.Seed.Hosting;
-using FedActors.Seed.Operating;
+using FedActors.Seed.Operations;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
 using FedActors.Storage;
 using Shared;
 
-namespace FedActors.Seed.Tests.Operating;
+namespace FedActors.Seed.Tests.Operations;
 
 /// <summary>What operators see and do at a leader that has the queue's run <c>trial</c> and room for three runs.</summary>
 public sealed class SeveralRunsTests : IDisposable

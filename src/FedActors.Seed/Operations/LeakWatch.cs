@@ -1,6 +1,6 @@
 using FedActors.Learning.Models;
 
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many threads.</summary>
 internal sealed class LeakWatch(ILogger log)

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>What operators do to runs: start, pause, resume, stop, and change a quorum. It writes to the store, which the leader reads.</summary>
 /// <param name="parent">The address of the parent federation if this one is a region; else null.</param>

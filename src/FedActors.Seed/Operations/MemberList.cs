@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Every site that has ever joined, with what it does in one run and in which concurrent runs it takes part.</summary>
 internal sealed class MemberList(SeedState state, RunCatalog runs, ParticipationBooks participation)

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>All runs that the store has, each with what this seed knows of its state.</summary>
 internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Refusals that several requests of operators share.</summary>
 internal static class Problems

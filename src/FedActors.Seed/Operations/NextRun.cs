@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>The configuration that the page offers for the next run.</summary>
 internal static class NextRun

@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Says how good a run's exported model is once the run has ended, where the sites keep the test rows: they judge it then, each in its own time.</summary>
 /// <param name="patience">How long further sites are waited for before it is said, or said again.</param>

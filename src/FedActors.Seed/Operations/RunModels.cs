@@ -1,4 +1,4 @@
-namespace FedActors.Seed.Operating;
+namespace FedActors.Seed.Operations;
 
 /// <summary>Finds the committed models of runs for whoever fetches one.</summary>
 internal sealed class RunModels(RunCatalog runs)
