@@ -64,7 +64,9 @@ internal sealed class ModelRetention(FederationStore store)
         }
     }
 
-    /// <summary>The first run of an epoch surveys the store and deletes what nobody needs, before any run of that epoch has committed.</summary>
+    /// <summary>
+    /// The first run of an epoch surveys the store and deletes what nobody needs, before any run of that epoch has committed.
+    /// </summary>
     private BlobOwners SurveyedOwnersIn(Epoch epoch, IBlobStore blobs, int keptMax)
     {
         lock (_gate)
@@ -101,7 +103,9 @@ internal sealed class ModelRetention(FederationStore store)
         }
     }
 
-    /// <summary>A started run has its weights only here, from when it is queued, and reads them again whenever a seed takes it up.</summary>
+    /// <summary>
+    /// A started run has its weights only here, from when it is queued, and reads them again whenever a seed takes it up.
+    /// </summary>
     private static IEnumerable<Sha256Digest> NamedBy(RegisteredRun run) =>
         new[] { run.InitialModel, run.StartingWeights, run.WholeModel }.OfType<Sha256Digest>();
 
@@ -113,7 +117,9 @@ internal sealed class ModelRetention(FederationStore store)
     private static IEnumerable<Sha256Digest> ServerVectorsOf(IEnumerable<RoundRecord> last) =>
         last.TakeLast(ServerVectorsKept).Select(record => record.ServerVectors).OfType<Sha256Digest>();
 
-    /// <summary>The models of a run that have to stay: the one before its first round, the best one, then those after its last few.</summary>
+    /// <summary>
+    /// The models of a run that have to stay: the one before its first round, the best one, then those after its last few.
+    /// </summary>
     private Sha256Digest[] ModelsOf(string runId, RoundRecord[] last) => last.Length == 0 ? [] :
     [
         store.ReadEntries(runId, 1, 1)[0].Open(store.Name).Model,

@@ -41,19 +41,19 @@ public sealed class StatusCommandTests
     [Fact]
     public void A_command_without_a_run_names_those_under_way_once_the_run_of_the_queue_has_ended()
     {
-        Assert.Null(RunWords.OthersUnderWay(WithConcurrent(Leading.Run!)));
+        Assert.Null(RunText.OthersUnderWay(WithConcurrent(Leading.Run!)));
         Assert.Equal(
             "without --run this is about run trial, which has ended. Under way: quick; name one with --run.",
-            RunWords.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
+            RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
     }
 
     [Fact]
     public void A_seed_of_an_earlier_release_is_not_asked_what_it_would_answer_for_another_run()
     {
-        RunWords.RequireKnown(Leading, "trial");
-        RunWords.RequireKnown(WithConcurrent(Leading.Run!), "quick");
+        RunText.RequireKnown(Leading, "trial");
+        RunText.RequireKnown(WithConcurrent(Leading.Run!), "quick");
         Assert.Contains(
-            "earlier release", Assert.Throws<Core.MalformedInputException>(() => RunWords.RequireKnown(Leading, "quick")).Message, StringComparison.Ordinal);
+            "earlier release", Assert.Throws<Core.MalformedInputException>(() => RunText.RequireKnown(Leading, "quick")).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -5,7 +5,8 @@ internal static class StartCommand
 {
     public static Command Build()
     {
-        var file = new Argument<string>("FILE.conf") { Description = "The run's configuration, as for a seed; it needs a name of its own." };
+        var file = new Argument<string>("FILE.conf") { Description =
+            "The run's configuration, as for a seed; it needs a name of its own." };
         Option<bool> now = Options.Flag("--now", "Begin at once, beside the runs under way, instead of queueing it.");
         return new DocumentedCommand(
             "start",

@@ -27,7 +27,8 @@ internal sealed class DemoBoard
     public IReadOnlyList<DemoStudy> Studies => [First, Second];
 
     /// <summary>The part of the first run's time that is over, from 0 to 1.</summary>
-    public double Trained => _trainingSince is { } since ? Math.Min(1, (_seconds() - since) / DemoFederation.Training.TotalSeconds) : 0;
+    public double Trained =>
+        _trainingSince is { } since ? Math.Min(1, (_seconds() - since) / DemoFederation.Training.TotalSeconds) : 0;
 
     public string? Address { get; private set; }
 
@@ -53,8 +54,10 @@ internal sealed class DemoBoard
 
     public void SeeCluster(IReadOnlyList<ClusterRow> members)
     {
-        string[] news = [.. members.Where(member => member.Status is "up" or "away" && _cluster.GetValueOrDefault(member.Name) != member.Status)
-            .GroupBy(member => member.Status, member => member.Name).Select(group => $"cluster: {Names([.. group])} {(group.Count() == 1 ? "is" : "are")} {group.Key}")];
+        string[] news = [.. members.Where(member =>
+            member.Status is "up" or "away" && _cluster.GetValueOrDefault(member.Name) != member.Status)
+            .GroupBy(member => member.Status, member => member.Name)
+            .Select(group => $"cluster: {Names([.. group])} {(group.Count() == 1 ? "is" : "are")} {group.Key}")];
         _cluster = members.ToDictionary(member => member.Name, member => member.Status);
         foreach (DemoSite site in Sites)
         {
@@ -125,12 +128,14 @@ internal sealed class DemoBoard
         switch (Text(line, "event"))
         {
             case "started" or "connected" or "disconnected" when StudyOf(line) == Second: break;
-            case "started": Set(site, row => row with { Examples = (int)(Number(line, "examples") ?? 0), State = "connecting" }); break;
+            case "started": Set(site, row =>
+                row with { Examples = (int)(Number(line, "examples") ?? 0), State = "connecting" }); break;
             case "connected": Set(site, row => row with { State = "training" }); break;
             case "disconnected": Set(site, row => row with { State = "connecting" }); break;
             case "task":
                 bool isCounted = Text(line, "answer") == "Counted";
-                Set(site, row => row with { State = "training", Counted = row.Counted + (isCounted ? 1 : 0), Seconds = Number(line, "seconds") ?? row.Seconds });
+                Set(site, row => row with { State = "training", Counted = row.Counted + (isCounted ? 1 : 0),
+                    Seconds = Number(line, "seconds") ?? row.Seconds });
                 break;
         }
     }
@@ -156,7 +161,8 @@ internal sealed class DemoBoard
         return $"{(late > 0 ? $", {late} late" : "")}{(vanished > 0 ? $", {vanished} vanished" : "")}";
     }
 
-    private static string Names(string[] names) => names.Length == 1 ? names[0] : $"{string.Join(", ", names[..^1])} and {names[^1]}";
+    private static string Names(string[] names) =>
+        names.Length == 1 ? names[0] : $"{string.Join(", ", names[..^1])} and {names[^1]}";
 
     private void Set(string site, Func<DemoSite, DemoSite> change, bool evenIfKilled = false)
     {
@@ -167,9 +173,11 @@ internal sealed class DemoBoard
         }
     }
 
-    private static string? Text(JsonElement line, string name) => line.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
+    private static string? Text(JsonElement line, string name) =>
+        line.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.String ? value.GetString() : null;
 
-    private static double? Number(JsonElement line, string name) => line.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.Number ? value.GetDouble() : null;
+    private static double? Number(JsonElement line, string name) =>
+        line.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.Number ? value.GetDouble() : null;
 }
 
 /// <summary>A node of the demo as its row shows it.</summary>

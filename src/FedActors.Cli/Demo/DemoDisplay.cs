@@ -33,7 +33,8 @@ internal sealed class DemoDisplay(Screen screen, DemoBoard board)
         foreach (DemoSite site in board.Sites)
         {
             string colour = site.State switch { "training" => "green", "killed" => "red", _ => "yellow" };
-            table.AddRow(site.Name, site.Examples > 0 ? $"{site.Examples}" : "-", $"[{colour}]{site.State}[/]", site.Cluster, $"{site.Counted}", site.Seconds is { } seconds ? Figures.Seconds(seconds) : "-");
+            table.AddRow(site.Name, site.Examples > 0 ? $"{site.Examples}" : "-", $"[{colour}]{site.State}[/]", site.Cluster,
+                $"{site.Counted}", site.Seconds is { } seconds ? Figures.Seconds(seconds) : "-");
         }
 
         List<IRenderable> lines =
@@ -44,7 +45,8 @@ internal sealed class DemoDisplay(Screen screen, DemoBoard board)
             new Markup($"[green]{new string('━', filled)}[/][grey]{new string('─', BarColumns - filled)}[/]  [grey]Ctrl-C stops[/]"),
             table,
         ];
-        lines.AddRange(board.Last(NewsShown).Select(news => new Markup($"[grey]{Markup.Escape(Screen.Printable(news))}[/]").Overflow(Overflow.Ellipsis)));
+        lines.AddRange(board.Last(NewsShown)
+            .Select(news => new Markup($"[grey]{Markup.Escape(Screen.Printable(news))}[/]").Overflow(Overflow.Ellipsis)));
         return new Rows(lines);
     }
 }

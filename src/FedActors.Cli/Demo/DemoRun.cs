@@ -3,7 +3,8 @@ using System.Diagnostics;
 namespace FedActors.Cli.Demo;
 
 /// <summary>
-/// The demo's story: four nodes begin a run, a second run is started beside it, a fifth node joins, one is killed, then the seed that leads, and
+/// The demo's story: four nodes begin a run, a second run is started beside it, a fifth node joins, one is killed, then the seed
+/// that leads, and
 /// both runs continue. Leaves no process behind.
 /// </summary>
 internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
@@ -14,7 +15,8 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private static readonly string[] First = ["node-a", "node-b", Victim, "node-d"];
 
     // However slow the machine is, each part of the story gets its turn within the run's time.
-    private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5), Look = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5),
+        Look = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30), StopMax = TimeSpan.FromSeconds(3);
 
     // On a slow machine the first run's time may be spent before the seed is back.
@@ -35,7 +37,8 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             StartNode(name, number);
         }
 
-        SiteKit kit = SiteKit.Load(OperatorReader.Read(ConfigurationLoader.Load(Path.Combine(_federation.OperatorKit, "operator.conf"), [])).Kit);
+        SiteKit kit = SiteKit.Load(
+            OperatorReader.Read(ConfigurationLoader.Load(Path.Combine(_federation.OperatorKit, "operator.conf"), [])).Kit);
         using var transport = new PeerTransport(new SiteCredentials(kit));
         var seeds = new SeedClient(transport, [_federation.Address]);
         long restarted;
@@ -92,7 +95,10 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
     private DemoSite Site(string name) => board.Sites.Single(site => site.Name == name);
 
-    private void StartSeed() => Start(Seed, "FedActors.Seed", _federation.SeedKit, "seed-node", [$"seed-node.listen=\"127.0.0.1:{new Uri(_federation.Address).Port}\"", $"seed-node.advertise=\"{_federation.Address}\""]);
+    private void StartSeed() =>
+        Start(Seed, "FedActors.Seed", _federation.SeedKit, "seed-node",
+        [$"seed-node.listen=\"127.0.0.1:{new Uri(_federation.Address).Port}\"",
+        $"seed-node.advertise=\"{_federation.Address}\""]);
 
     private void StartNode(string name, int number)
     {
@@ -102,14 +108,16 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
     private void Start(string name, string program, string kit, string section, string[] settings)
     {
-        IEnumerable<string> set = settings.Prepend($"{section}.log.format=json").SelectMany(setting => new[] { "--set", setting });
+        IEnumerable<string> set = settings.Prepend($"{section}.log.format=json")
+            .SelectMany(setting => new[] { "--set", setting });
         if (_processes.Remove(name, out DemoProcess? before))
         {
             before.Dispose();
             _killed.Remove(name);
         }
 
-        _processes[name] = new DemoProcess(name, HostProgram.Start(program, ["--kit", kit, .. set]), RecordOf(name), (process, line) =>
+        _processes[name] =
+            new DemoProcess(name, HostProgram.Start(program, ["--kit", kit, .. set]), RecordOf(name), (process, line) =>
         {
             if (section == "node")
             {
@@ -149,11 +157,14 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         IReadOnlyList<Network.Admin.RoundRow> stored = Ask(() => seeds.RoundsAsync(study.Name, round, 1, stop), stop);
         if (study.WhyNotSurvived(stored is [var found] ? found.Model : null, hadTime) is { } reason)
         {
-            throw new DemoFailedException($"run {study.Name} has not survived the killed node and seed: {reason}. The logs are in {output}.");
+            throw new DemoFailedException(
+                $"run {study.Name} has not survived the killed node and seed: {reason}. The logs are in {output}.");
         }
     }
 
-    /// <summary>On a slow machine a run may end at the moment when the seed is killed; then it answers once it has started again.</summary>
+    /// <summary>
+    /// On a slow machine a run may end at the moment when the seed is killed; then it answers once it has started again.
+    /// </summary>
     private static TAnswer Ask<TAnswer>(Func<Task<TAnswer>> question, CancellationToken stop)
     {
         for (TimeSpan waited = TimeSpan.Zero; ; waited += Look)

@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Demo;
 
-/// <summary>One of the demo's two runs, as the seed's log describes it. Changed under the lock of <see cref="DemoBoard"/>.</summary>
+/// <summary>
+/// One of the demo's two runs, as the seed's log describes it. Changed under the lock of <see cref="DemoBoard"/>.
+/// </summary>
 internal sealed class DemoStudy(string name)
 {
     private readonly TaskCompletionSource<string> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -40,11 +42,13 @@ internal sealed class DemoStudy(string name)
     }
 
     /// <summary>Why it has not survived the killed node and seed, as a clause; null if it has.</summary>
-    /// <param name="storedModel">The model that the store has for the round of <see cref="BeforeKill"/>; null if it lacks that round.</param>
+    /// <param name="storedModel">The model that the store has for the round of <see cref="BeforeKill"/>; null if it lacks that
+    /// round.</param>
     /// <param name="hadTime">Whether it had time for further rounds after the seed's restart.</param>
     public string? WhyNotSurvived(string? storedModel, bool hadTime) =>
         HasFailed ? $"it has failed: {Ended.Result}"
-        : BeforeKill is { Round: > 0 } before && before.Model != storedModel ? $"round {before.Round} was committed, and is lost or changed"
+        : BeforeKill is { Round: > 0 } before && before.Model != storedModel
+        ? $"round {before.Round} was committed, and is lost or changed"
         : hadTime && RoundsAfterKill == 0 ? "it has committed no round since the seed was started again"
         : null;
 }

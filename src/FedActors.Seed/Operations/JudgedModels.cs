@@ -1,6 +1,9 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Says how good a run's exported model is once the run has ended, where the sites keep the test rows: they judge it then, each in its own time.</summary>
+/// <summary>
+/// Says how good a run's exported model is once the run has ended, where the sites keep the test rows: they judge it then, each
+/// in its own time.
+/// </summary>
 /// <param name="patience">How long further sites are waited for before it is said, or said again.</param>
 internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILogger log, TimeSpan patience)
 {
@@ -14,7 +17,9 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
 
     public LeakWatch? Leaks { get; init; }
 
-    /// <summary>A site has judged a model of a run that is over. Completes when that is said, or will be with what others say.</summary>
+    /// <summary>
+    /// A site has judged a model of a run that is over. Completes when that is said, or will be with what others say.
+    /// </summary>
     public async Task HearAsync(string run)
     {
         if (Interlocked.Exchange(ref _isDue, 1) == 1)
@@ -41,7 +46,9 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         catch (Exception error)
         {
             // The store may be away, or closed with the seed: whoever asks for the run's centres reads the same.
-            log.Event(LogLevel.Debug, "model", $"run {run}: what its sites say of the last model cannot be read: {error.Message}", ("run", run), ("reason", error.Message));
+            log.Event(LogLevel.Debug, "model",
+                $"run {run}: what its sites say of the last model cannot be read: {error.Message}", ("run", run),
+                ("reason", error.Message));
         }
     }
 
@@ -68,7 +75,8 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         log.Event(LogLevel.Information, "model",
             $"run {run}: {MetricText.Model(centres)} has {MetricText.All(metrics)} on {MetricText.Coverage(centres, metrics)}",
             ("run", run), ("round", centres.MetricsRound), ("sites", centres.MetricsCentres), ("examples", metrics.Examples),
-            ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError), ("r2", metrics.R2),
+            ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError),
+                ("r2", metrics.R2),
             ("isApproximate", metrics.IsApproximate));
         if (centres.Leak is { } leak)
         {

@@ -6,7 +6,8 @@ internal static class KeptModels
     // The last so many rounds are looked at; who keeps more than that knows it.
     private const int RoundsMax = 1000;
 
-    public static Problem? Missing(RegisteredRun run, int round, Sha256Digest model, IRoundJournal journal, HashSet<Sha256Digest> blobs)
+    public static Problem? Missing(RegisteredRun run, int round, Sha256Digest model, IRoundJournal journal,
+        HashSet<Sha256Digest> blobs)
     {
         if (blobs.Contains(model))
         {
@@ -15,7 +16,8 @@ internal static class KeptModels
 
         int last = journal.Last(run.RunId)?.Round.Value ?? 0;
         List<int> kept = [.. blobs.Contains(run.InitialModel) ? [0] : (int[])[],
-            .. journal.Read(run.RunId, Math.Max(1, last - RoundsMax + 1), RoundsMax).Where(record => blobs.Contains(record.NextModel)).Select(record => record.Round.Value)];
+            .. journal.Read(run.RunId, Math.Max(1, last - RoundsMax + 1), RoundsMax)
+            .Where(record => blobs.Contains(record.NextModel)).Select(record => record.Round.Value)];
         string which = kept.Count == 0 ? "no model of the run is kept" : $"kept are the models of rounds {Ranges(kept)}";
         return new Problem(410, Reasons.ModelNotKept,
             $"The model of round {round} of run {run.RunId} is no longer in the store; {which}. seed-node.models-kept says how many of the last ones stay.", Retryable: false);

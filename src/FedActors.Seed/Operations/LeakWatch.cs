@@ -2,7 +2,10 @@ using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;
 
-/// <summary>Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many threads.</summary>
+/// <summary>
+/// Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many
+/// threads.
+/// </summary>
 internal sealed class LeakWatch(ILogger log)
 {
     private readonly Lock _gate = new();
@@ -26,7 +29,8 @@ internal sealed class LeakWatch(ILogger log)
 
             // The training rows count unless there is an AUC or R2 of more than a handful of test rows.
             LeakWarning? warning = pooled is null ? null : LeakCheck.Of(pooled, "test", round ?? 0, card, Model);
-            warning ??= pooled is { Examples: >= LeakCheck.RowsMin } && (pooled.Auc ?? pooled.R2) is not null ? null : LeakCheck.Of(last, card, Model);
+            warning ??= pooled is { Examples: >= LeakCheck.RowsMin } && (pooled.Auc ?? pooled.R2) is not null
+                ? null : LeakCheck.Of(last, card, Model);
             _last = (last.Hash, pooled?.Whole, round, warning);
             return warning;
         }

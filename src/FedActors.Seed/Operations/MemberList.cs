@@ -9,7 +9,8 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
     public IReadOnlyList<MemberRow>? Of(string? run, IEnumerable<ClusterRow> cluster)
     {
         run ??= state.Queue.RunId;
-        Lane[] lanes = [.. state.Runs.Select(led => new Lane(led, (led.Sessions?.Sessions ?? []).ToDictionary(row => row.Client)))];
+        Lane[] lanes =
+            [.. state.Runs.Select(led => new Lane(led, (led.Sessions?.Sessions ?? []).ToDictionary(row => row.Client)))];
         Lane? asked = lanes.FirstOrDefault(lane => lane.Progress.RunId == run);
         if (asked is null && runs.Find(run) is null)
         {
@@ -22,20 +23,24 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
             .ToDictionary(each => each.Client, each => each.Reason);
         IReadOnlyList<RegisteredSite> sites = runs.Store.Sites.All();
         bool isOpen = participation.IsOpen(run);
-        return participation.Read(run, book => sites
-            .Select(site => Row(site, asked, lanes, isOpen ? book.Of(site.Site.Client.Value) : null, members.GetValueOrDefault(site.Site.Name))
-                with { Objection = objections.GetValueOrDefault(site.Site.Client) })
-            .ToArray());
+        return participation.Read(run, book => sites.Select(site =>
+        {
+            Participation? part = isOpen ? book.Of(site.Site.Client.Value) : null;
+            MemberRow row = Row(site, asked, lanes, part, members.GetValueOrDefault(site.Site.Name));
+            return row with { Objection = objections.GetValueOrDefault(site.Site.Client) };
+        }).ToArray());
     }
 
     private static MemberRow Row(RegisteredSite site, Lane? asked, Lane[] lanes, Participation? part, string? clusterStatus)
     {
         ClientId client = site.Site.Client;
         SessionRow? session = asked?.Sessions.GetValueOrDefault(client);
-        SessionRow? anySession = session ?? lanes.Select(lane => lane.Sessions.GetValueOrDefault(client)).OfType<SessionRow>().FirstOrDefault();
+        SessionRow? anySession = session
+            ?? lanes.Select(lane => lane.Sessions.GetValueOrDefault(client)).OfType<SessionRow>().FirstOrDefault();
         SessionHub? hub = (asked ?? lanes[0]).Progress.Sessions;
         string doing = asked?.StateOf(client) ?? (anySession is not null || clusterStatus == "up" ? "connected" : "away");
-        long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told : part?.Examples > 0 ? part?.Examples : null;
+        long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told
+            : part?.Examples > 0 ? part?.Examples : null;
         (long refused, string? reason) = hub?.RefusedOf(client) ?? default;
         MemberRun[] concurrent =
         [
@@ -43,9 +48,9 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
                 .Select(lane => new MemberRun(lane.Progress.RunId, lane.StateOf(client)!)),
         ];
         return new MemberRow(
-            client.Value, site.Site.Name, site.Incarnation.Value, doing, examples, asked?.Progress.TaskOf(client)?.ToString(), anySession?.Software,
-            site.FirstSeen, anySession?.ConnectedAt ?? hub?.LeftAt(client), part?.Asked, part?.Counted, clusterStatus,
-            refused > 0 ? refused : null, reason, anySession?.Centres ?? hub?.CentresOf(client))
+            client.Value, site.Site.Name, site.Incarnation.Value, doing, examples, asked?.Progress.TaskOf(client)?.ToString(),
+            anySession?.Software, site.FirstSeen, anySession?.ConnectedAt ?? hub?.LeftAt(client), part?.Asked, part?.Counted,
+            clusterStatus, refused > 0 ? refused : null, reason, anySession?.Centres ?? hub?.CentresOf(client))
         {
             SilentSince = doing == "suspected" ? session?.HeardAt : null,
             ConcurrentRuns = concurrent.Length > 0 ? concurrent : null,

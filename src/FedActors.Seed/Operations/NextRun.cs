@@ -20,7 +20,9 @@ internal static class NextRun
     private static string NameAfter(string name, IReadOnlySet<string> taken)
     {
         int dash = name.LastIndexOf('-');
-        (string stem, int last) = dash > 0 && ushort.TryParse(name.AsSpan(dash + 1), NumberStyles.None, CultureInfo.InvariantCulture, out ushort number) ? (name[..dash], number) : (name, 1);
-        return Enumerable.Range(last + 1, taken.Count + 1).Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}").First(next => !taken.Contains(next));
+        (string stem, int last) = dash > 0 && ushort.TryParse(name.AsSpan(dash + 1), NumberStyles.None,
+            CultureInfo.InvariantCulture, out ushort number) ? (name[..dash], number) : (name, 1);
+        return Enumerable.Range(last + 1, taken.Count + 1).Select(next => $"{ShownText.Shorten(stem, StemMax, "")}-{next}")
+            .First(next => !taken.Contains(next));
     }
 }

@@ -7,7 +7,8 @@ internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
     private readonly Dictionary<string, ParticipationBook> _ofLedRuns = [];
 
     /// <summary>Whether operators may know who was asked in that run.</summary>
-    public bool IsOpen(string run) => state.Find(run) is { } led ? led.OpenlySampledRun == run : runs.Journal().Last(run)?.Privacy is null;
+    public bool IsOpen(string run) =>
+        state.Find(run) is { } led ? led.OpenlySampledRun == run : runs.Journal().Last(run)?.Privacy is null;
 
     /// <summary>Reads a run's book, which does not change meanwhile; it is empty if sampling is secret.</summary>
     public TResult Read<TResult>(string run, Func<ParticipationBook, TResult> read)

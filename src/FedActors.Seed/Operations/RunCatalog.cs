@@ -3,7 +3,9 @@ namespace FedActors.Seed.Operations;
 /// <summary>All runs that the store has, each with what this seed knows of its state.</summary>
 internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
 {
-    /// <summary>The run of this seed's own file, which the store does not have until the sites have agreed on their columns.</summary>
+    /// <summary>
+    /// The run of this seed's own file, which the store does not have until the sites have agreed on their columns.
+    /// </summary>
     public FederationOptions? OwnRun { get; set; }
 
     /// <exception cref="IOException">The store has not been reached yet.</exception>
@@ -14,7 +16,9 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     public RegisteredRun? Find(string run) => Store.Runs.Find(run);
 
-    /// <summary>Whether a name is that of a step that adds up columns or scores, and not of a run that somebody has started.</summary>
+    /// <summary>
+    /// Whether a name is that of a step that adds up columns or scores, and not of a run that somebody has started.
+    /// </summary>
     public static bool IsOfTotals(string run) => SumsRun.RunOf(run) is not null || ScoresRun.Of(run) is not null;
 
     /// <summary>How a run has ended; null if it is not known to have ended.</summary>
@@ -32,21 +36,25 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         IReadOnlyList<string> active = Store.ConcurrentRuns.Active(), queued = Queued();
         return [.. all.Select(run =>
         {
-            RunRow row = RowOf(run, journal.Last(run.RunId)?.Round.Value ?? 0) with { IsConcurrent = concurrent.Contains(run.RunId) };
+            RunRow row =
+                RowOf(run, journal.Last(run.RunId)?.Round.Value ?? 0) with { IsConcurrent = concurrent.Contains(run.RunId) };
             if (!state.IsLeading || IsOfTotals(run.RunId))
             {
                 return row;
             }
 
             RunStatus? led = state.Find(run.RunId)?.Status();
-            return led is not null ? row with { State = led is { Phase: "ended", IsFailing: true } ? "failed" : led.Phase, Detail = led.Detail }
+            return led is not null
+                ? row with { State = led is { Phase: "ended", IsFailing: true } ? "failed" : led.Phase, Detail = led.Detail }
                 : queued.Contains(run.RunId) ? row with { State = "queued" }
                 : active.Contains(run.RunId) || run.RunId == state.Queue.RunId ? row with { State = "waiting" }
                 : row with { State = row.IsConcurrent && EndOf(run.RunId)?.Reason == RunEndReason.Failed ? "failed" : "ended" };
         })];
     }
 
-    /// <summary>The status of any run at the leader: from memory if it is led, else from the store. Null if there is no such run.</summary>
+    /// <summary>
+    /// The status of any run at the leader: from memory if it is led, else from the store. Null if there is no such run.
+    /// </summary>
     public RunStatus? StatusOf(string run)
     {
         RunProgress? led = state.Find(run);
@@ -68,8 +76,10 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
             : Queued().Contains(run) ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
             : ("ended", notice?.Cause);
         return new RunStatus(
-            run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, options.RoundsMax, null, last?.Metrics.Loss,
-            last?.Metrics.Accuracy, last?.Privacy?.Epsilon, options.Privacy?.EpsilonMax, options.Privacy?.Delta, detail, last?.Metrics.MeasuredOn)
+            run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, options.RoundsMax, null,
+                last?.Metrics.Loss,
+            last?.Metrics.Accuracy, last?.Privacy?.Epsilon, options.Privacy?.EpsilonMax, options.Privacy?.Delta, detail,
+                last?.Metrics.MeasuredOn)
         {
             Measured = last?.Metrics,
             Next = notice is null ? null : ConcurrentAdvice.For(run, notice.Next, end),

@@ -1,9 +1,12 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>What operators do to runs: start, pause, resume, stop, and change a quorum. It writes to the store, which the leader reads.</summary>
+/// <summary>
+/// What operators do to runs: start, pause, resume, stop, and change a quorum. It writes to the store, which the leader reads.
+/// </summary>
 /// <param name="parent">The address of the parent federation if this one is a region; else null.</param>
 /// <param name="changed">Called after each change, so that a leader in this process need not wait for its next look.</param>
-internal sealed class RunControl(SeedState state, RunCatalog runs, RunStarter starter, string? parent, Action changed, ILogger log)
+internal sealed class RunControl(
+    SeedState state, RunCatalog runs, RunStarter starter, string? parent, Action changed, ILogger log)
 {
     /// <summary>Where wishes are written; the store's runs unless given.</summary>
     public IRunRegistry? Registry { get; init; }
@@ -13,7 +16,8 @@ internal sealed class RunControl(SeedState state, RunCatalog runs, RunStarter st
     {
         if (parent is not null)
         {
-            problem = Problems.BadSettings($"This federation is a region of another one, and trains what is led there: start the run at {parent}.");
+            problem = Problems.BadSettings(
+                $"This federation is a region of another one, and trains what is led there: start the run at {parent}.");
             return null;
         }
 
@@ -39,15 +43,18 @@ internal sealed class RunControl(SeedState state, RunCatalog runs, RunStarter st
 
         string? error = parent is not null && change.UploadsMin is not null
             ? "The quorum of a region protects its sites from the run above, and cannot change during a run."
-            : FewerSites.Refusal(FederationReader.ReadText(known.Settings, $"settings of run {run}").Run, runs.Store.Quorums.Of(run), change);
-        problem = Refusal(known, RunWish.Run) ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
+            : FewerSites.Refusal(
+                FederationReader.ReadText(known.Settings, $"settings of run {run}").Run, runs.Store.Quorums.Of(run), change);
+        problem = Refusal(known, RunWish.Run)
+            ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
         {
             return true;
         }
 
         runs.Store.Quorums.Change(run, change);
-        log.Event(LogLevel.Information, "wish", $"{by} wants run {run} to continue with {change}", ("run", run), ("wish", $"{change}"), ("by", by));
+        log.Event(LogLevel.Information, "wish", $"{by} wants run {run} to continue with {change}", ("run", run),
+            ("wish", $"{change}"), ("by", by));
         return SetWish(run, RunWish.Run, by, out problem);
     }
 
@@ -90,11 +97,17 @@ internal sealed class RunControl(SeedState state, RunCatalog runs, RunStarter st
         return true;
     }
 
-    /// <summary>A failed run of the queue continues when the leader restarts. That would disturb other runs, so a concurrent one is resumed.</summary>
+    /// <summary>
+    /// A failed run of the queue continues when the leader restarts. That would disturb other runs, so a concurrent one is
+    /// resumed.
+    /// </summary>
     private bool Restarts(RegisteredRun run, RunWish wish) =>
-        wish == RunWish.Run && run.Wish != RunWish.Stop && runs.Store.ConcurrentRuns.EndOf(run.RunId)?.Reason == RunEndReason.Failed;
+        wish == RunWish.Run && run.Wish != RunWish.Stop
+            && runs.Store.ConcurrentRuns.EndOf(run.RunId)?.Reason == RunEndReason.Failed;
 
-    /// <summary>Why a wish cannot take effect, and what does; null if it can. To stop a run that has ended is no mistake.</summary>
+    /// <summary>
+    /// Why a wish cannot take effect, and what does; null if it can. To stop a run that has ended is no mistake.
+    /// </summary>
     private Problem? Refusal(RegisteredRun run, RunWish wish)
     {
         RunEnd? end = runs.EndOf(run.RunId);
@@ -107,7 +120,8 @@ internal sealed class RunControl(SeedState state, RunCatalog runs, RunStarter st
         string? advice = run.Wish == RunWish.Stop ? null
             : hasFailed && !isOfQueue ? $"To continue, {ConcurrentAdvice.For(run.RunId, "", end)}."
             : RunNotice.Ended.GoOn(end!, StartedRuns.IsStarted(run));
-        string how = advice is null && end?.Reason != RunEndReason.Stopped ? "it was stopped by an operator" : end!.Detail.TrimEnd('.');
+        string how = advice is null && end?.Reason != RunEndReason.Stopped
+            ? "it was stopped by an operator" : end!.Detail.TrimEnd('.');
         string refusal = advice is null
             ? $"Run {run.RunId} is over: {how}. That is not taken back; give the run's configuration another name to start another run."
             : $"Run {run.RunId} {(hasFailed ? "has failed" : "is over")}: {how}. {advice}";
@@ -116,9 +130,12 @@ internal sealed class RunControl(SeedState state, RunCatalog runs, RunStarter st
         return new Problem(409, Reasons.RunEnded, refusal + others, Retryable: false);
     }
 
-    /// <summary>The run of this seed's own file is not in the store while it waits for its sites; an operator's request puts it there.</summary>
+    /// <summary>
+    /// The run of this seed's own file is not in the store while it waits for its sites; an operator's request puts it there.
+    /// </summary>
     private RegisteredRun? FindOrRegister(string? run) => run is null ? null : runs.Find(run)
         ?? (parent is null && runs.OwnRun is { } own && own.Name == run
-            ? runs.Store.Runs.Open(new RegisteredRun(run, own.Configuration, EffectiveConfiguration.Json(own), default, RunWish.Run, default))
+            ? runs.Store.Runs.Open(
+                new RegisteredRun(run, own.Configuration, EffectiveConfiguration.Json(own), default, RunWish.Run, default))
             : null);
 }

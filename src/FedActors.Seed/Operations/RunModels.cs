@@ -4,8 +4,10 @@ namespace FedActors.Seed.Operations;
 internal sealed class RunModels(RunCatalog runs)
 {
     /// <inheritdoc cref="ISeedView.Model"/>
-    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) => ModelOf(run, round, out problem) is not { } place ? null
-        : site is { } client ? place with { LastCounted = ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value } : place;
+    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) =>
+        ModelOf(run, round, out problem) is not { } place ? null
+        : site is not { } client ? place
+        : place with { LastCounted = ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value };
 
     /// <summary>Whether a blob is the result of adding up columns or scores, before the disclosure threshold.</summary>
     public bool HoldsRawTotals(Sha256Digest blob)
@@ -36,9 +38,11 @@ internal sealed class RunModels(RunCatalog runs)
         RoundRecord? last = round is null ? journal.Last(run) : null;
         if (last?.Best is { } best)
         {
-            bool isPooled = best.Metric is not null || journal.Read(run, best.Round.Value + 1, 1) is [var next] && next.Metrics.Named.ValueOf(best.Goal.Name) == best.Value;
+            bool isPooled = best.Metric is not null || journal.Read(run, best.Round.Value + 1, 1) is [var next]
+                && next.Metrics.Named.ValueOf(best.Goal.Name) == best.Value;
             problem = KeptModels.Missing(known, best.Round.Value, best.Model, journal, [.. runs.Store.ListBlobs()]);
-            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name, best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null && !isPooled)
+            return new ModelPlace(run, best.Round.Value, best.Model.ToString(), $"{WirePaths.Blobs}{best.Model}", best.Goal.Name,
+                best.Value, last.Round.Value, last.Metrics.EvaluatedLoss is null && !isPooled)
             {
                 Whole = known.WholeModel?.ToString(), IsPooled = isPooled ? true : null,
             };
@@ -53,13 +57,17 @@ internal sealed class RunModels(RunCatalog runs)
         if (record is null && round is > 0)
         {
             int committed = journal.Last(run)?.Round.Value ?? 0;
-            problem = new Problem(404, Reasons.NotFound, $"Run {run} has no committed round {round}; its last one is {committed}.", Retryable: false);
+            problem = new Problem(404, Reasons.NotFound,
+                $"Run {run} has no committed round {round}; its last one is {committed}.", Retryable: false);
             return null;
         }
 
         Sha256Digest digest = record?.NextModel ?? known.InitialModel;
         int number = record?.Round.Value ?? 0;
         problem = KeptModels.Missing(known, number, digest, journal, [.. runs.Store.ListBlobs()]);
-        return new ModelPlace(run, number, digest.ToString(), $"{WirePaths.Blobs}{digest}") { Whole = known.WholeModel?.ToString() };
+        return new ModelPlace(run, number, digest.ToString(), $"{WirePaths.Blobs}{digest}")
+        {
+            Whole = known.WholeModel?.ToString(),
+        };
     }
 }

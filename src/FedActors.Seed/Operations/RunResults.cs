@@ -22,10 +22,12 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         IReadOnlyList<RoundRecord> records = runs.Journal().Read(run, from, countMax + 1);
         return [.. records.Take(countMax).Select((record, at) => RoundRow.Of(record) with
         {
-            NamedMetrics = (TestedOf(record, records.ElementAtOrDefault(at + 1))?.Metrics ?? []).Concat(record.Metrics.Named.Trained()).ByLabel(),
+            NamedMetrics = (TestedOf(record, records.ElementAtOrDefault(at + 1))?.Metrics ?? [])
+                .Concat(record.Metrics.Named.Trained()).ByLabel(),
         })];
 
-        PooledMetrics? TestedOf(RoundRecord record, RoundRecord? next) => next is not null ? PooledMetrics.Of(next.Round.Value, next.Metrics)
+        PooledMetrics? TestedOf(RoundRecord record, RoundRecord? next) =>
+            next is not null ? PooledMetrics.Of(next.Round.Value, next.Metrics)
             : NamedOf(record, Reports(run)) is { } named && named.Round == record.Round.Value ? named : null;
     }
 
@@ -38,10 +40,12 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         }
 
         int exported = (last.Best?.Round ?? last.Round).Value;
-        RoundRecord? next = exported < last.Round.Value && runs.Journal().Read(last.RunId, exported + 1, 1) is [var found] ? found : null;
+        RoundRecord? next = exported < last.Round.Value && runs.Journal().Read(last.RunId, exported + 1, 1) is [var found]
+            ? found : null;
         PooledMetrics?[] ofExported =
         [
-            StoredScores.NamedOf(last, runs.Store.Runs.All(), runs.Store), PooledMetrics.Of(exported, reports), PooledMetrics.Of(exported + 1, next?.Metrics),
+            StoredScores.NamedOf(last, runs.Store.Runs.All(), runs.Store), PooledMetrics.Of(exported, reports),
+                PooledMetrics.Of(exported + 1, next?.Metrics),
         ];
         return ofExported.OfType<PooledMetrics>().MaxBy(each => each.Sites) ?? PooledMetrics.Of(last.Round.Value, last.Metrics);
     }
@@ -53,27 +57,33 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return null;
         }
 
-        Dictionary<ClientId, CentreReport> said = runs.Store.Reports.Of(run).ToDictionary(told => told.Client, told => told.Report);
+        Dictionary<ClientId,
+            CentreReport> said = runs.Store.Reports.Of(run).ToDictionary(told => told.Client, told => told.Report);
         return participation.Read(run, known =>
         {
-            CentreRow[] rows = [.. runs.Store.Sites.All().Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
-            IReadOnlyList<string>? classes = StoredColumns.SchemaOf(runs.Find(run)!)?.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
+            CentreRow[] rows = [.. runs.Store.Sites.All()
+                .Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
+            IReadOnlyList<string>? classes =
+                StoredColumns.SchemaOf(runs.Find(run)!)?.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
             RoundRecord? last = runs.Journal().Last(run);
             int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
             PublishedScores? summed = said.Values.Any(report => report.Scores is not null) ? null
                 : StoredScores.Of(run, last?.Round.Value ?? 0, runs.Store.Runs.All(), runs.Store, classes);
             ReportedScores? pooled = summed is null ? ReportedScores.Together(said, exported, classes) : null;
             HashSet<int> covered = [.. pooled?.Sites.Select(site => site.Value) ?? []];
-            CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test").With(NamedOf(last, said.Select(site => (site.Key, site.Value)))) with
+            CentresSummary summary = CentresSummary.Of(rows.Length, known).With(rows, "test")
+                .With(NamedOf(last, said.Select(site => (site.Key, site.Value)))) with
             {
                 Metrics = summed?.Metrics ?? pooled?.Metrics,
                 MetricsCentres = summed?.Sites ?? pooled?.Sites.Count,
-                MetricsSites = pooled is null ? null : [.. rows.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
+                MetricsSites = pooled is null
+                    ? null : [.. rows.Where(row => covered.Contains(row.Centre)).Select(row => row.Name!)],
                 MetricsRound = summed is null ? pooled?.Round : exported,
                 ExportedRound = last is null ? null : exported,
                 WorstFrom = summed?.WorstFrom,
             };
-            LeakWarning? leak = last is null ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
+            LeakWarning? leak = last is null
+                ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
             summary = summary with { Leak = leak };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
         });
@@ -82,7 +92,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
     /// <summary>The last word of each site on a run's models.</summary>
     public IReadOnlyList<(ClientId Client, CentreReport Report)> Reports(string run) => runs.Store.Reports.Of(run);
 
-    public JsonDocument? Schema(string run) => runs.Find(run) is { } known && StoredColumns.SchemaOf(known) is { Model: not null } found
+    public JsonDocument? Schema(string run) =>
+        runs.Find(run) is { } known && StoredColumns.SchemaOf(known) is { Model: not null } found
         ? JsonSerializer.SerializeToDocument(found, AgreementJson.Default.RunColumns) : null;
 
     public JsonDocument? Statistics(string run) => StoredColumns.StatisticsOf(run, runs.Store.Runs.All(), runs.Store) is { } found
@@ -102,7 +113,9 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         int committed = last?.Round.Value ?? 0;
         if (report.Round > committed)
         {
-            problem = new Problem(409, Reasons.FutureRound, $"Run {run} has no model of round {report.Round} yet; its last committed round is {committed}.", Retryable: false);
+            problem = new Problem(409, Reasons.FutureRound,
+                $"Run {run} has no model of round {report.Round} yet; its last committed round is {committed}.",
+                Retryable: false);
             return false;
         }
 
@@ -146,7 +159,8 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         Told = led.Exports.Judge, NamedTold = (round, named) => led.Exports.JudgeNamed(round, named), Leaks = _leaks,
     };
 
-    private static CentreRow Row(SiteName site, Participation part, CentreReport? said) => CentreRow.Of(site.Client.Value, part.Examples, part) with
+    private static CentreRow Row(SiteName site, Participation part, CentreReport? said) =>
+        CentreRow.Of(site.Client.Value, part.Examples, part) with
     {
         Name = site.Name,
         Round = said?.Round,

@@ -33,7 +33,8 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         }
 
         string when = isConcurrent ? "it is led now, beside the others" : "it is led when those before it have ended";
-        log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; {when}", ("run", run.RunId), ("by", by));
+        log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; {when}", ("run", run.RunId),
+            ("by", by));
         return RunCatalog.RowOf(runs.Find(run.RunId)!, committed: 0) with { IsConcurrent = isConcurrent };
     }
 
@@ -80,7 +81,8 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
 
     private Problem? ProblemOf(StartOutcome outcome, string run) => outcome switch
     {
-        StartOutcome.NameTaken => Problems.BadSettings($"the run: there is a run named {run} already; give this one another name."),
+        StartOutcome.NameTaken =>
+            Problems.BadSettings($"the run: there is a run named {run} already; give this one another name."),
         StartOutcome.TooMany => TooMany(run),
         _ => null,
     };

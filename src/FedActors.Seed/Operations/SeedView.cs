@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>What operators see of this seed and ask of it. It reports the seed's own status, and hands each other job to its class.</summary>
+/// <summary>
+/// What operators see of this seed and ask of it. It reports the seed's own status, and hands each other job to its class.
+/// </summary>
 internal sealed class SeedView : ISeedView, IRunResults
 {
     private readonly StoreConnection _store;
@@ -53,7 +55,8 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <summary>Called when an operator has started a run or wants something else of one.</summary>
     public Action? WishMade { get; set; }
 
-    private RunControl Control => new(State, Catalog, _starter.Value, Above?.Address, () => WishMade?.Invoke(), _log) { Registry = Registry };
+    private RunControl Control =>
+        new(State, Catalog, _starter.Value, Above?.Address, () => WishMade?.Invoke(), _log) { Registry = Registry };
 
     public SeedStatus Status()
     {
@@ -61,11 +64,14 @@ internal sealed class SeedView : ISeedView, IRunResults
 
         // Between runs only members of the cluster are connected.
         int connected = cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0;
-        SeedStatus status = State.Status(_kit.Identity.Name, HostSoftware.Name, _startedAt, connected, _store.Kind, OtherAlarms());
-        return status with { Cluster = cluster, RegionOf = Above?.Address, StandingBy = status.Standing == "leading" ? Watchers?.Invoke() : null };
+        SeedStatus status =
+            State.Status(_kit.Identity.Name, HostSoftware.Name, _startedAt, connected, _store.Kind, OtherAlarms());
+        return status with { Cluster = cluster, RegionOf = Above?.Address, StandingBy = status.Standing == "leading"
+            ? Watchers?.Invoke() : null };
     }
 
-    public RunStatus? Status(string run, out Problem? problem) => (problem = Problems.NotLeading(State)) is null ? Catalog.StatusOf(run) : null;
+    public RunStatus? Status(string run, out Problem? problem) =>
+        (problem = Problems.NotLeading(State)) is null ? Catalog.StatusOf(run) : null;
 
     /// <summary>What an operator should look at.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. State.Alarms, .. OtherAlarms()];
@@ -76,7 +82,8 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public IReadOnlyList<RunRow> Runs() => Catalog.Rows();
 
-    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) => _models.Model(run, round, site, out problem);
+    public ModelPlace? Model(string run, int? round, ClientId? site, out Problem? problem) =>
+        _models.Model(run, round, site, out problem);
 
     /// <inheritdoc cref="RunModels.HoldsRawTotals"/>
     public bool HoldsRawTotals(Sha256Digest blob) => _models.HoldsRawTotals(blob);
@@ -89,7 +96,8 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public JsonDocument? Statistics(string run) => Results.Statistics(run);
 
-    public bool Report(string run, ClientId client, CentreReport report, out Problem? problem) => Results.Report(run, client, report, out problem);
+    public bool Report(string run, ClientId client, CentreReport report, out Problem? problem) =>
+        Results.Report(run, client, report, out problem);
 
     /// <inheritdoc cref="RunResults.SayJudged"/>
     public void SayJudged(string run) => Results.SayJudged(run);
@@ -104,12 +112,14 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public bool SetWish(string run, RunWish wish, string by, out Problem? problem) => Control.SetWish(run, wish, by, out problem);
 
-    public bool Resume(string run, QuorumChange change, string by, out Problem? problem) => Control.Resume(run, change, by, out problem);
+    public bool Resume(string run, QuorumChange change, string by, out Problem? problem) =>
+        Control.Resume(run, change, by, out problem);
 
     private IEnumerable<Alarm> OtherAlarms()
     {
         DateTimeOffset now = _time.GetUtcNow();
-        IEnumerable<string> findings = [.. _kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. _kit.Warnings(now)];
+        IEnumerable<string> findings =
+            [.. _kit.Problem is { } problem ? [problem] : Array.Empty<string>(), .. _kit.Warnings(now)];
         return [.. findings.Select(finding => new Alarm.Kit(finding)), .. Above?.Alarms(now) ?? []];
     }
 }

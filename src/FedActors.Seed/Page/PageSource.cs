@@ -18,7 +18,8 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation)
     {
         RunProgress shown = (query.Show is null ? null : view.State.Find(query.Show)) ?? view.State.Queue;
-        byte[] answer = await _pages.GetValue(shown, run => new RunPage(view, run, kit, time)).ReadAsync(who, query, cancellation);
+        byte[] answer = await _pages.GetValue(shown, run => new RunPage(view, run, kit, time))
+            .ReadAsync(who, query, cancellation);
         return _beat.AddTo(answer, time.GetUtcNow());
     }
 }

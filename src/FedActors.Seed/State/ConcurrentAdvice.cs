@@ -2,7 +2,9 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Seed.State;
 
-/// <summary>Advice about a concurrent run. Its commands must name the run: without <c>--run</c> they would act on the queue's run.</summary>
+/// <summary>
+/// Advice about a concurrent run. Its commands must name the run: without <c>--run</c> they would act on the queue's run.
+/// </summary>
 internal static partial class ConcurrentAdvice
 {
     /// <param name="advice">The advice for a run of the queue.</param>
@@ -11,7 +13,8 @@ internal static partial class ConcurrentAdvice
         ? $"fix what made it fail; `fedactors resume --run {Quoted(run)}` then continues with round {end.CommittedRounds + 1}"
         : CommandOfRun().Replace(advice, command => $"{command.Value} --run {Quoted(run)}");
 
-    private static string Quoted(string run) => run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.') ? run : $"\"{run}\"";
+    private static string Quoted(string run) =>
+        run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.') ? run : $"\"{run}\"";
 
     [GeneratedRegex("`fedactors (resume|stop|members|model export)(?! --run)")]
     private static partial Regex CommandOfRun();

@@ -1,7 +1,8 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// Who leads, whether the store answers, and the runs that this seed leads. It is kept in memory, so that it can be reported while the
+/// Who leads, whether the store answers, and the runs that this seed leads. It is kept in memory, so that it can be reported
+/// while the
 /// store does not answer. Safe for many threads.
 /// </summary>
 internal sealed class SeedState : IDisposable
@@ -31,7 +32,9 @@ internal sealed class SeedState : IDisposable
     /// <summary>The present run of the queue.</summary>
     public RunProgress Queue { get; }
 
-    /// <summary>The queue's run, then the concurrent ones in the order in which they began here, with the last few that have ended.</summary>
+    /// <summary>
+    /// The queue's run, then the concurrent ones in the order in which they began here, with the last few that have ended.
+    /// </summary>
     public IReadOnlyList<RunProgress> Runs => _runs;
 
     public bool IsLeading => _gate.Read(() => _role == "leading");
@@ -58,7 +61,8 @@ internal sealed class SeedState : IDisposable
             }
 
             IEnumerable<RunProgress> concurrent = _runs.Skip(1);
-            Remove([.. concurrent.Where(old => old.HasEnded).SkipLast(EndedKeptMax).Union(concurrent.Where(old => old.RunId == run.RunId))]);
+            Remove([.. concurrent.Where(old => old.HasEnded).SkipLast(EndedKeptMax)
+                .Union(concurrent.Where(old => old.RunId == run.RunId))]);
             _runs = [.. _runs, added];
             return added;
         }
@@ -108,7 +112,8 @@ internal sealed class SeedState : IDisposable
 
     /// <param name="connectedMin">How many nodes are known to be connected apart from any run.</param>
     /// <param name="alarms">Alarms besides its own.</param>
-    public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int connectedMin, string storeKind, IEnumerable<Alarm> alarms)
+    public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int connectedMin, string storeKind,
+        IEnumerable<Alarm> alarms)
     {
         RunProgress[] runs = _runs;
         RunStatus?[] statuses = [.. runs.Select(run => run.Status())];
@@ -119,7 +124,8 @@ internal sealed class SeedState : IDisposable
         {
             var store = new StoreStatus(storeKind, _storeTrouble is null, _storeTrouble?.Trouble, _storeTrouble?.Since);
             return new SeedStatus(
-                seed, software, startedAt, _role, _epoch.Value, _leader?.Name, _leader?.Address, connected, members, store, statuses[0], sentences)
+                seed, software, startedAt, _role, _epoch.Value, _leader?.Name, _leader?.Address, connected, members, store,
+                    statuses[0], sentences)
             {
                 Runs = [.. statuses.OfType<RunStatus>()],
             };

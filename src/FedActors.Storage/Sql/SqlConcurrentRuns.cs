@@ -4,7 +4,8 @@ using System.Text.Json.Serialization;
 namespace FedActors.Storage.Sql;
 
 /// <summary>
-/// Which runs are led beside the queue. The marks are in the table of keys, which stores of earlier releases have too. A seed of an earlier
+/// Which runs are led beside the queue. The marks are in the table of keys, which stores of earlier releases have too. A seed of
+/// an earlier
 /// release ignores them, and leads these runs one after the other from the same journal.
 /// </summary>
 internal sealed class SqlConcurrentRuns(ISqlDatabase database)
@@ -15,7 +16,9 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
     // One row for each run, kept for good: empty until the run ends, then its RunEnd.
     private const string RunPrefix = "concurrent ";
 
-    /// <summary>Registers a new run as concurrent, unless its name is taken or <paramref name="activeMax"/> runs are active.</summary>
+    /// <summary>
+    /// Registers a new run as concurrent, unless its name is taken or <paramref name="activeMax"/> runs are active.
+    /// </summary>
     public StartOutcome Start(RegisteredRun run, int activeMax) => database.Together($"starting run {run.RunId}", session =>
     {
         string[] active = LockActive(session);
@@ -36,7 +39,8 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
 
     /// <summary>Records how a run has ended, so that no leader takes it up again.</summary>
     /// <returns>False if that holder no longer has the lease; nothing is changed then.</returns>
-    public bool End(string runId, RunEnd end, SeedIncarnation holder, Epoch epoch) => database.Together($"ending run {runId}", session =>
+    public bool End(string runId, RunEnd end, SeedIncarnation holder, Epoch epoch) =>
+        database.Together($"ending run {runId}", session =>
     {
         string[] active = LockActive(session);
         string lease = $"select 1 from lease where holder = $1 and epoch = $2{database.Dialect.ForShare}";
@@ -88,7 +92,8 @@ internal sealed class SqlConcurrentRuns(ISqlDatabase database)
         (string?)session.Scalar($"select value from store where key = $1{locking}", key);
 
     private static void Write(SqlSession session, string key, string value) =>
-        session.Execute("insert into store (key, value) values ($1, $2) on conflict (key) do update set value = excluded.value", key, value);
+        session.Execute("insert into store (key, value) values ($1, $2) on conflict (key) do update set value = excluded.value",
+            key, value);
 }
 
 internal enum StartOutcome

@@ -17,6 +17,7 @@ using FedActors.Seed.Operations;
 using FedActors.Seed.Page;
 using FedActors.Seed.State;
 using FedActors.Storage;
+using FedActors.Storage.Opening;
 using Shared;
 
 namespace FedActors.Seed.Tests.Operations;
@@ -38,7 +39,7 @@ public sealed class SeveralRunsTests : IDisposable
     {
         _federation.Seed();
         var address = new StoreAddress.Sqlite(Path.Combine(_federation.Path, "store"));
-        _store = new StoreConnection($"{address}", () => FederationStore.Open(address, new StoreOptions()), _log, TimeProvider.System);
+        _store = new StoreConnection($"{address}", () => StoreFactory.Open(address, new StoreOptions()), _log, TimeProvider.System);
         Assert.True(_store.TryOpen());
         _view = new SeedView(_state, _store, _federation.Load("seed-1"), _log, TimeProvider.System) { OwnRun = Options("trial"), RunsMax = 3 };
         _epoch = _store.Store.Lease.Claim(new LeaseClaim(_self, "https://seed-1:7443", TimeSpan.FromHours(1))).Epoch;
