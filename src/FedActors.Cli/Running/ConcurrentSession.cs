@@ -2,7 +2,9 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Running;
 
-/// <summary>A simulated scenario with concurrent runs: progress lines that name their run, and a result and report for each run.</summary>
+/// <summary>
+/// A simulated scenario with concurrent runs: progress lines that name their run, and a result and report for each run.
+/// </summary>
 internal sealed class ConcurrentSession(ParseResult parsed)
 {
     private const int LinesPerRun = 10;
@@ -14,7 +16,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
     /// <returns>The exit code.</returns>
     public int Execute(Func<Scenario> load, string repeat) => Session.Interruptible(stop =>
     {
-        stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped; a simulation is not resumed but repeated: {repeat}");
+        stop.SayGoodbye = () =>
+            Console.Error.WriteLine($"fedactors: stopped; a simulation is not resumed but repeated: {repeat}");
         Scenario scenario = load();
         IReadOnlyList<Scenario> runs = scenario.Runs;
         foreach (Scenario run in runs.Where(_ => _reports is not null))
@@ -26,14 +29,17 @@ internal sealed class ConcurrentSession(ParseResult parsed)
         Say($"{scenario.Name}: {runs.Count} runs, {slots} at each site. {scenario.Options.Description}");
         long began = Stopwatch.GetTimestamp();
         int width = runs.Max(run => run.Name.Length);
-        RunLog[] logs = [.. runs.Select(run => Follow(run, width, new RunLog(() => Stopwatch.GetElapsedTime(began).TotalSeconds)))];
+        RunLog[] logs =
+            [.. runs.Select(run => Follow(run, width, new RunLog(() => Stopwatch.GetElapsedTime(began).TotalSeconds)))];
         bool wantsContributions = parsed.GetValue(Options.Contributions);
-        SimulationResult[] results = Exported(runs, logs, 0, () => ScenarioRun.RunAll(scenario, logs, stop.Token, wantsContributions));
+        SimulationResult[] results =
+            Exported(runs, logs, 0, () => ScenarioRun.RunAll(scenario, logs, stop.Token, wantsContributions));
         RunSummary[] summaries = [.. results.Select(result => result.Summary)];
         Print(runs, summaries);
         for (int i = 0; i < runs.Count && _reports is not null; i++)
         {
-            var contents = ReportContents.Of(logs[i], summaries[i], runs[i].Options.Description, repeat, true, runs[i].PartitionSvg);
+            var contents =
+                ReportContents.Of(logs[i], summaries[i], runs[i].Options.Description, repeat, true, runs[i].PartitionSvg);
             Say($"report {ReportWriter.Write(ReportDirectoryOf(runs[i]), contents)}");
         }
 
@@ -54,7 +60,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
     });
 
     /// <summary>Simulates within the exports of the runs from that index on.</summary>
-    private static SimulationResult[] Exported(IReadOnlyList<Scenario> runs, RunLog[] logs, int index, Func<SimulationResult[]> simulate)
+    private static SimulationResult[] Exported(
+        IReadOnlyList<Scenario> runs, RunLog[] logs, int index, Func<SimulationResult[]> simulate)
     {
         if (index == runs.Count)
         {
@@ -63,20 +70,24 @@ internal sealed class ConcurrentSession(ParseResult parsed)
 
         SimulationResult[] results = [];
         using var export = new RunExport(runs[index].Options.Export, Console.Error.WriteLine);
-        export.Of(runs[index].Options, isVirtualTime: true, logs[index], () => (results = Exported(runs, logs, index + 1, simulate))[index].Summary);
+        export.Of(runs[index].Options, isVirtualTime: true, logs[index], () =>
+            (results = Exported(runs, logs, index + 1, simulate))[index].Summary);
         return results;
     }
 
     private RunLog Follow(Scenario run, int width, RunLog log)
     {
         int rounds = run.Run.RoundsMax, stride = Math.Max(1, rounds / LinesPerRun);
-        void Line(string text) => Say($"{Figures.Seconds(run.StartsAt.TotalSeconds + log.Seconds),12}  {run.Name.PadRight(width)}  {text}");
-        Array.ForEach([.. run.DataLines], line => (_wantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable($"{run.Name}: {line}")));
+        void Line(string text) =>
+            Say($"{Figures.Seconds(run.StartsAt.TotalSeconds + log.Seconds),12}  {run.Name.PadRight(width)}  {text}");
+        Array.ForEach([.. run.DataLines], line =>
+            (_wantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable($"{run.Name}: {line}")));
         log.Changed = happened =>
         {
             switch (happened)
             {
-                case RunEvent.RoundCommitted when log.Rows[^1] is var row && (row.Round == 1 || row.Round == rounds || row.Round % stride == 0):
+                case RunEvent.RoundCommitted when log.Rows[^1] is var row
+                    && (row.Round == 1 || row.Round == rounds || row.Round % stride == 0):
                     Line($"round {row.Round} of {rounds}  {Figures.Quality(row.Accuracy, row.Loss)}  counted {row.Counted}/{row.Asked}");
                     break;
                 case RunEvent.RoundFailed failed when log.Failures.Count <= LinesPerRun:
@@ -97,7 +108,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
             return;
         }
 
-        var table = new FittedTable(("run", 0), ("start", 3), ("took", 1), ("rounds", 0), ("accuracy", 2), ("loss", 4), ("epsilon", 5), ("end", 0));
+        var table = new FittedTable(
+            ("run", 0), ("start", 3), ("took", 1), ("rounds", 0), ("accuracy", 2), ("loss", 4), ("epsilon", 5), ("end", 0));
         foreach ((Scenario run, RunSummary summary) in runs.Zip(summaries))
         {
             table.Add(
@@ -120,7 +132,8 @@ internal sealed class ConcurrentSession(ParseResult parsed)
         }
     }
 
-    private string ReportDirectoryOf(Scenario run) => Path.Combine(_reports!, Uri.EscapeDataString(run.Name).Replace("..", "%2E%2E"));
+    private string ReportDirectoryOf(Scenario run) =>
+        Path.Combine(_reports!, Uri.EscapeDataString(run.Name).Replace("..", "%2E%2E"));
 
     private void Say(string text)
     {

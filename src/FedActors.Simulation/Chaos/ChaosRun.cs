@@ -22,7 +22,8 @@ internal sealed class ChaosRun
     /// <param name="narrate">Receives what happens, a line at a time; null for silence.</param>
     public static ChaosVerdict Of(ChaosWorld world, Action<string>? narrate = null)
     {
-        using var cluster = new SimulatedCluster(ChaosTask.Create(world.Centres, world.Strategy), world.Cluster, world.Concurrent);
+        using var cluster =
+            new SimulatedCluster(ChaosTask.Create(world.Centres, world.Strategy), world.Cluster, world.Concurrent);
         return new ChaosRun(world, cluster, narrate).Run();
     }
 
@@ -54,7 +55,9 @@ internal sealed class ChaosRun
         return Verdict();
     }
 
-    /// <summary>Every run must advance: first beside the paused runs, then after they resume, then as privacy turns pass on.</summary>
+    /// <summary>
+    /// Every run must advance: first beside the paused runs, then after they resume, then as privacy turns pass on.
+    /// </summary>
     private void Heal()
     {
         _narrate?.Invoke($"{ChaosText.At(_cluster)}  everything is healed");
@@ -116,6 +119,7 @@ internal sealed class ChaosRun
         faults["LeaderSteppedDown"] = _steppedDown;
         faults["RunSpent"] = Array.Exists(_runs, run => run.IsSpent) ? 1 : 0;
         return new ChaosVerdict(
-            _violations.FirstOrDefault(), loop.Trace, loop.Events, _runs.Sum(run => run.Committed), loop.Microseconds / 1e6, faults);
+            _violations.FirstOrDefault(), loop.Trace, loop.Events, _runs.Sum(run => run.Committed),
+            loop.Microseconds / 1e6, faults);
     }
 }

@@ -63,7 +63,8 @@ internal static class ChaosText
     private static string Tell(RunEvent happened) => happened switch
     {
         RunEvent.RoundStarted started => $"round {started.Plan.Round} attempt {started.Plan.Attempt} asks {string.Join(' ', started.Plan.Slots.Select(slot => $"{slot.Client.Value}{slot.Incarnation}"))}",
-        RunEvent.RoundCommitted committed => $"round {committed.Record.Round} committed with {committed.Record.Accepted.Count} updates",
+        RunEvent.RoundCommitted committed =>
+            $"round {committed.Record.Round} committed with {committed.Record.Accepted.Count} updates",
         RunEvent.RoundFailed failed => $"round {failed.Round} attempt {failed.Attempt} failed: {failed.Reason}",
         RunEvent.SlotEnded ended => $"slot {ended.Key.Slot} ({ended.Client}): {ended.Outcome} {ended.Detail}",
         RunEvent.MemberJoined joined => $"{joined.Client} {joined.Incarnation} joined; {joined.Members} members",
@@ -75,7 +76,8 @@ internal static class ChaosText
     };
     private static string Tell(Fault fault)
     {
-        string target = fault.Kind.StrikesCentre() || fault.Kind.StrikesSeed() || fault.Kind.StrikesRun() ? $" of {fault.Target}" : "";
+        string target =
+            fault.Kind.StrikesCentre() || fault.Kind.StrikesSeed() || fault.Kind.StrikesRun() ? $" of {fault.Target}" : "";
         return $"{fault.Kind}{target}{(fault.Kind.IsFinal() ? "" : $" for {fault.Duration.TotalSeconds:0.###} s")}";
     }
 

@@ -1,6 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
-/// <summary>Draws worlds with several runs at once. They are smaller and shorter than the others, because each run adds events.</summary>
+/// <summary>
+/// Draws worlds with several runs at once. They are smaller and shorter than the others, because each run adds events.
+/// </summary>
 internal static class ConcurrentWorlds
 {
     public const int RunsMax = 4;
@@ -10,7 +12,8 @@ internal static class ConcurrentWorlds
 
     private const int AttemptsOfFailingRun = 3;
 
-    private static readonly WorldSize Small = new(CentresMax: 6, CentresMaxRarely: 6, SpanSeconds: 15, SpanSecondsMore: 45, FaultsMax: 10);
+    private static readonly WorldSize Small =
+        new(CentresMax: 6, CentresMaxRarely: 6, SpanSeconds: 15, SpanSecondsMore: 45, FaultsMax: 10);
 
     /// <summary>The world of a seed.</summary>
     /// <param name="runs">How many runs it has; null lets the seed decide, which gives half of the worlds more than one.</param>
@@ -35,7 +38,8 @@ internal static class ConcurrentWorlds
         for (int index = 0; index < count; index++)
         {
             RunOptions run = Named(setups[index].Run, $"run-{index}");
-            setups[index] = setups[index] with { Run = DrawEnd(run, index, setups[index].StartsAt, world.FaultSpan, random, faults) };
+            setups[index] =
+                setups[index] with { Run = DrawEnd(run, index, setups[index].StartsAt, world.FaultSpan, random, faults) };
         }
 
         if (random.NextBool(0.2))
@@ -65,10 +69,12 @@ internal static class ConcurrentWorlds
     private static RunSetup DrawRun(ChaosWorld world, ulong runSeed, SeededRandom random)
     {
         ClusterOptions cluster = world.Cluster;
-        RunOptions basic = RunDraws.Basic(random, runSeed, 1 + random.NextInt(world.Centres), world.HasSlowTail, cluster.Run.Deadline);
+        RunOptions basic =
+            RunDraws.Basic(random, runSeed, 1 + random.NextInt(world.Centres), world.HasSlowTail, cluster.Run.Deadline);
         (RunOptions run, Strategy strategy) = RunDraws.WithFeatures(basic, world.Centres, world.HasSlowTail);
         ClusterTask task = ChaosTask.Create(world.Centres, strategy, ChaosTask.Dimension + (random.NextBool(0.2) ? 2 : 0));
-        return new RunSetup(task, run with { HeartbeatInterval = cluster.Client.HeartbeatInterval }, cluster.Client, cluster.ModelsKept)
+        return new RunSetup(
+            task, run with { HeartbeatInterval = cluster.Client.HeartbeatInterval }, cluster.Client, cluster.ModelsKept)
         {
             // Runs that start together have the same round numbers at the same time.
             StartsAt = random.NextBool(0.4) ? TimeSpan.Zero : world.FaultSpan * (0.7 * random.NextDouble()),
@@ -84,11 +90,13 @@ internal static class ConcurrentWorlds
         privacy with { Population = population, NoiseMultiplier = Math.Round(privacy.NoiseMultiplier * 2) / 2 };
 
     /// <summary>A run may be paused, briefly or beyond healing; and it may finish its rounds, be stopped, or fail.</summary>
-    private static RunOptions DrawEnd(RunOptions run, int index, TimeSpan start, TimeSpan span, SeededRandom random, List<Fault> faults)
+    private static RunOptions DrawEnd(
+        RunOptions run, int index, TimeSpan start, TimeSpan span, SeededRandom random, List<Fault> faults)
     {
         if (random.NextBool(0.3))
         {
-            Add(FaultKind.RunPause, random.NextBool(0.5) ? span : TimeSpan.FromMilliseconds((long)(100 + random.NextExponential(5000))));
+            Add(FaultKind.RunPause, random.NextBool(0.5)
+                ? span : TimeSpan.FromMilliseconds((long)(100 + random.NextExponential(5000))));
         }
 
         switch (random.NextInt(8))
@@ -103,7 +111,8 @@ internal static class ConcurrentWorlds
             default: return run;
         }
 
-        void Add(FaultKind kind, TimeSpan duration) => faults.Add(new Fault(start + ((span - start) * random.NextDouble()), kind, index, duration));
+        void Add(FaultKind kind, TimeSpan duration) =>
+            faults.Add(new Fault(start + ((span - start) * random.NextDouble()), kind, index, duration));
     }
 
     /// <summary>Two or more runs become private runs of one population, with a budget for a few rounds in all.</summary>
@@ -120,7 +129,8 @@ internal static class ConcurrentWorlds
             {
                 Mechanism = run.Encryption is null ? PrivacyMechanism.Central : PrivacyMechanism.Distributed,
             };
-            budget ??= privacy.CreateAccountant().Epsilon([privacy.Releases(run.CohortSize, 3 + random.NextInt(8))], privacy.Delta) + 0.01;
+            budget ??= privacy.CreateAccountant().Epsilon(
+                [privacy.Releases(run.CohortSize, 3 + random.NextInt(8))], privacy.Delta) + 0.01;
             setups[index] = setup with
             {
                 Task = ChaosTask.Create(centres, new FedAvg()),

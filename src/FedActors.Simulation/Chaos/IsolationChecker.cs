@@ -33,7 +33,8 @@ internal sealed class IsolationChecker : WorldChecker
         foreach (SimulatedRun run in Cluster.Runs)
         {
             RoundRecord? foreign = run.Journal.ReadDisk().FirstOrDefault(record => record.RunId != run.Name);
-            Require(Invariant, foreign is null, $"the journal of run {run.Name} holds round {foreign!.Round} of run {foreign.RunId}");
+            Require(
+                Invariant, foreign is null, $"the journal of run {run.Name} holds round {foreign!.Round} of run {foreign.RunId}");
         }
     }
 

@@ -20,7 +20,8 @@ internal sealed class LivenessChecker : WorldChecker
             _plan = happened is RunEvent.RoundStarted started ? started.Plan : _plan;
         };
         run.Ended += end => Require(
-            Independent, !Cluster.HasConcurrentRuns || IsOwnReason(end.Reason), $"run {run.Name} ended without a reason of its own: {end.Detail}");
+            Independent, !Cluster.HasConcurrentRuns || IsOwnReason(end.Reason),
+            $"run {run.Name} ended without a reason of its own: {end.Detail}");
     }
 
     public int Committed { get; private set; }
@@ -28,7 +29,9 @@ internal sealed class LivenessChecker : WorldChecker
     /// <summary>Whether the run stood still at the end because of the sites' limit on unmasking.</summary>
     public bool IsSpent { get; private set; }
 
-    /// <summary>Whether rounds can be expected: it is not paused, does not wait for its privacy population, and its trainer works.</summary>
+    /// <summary>
+    /// Whether rounds can be expected: it is not paused, does not wait for its privacy population, and its trainer works.
+    /// </summary>
     public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
     public bool IsSatisfied => Committed >= _goal || Run.IsClosed;
@@ -38,7 +41,8 @@ internal sealed class LivenessChecker : WorldChecker
     public void RequireProgress(TimeSpan limit)
     {
         IsSpent = !IsSatisfied && HasReachedRevealLimit();
-        SimulatedRun? resting = Cluster.Runs.FirstOrDefault(other => other != Run && (other.IsClosed || other.DesiredState != RunWish.Run));
+        SimulatedRun? resting =
+            Cluster.Runs.FirstOrDefault(other => other != Run && (other.IsClosed || other.DesiredState != RunWish.Run));
         string name = Cluster.HasConcurrentRuns ? $"run {Run.Name}: " : "";
         string beside = resting is null ? "" : $"; run {resting.Name} is paused or has ended";
         Require(

@@ -6,7 +6,9 @@ internal sealed record RunSetup(ClusterTask Task, RunOptions Run, ClientOptions 
     public TimeSpan StartsAt { get; init; }
 }
 
-/// <summary>One run of a simulated cluster: its part of the store and of the sites' disks, its state, and the hooks that watch it.</summary>
+/// <summary>
+/// One run of a simulated cluster: its part of the store and of the sites' disks, its state, and the hooks that watch it.
+/// </summary>
 internal sealed class SimulatedRun
 {
     private readonly Dictionary<int, SiteDisk> _disks = [];
@@ -81,7 +83,9 @@ internal sealed class SimulatedRun
     /// <summary>Whether it has ended on a cluster that leads other runs too: seeds refuse its sessions.</summary>
     public bool IsClosed => End is not null && Cluster.HasConcurrentRuns;
 
-    /// <summary>The earlier run of the same privacy population that must end before this one begins; null if there is none.</summary>
+    /// <summary>
+    /// The earlier run of the same privacy population that must end before this one begins; null if there is none.
+    /// </summary>
     public RunOptions? WaitsFor => PrivacyTurns.WaitsFor(Options, Cluster.RunsUnderWay.Select(run => run.Options));
 
     /// <summary>Whether the leading seed should have an aggregator for it.</summary>

@@ -82,7 +82,9 @@ internal sealed class SiteProcess
         ExitIfLeft();
     }
 
-    /// <summary>A client has stopped: it has left, or a newer process of the site has superseded this one, which then exits.</summary>
+    /// <summary>
+    /// A client has stopped: it has left, or a newer process of the site has superseded this one, which then exits.
+    /// </summary>
     public void OnStopped(SiteClient client)
     {
         _clients[client.Run.Index] = null;

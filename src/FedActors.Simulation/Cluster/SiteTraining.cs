@@ -5,7 +5,8 @@ namespace FedActors.Simulation.Cluster;
 /// virtual time says that it is done.
 /// </summary>
 internal sealed class SiteTraining(
-    SiteClient client, TaskKey key, TrainingTask task, ModelVector model, TimeSpan duration, IInbox<ClientInput> replyTo) : LoopEvent
+    SiteClient client, TaskKey key, TrainingTask task, ModelVector model, TimeSpan duration, IInbox<ClientInput> replyTo)
+        : LoopEvent
 {
     private Func<CancellationToken, LocalUpdate>? _work;
     private TrainingTask? _asked;

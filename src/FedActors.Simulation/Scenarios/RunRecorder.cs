@@ -13,7 +13,8 @@ internal sealed class RunRecorder
     public RunRecorder(Scenario scenario, RunLog log, bool wantsContributions)
     {
         (_scenario, _log) = (scenario, log);
-        _meter = wantsContributions ? ContributionMeter.For(scenario.Options, scenario.Federated, digest => _run.Models.Find(digest)) : null;
+        _meter = wantsContributions
+            ? ContributionMeter.For(scenario.Options, scenario.Federated, digest => _run.Models.Find(digest)) : null;
     }
 
     /// <summary>The task to simulate: the scenario's, evaluated through the meter if there is one.</summary>
@@ -33,7 +34,8 @@ internal sealed class RunRecorder
         run.Folded = _meter is null ? null : (_, order, update) => _meter.Take(order, update);
         run.Observed += (_, now, happened) =>
         {
-            _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed ? now.Microseconds - origin.Microseconds : _progressAt;
+            _progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
+                ? now.Microseconds - origin.Microseconds : _progressAt;
             _meter?.Observe(happened);
             _log.Observe(now, happened);
         };
@@ -83,7 +85,8 @@ internal sealed class RunRecorder
         Sha256Digest model = committed.Count == 0 ? ModelFile.Digest(_scenario.Task.InitialModel) : committed[^1].NextModel;
         if (isInterrupted)
         {
-            return new RunEnd(RunEndReason.Stopped, committed.Count, model, $"stopped on request after {committed.Count} committed rounds");
+            return new RunEnd(
+                RunEndReason.Stopped, committed.Count, model, $"stopped on request after {committed.Count} committed rounds");
         }
 
         int members = _run.Leader?.Machine.Roster.Count ?? 0, needed = Math.Max(_run.Options.MembersMin, _run.Options.UploadsMin);
@@ -91,6 +94,7 @@ internal sealed class RunRecorder
             : _run.WaitsFor is { } holder ? $"it waits for run {holder.RunId}, which has the same privacy population"
             : $"{members} members, {needed} needed to start a round";
         return new RunEnd(
-            RunEndReason.Failed, committed.Count, model, $"stuck: no round was committed since second {_progressAt / 1e6:0.#} of the run; {cause}");
+            RunEndReason.Failed, committed.Count,
+                model, $"stuck: no round was committed since second {_progressAt / 1e6:0.#} of the run; {cause}");
     }
 }

@@ -2,12 +2,18 @@ namespace FedActors.Simulation.Scenarios;
 
 internal static class ScenarioRun
 {
-    /// <summary>A cluster in which nothing was committed and nothing failed for so long, or for fifty deadlines, is stuck.</summary>
+    /// <summary>
+    /// A cluster in which nothing was committed and nothing failed for so long, or for fifty deadlines, is stuck.
+    /// </summary>
     private static readonly TimeSpan StallMin = TimeSpan.FromHours(48);
 
-    /// <summary>Runs the scenario until its own run ends, or until asked to stop; the result has what was committed by then.</summary>
+    /// <summary>
+    /// Runs the scenario until its own run ends, or until asked to stop; the result has what was committed by then.
+    /// </summary>
     /// <param name="log">Collects events; its observer shows progress.</param>
-    /// <param name="wantsContributions">Whether to measure what each centre's updates were worth: see <see cref="ContributionMeter"/>.</param>
+    /// <param name="wantsContributions">
+    /// Whether to measure what each centre's updates were worth: see <see cref="ContributionMeter"/>.
+    /// </param>
     /// <param name="surveysCentres">Whether to measure the last model on every centre's examples.</param>
     /// <exception cref="MalformedInputException">Contributions are asked for that cannot be measured.</exception>
     public static SimulationResult Run(
@@ -17,11 +23,13 @@ internal static class ScenarioRun
     /// <summary>As <see cref="Run"/>, until every run that has a log has ended.</summary>
     /// <param name="logs">A log for each of the first <see cref="Scenario.Runs"/>.</param>
     public static SimulationResult[] RunAll(
-        Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions = false, bool surveysCentres = true)
+        Scenario scenario, IReadOnlyList<RunLog> logs, CancellationToken stop, bool wantsContributions =
+            false, bool surveysCentres = true)
     {
         if (wantsContributions && scenario.Cluster.Regions > 0)
         {
-            throw new MalformedInputException("contributions", "the run sees no centre's update where regions add them up; set cluster.regions = 0.");
+            throw new MalformedInputException(
+                "contributions", "the run sees no centre's update where regions add them up; set cluster.regions = 0.");
         }
 
         RunRecorder[] recorders = [.. scenario.Runs.Zip(logs, (run, log) => new RunRecorder(run, log, wantsContributions))];
@@ -34,12 +42,14 @@ internal static class ScenarioRun
         foreach (SimulatedRun run in cluster.Runs)
         {
             run.Observed = (_, now, happened) =>
-                progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed ? Math.Max(progressAt, now.Microseconds) : progressAt;
+                progressAt = happened is RunEvent.RoundCommitted or RunEvent.RoundFailed
+                    ? Math.Max(progressAt, now.Microseconds) : progressAt;
             run.Ended = _ => ended += run.Index < recorders.Length ? 1 : 0;
             recorders.ElementAtOrDefault(run.Index)?.Watch(run);
         }
 
-        long stall = scenario.Runs.Select(run => run.Run.Deadline * 50).Append(StallMin).Max().Ticks / TimeSpan.TicksPerMicrosecond;
+        long stall =
+            scenario.Runs.Select(run => run.Run.Deadline * 50).Append(StallMin).Max().Ticks / TimeSpan.TicksPerMicrosecond;
         cluster.Start();
         cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > stall
             || (cluster.HasConcurrentRuns && ended == recorders.Length));

@@ -29,21 +29,26 @@ internal sealed record ScriptedRun
         .Set("settings", ModelSettings.FreeSection, o => o.Changes,
             "The settings of reference.conf in which it differs from the scenario's own run, but for data.centres and threads.");
 
-    /// <summary>The configuration of an entry's run as if it were alone in the scenario's world, without scripted faults.</summary>
+    /// <summary>
+    /// The configuration of an entry's run as if it were alone in the scenario's world, without scripted faults.
+    /// </summary>
     /// <exception cref="HoconException">The entry changes something that all runs share.</exception>
     public static ConfigSection Configuration(ConfigSection root, ConfigSection entry)
     {
         var changes = entry.Value.Fields.GetValueOrDefault("settings").Value as HoconObject ?? HoconObject.Empty;
         if (FederationReader.SimulatorSections.Append("threads").FirstOrDefault(changes.Fields.ContainsKey) is { } shared)
         {
-            throw entry.Error($"settings.{shared}", "found a setting that all runs share; move it to the top level of the scenario.");
+            throw entry.Error(
+                $"settings.{shared}", "found a setting that all runs share; move it to the top level of the scenario.");
         }
 
-        HoconObject alone = HoconDocument.ParseText($"name = \"{entry.RequiredString("name")}\", concurrent.runs = [], faults.script = []");
+        HoconObject alone =
+            HoconDocument.ParseText($"name = \"{entry.RequiredString("name")}\", concurrent.runs = [], faults.script = []");
         return new ConfigSection(Overlay(Overlay(root.Value, changes), alone));
     }
 
-    private static bool IsName(string text) => text.Length is > 0 and <= 64 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    private static bool IsName(string text) =>
+        text.Length is > 0 and <= 64 && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
     /// <summary>Merges as HOCON does. Every value keeps its place in the file, for error messages.</summary>
     private static HoconObject Overlay(HoconObject under, HoconObject over)
