@@ -2,7 +2,9 @@ using Akka.Actor;
 
 namespace FedActors.Actors;
 
-/// <summary>Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports if it does not keep up or has ended.</summary>
+/// <summary>
+/// Sends inputs to a stand-alone <see cref="ExecutorActor{TInput}"/>, and reports if it does not keep up or has ended.
+/// </summary>
 public sealed class ActorInbox<TInput>(IActorRef actor, ActorLimits seat) : IInbox<TInput>
     where TInput : class
 {

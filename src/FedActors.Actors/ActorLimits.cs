@@ -20,7 +20,8 @@ public sealed class ActorLimits(IWorkPool work, int mailboxMax, Action<Exception
 
     /// <summary>The mailbox that a stand-alone actor and its <see cref="ActorInbox{TInput}"/> share.</summary>
     internal RunMailbox<TInput> MailboxOf<TInput>()
-        where TInput : class => (RunMailbox<TInput>)LazyInitializer.EnsureInitialized(ref _mailbox, () => new RunMailbox<TInput>(this));
+        where TInput : class =>
+            (RunMailbox<TInput>)LazyInitializer.EnsureInitialized(ref _mailbox, () => new RunMailbox<TInput>(this));
 
     /// <summary>Counts one more waiting input, if there is room.</summary>
     internal TellResult Admit()

@@ -2,7 +2,9 @@ using Akka.Actor;
 
 namespace FedActors.Actors;
 
-/// <summary>Props from a delegate. <c>Props.Create</c> needs a public constructor, and compiles an expression for each argument.</summary>
+/// <summary>
+/// Props from a delegate. <c>Props.Create</c> needs a public constructor, and compiles an expression for each argument.
+/// </summary>
 internal static class ActorProps
 {
     public static Props Of<TActor>(Func<TActor> create)

@@ -24,8 +24,12 @@ public static class ActorSystems
 
     private static int _count;
 
-    /// <summary>One system for all runs, started on first use. It ends with the process. A cluster member never starts it.</summary>
+    /// <summary>
+    /// One system for all runs, started on first use. It ends with the process. A cluster member never starts it.
+    /// </summary>
     public static ActorSystem OfProcess => Started.Value;
+
+    internal static bool IsStarted => Started.IsValueCreated;
 
     /// <summary>Starts a stand-alone actor.</summary>
     /// <param name="name">The start of its name. A number follows, because a name stays taken until its actor has ended.</param>

@@ -25,7 +25,7 @@ internal sealed class ActorTree
     public SupervisedRuns Clients { get; } = new(ClientActor.Supervision);
 
     /// <summary>Starts the aggregator of a run, which resumes from the journal.</summary>
-    /// <param name="run">The run's name, also during its column and score steps. Subscribers hear of training rounds only.</param>
+    /// <param name="run">The run's name, also during its column and score steps. Only training rounds are published.</param>
     public RunMailbox<RunInput> StartAggregator(
         string run, RunMachine machine, RunOptions options, AggregatorPorts ports, ActorLimits limits)
     {

@@ -5,11 +5,12 @@ using Akka.Event;
 namespace FedActors.Actors;
 
 /// <summary>
-/// The inputs, timers and unfinished work of one executor. They are kept here, not in Akka's mailbox, so that they outlive the actor
-/// system. The actor receives only <see cref="Turn"/>, which no other member can send. While there is no actor, because the actor
-/// system is starting or restarting, the turns run on the thread pool. Safe for many threads.
+/// The inputs, timers and unfinished work of one executor. They are kept here, not in Akka's mailbox, so that they outlive the
+/// actor system. The actor receives only <see cref="Turn"/>, which no other member can send. While there is no actor, because the
+/// actor system is starting or restarting, the turns run on the thread pool. Safe for many threads.
 /// </summary>
-internal sealed class RunMailbox<TInput>(ActorLimits limits) : IInbox<TInput>, IExecutorHost<TInput>, IRunMailbox, IThreadPoolWorkItem
+internal sealed class RunMailbox<TInput>(ActorLimits limits)
+    : IInbox<TInput>, IExecutorHost<TInput>, IRunMailbox, IThreadPoolWorkItem
     where TInput : class
 {
     // After so many inputs the thread goes back to the pool, so that a busy run does not starve the others.
@@ -30,7 +31,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits) : IInbox<TInput>, I
     /// <summary>Gives the executor one input.</summary>
     public Action<TInput> Take { get; set; } = null!;
 
-    /// <summary>The branch of the tree that supplies its actors. Null for a stand-alone actor, with which the mailbox ends.</summary>
+    /// <summary>
+    /// The branch of the tree that supplies its actors. Null for a stand-alone actor, with which the mailbox ends.
+    /// </summary>
     public SupervisedRuns? Registry { get; init; }
 
     public ActorLimits Limits => limits;
@@ -53,7 +56,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits) : IInbox<TInput>, I
     /// <summary>Runs the callback during a turn, after the inputs that are waiting.</summary>
     public void Post(Action callback) => Enqueue((null, callback));
 
-    /// <summary>Ends the executor after the waiting inputs. False if the timeout passes first; it then still ends later.</summary>
+    /// <summary>
+    /// Ends the executor after the waiting inputs. False if the timeout passes first; it then still ends later.
+    /// </summary>
     public async Task<bool> StopAsync(TimeSpan timeout)
     {
         Registry?.Remove(this);
@@ -94,7 +99,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits) : IInbox<TInput>, I
         Schedule();
     }
 
-    /// <summary>The actor's turn. Throws the executor's failure, also one from before this actor existed, for the supervisor.</summary>
+    /// <summary>
+    /// The actor's turn. Throws the executor's failure, also one from before this actor existed, for the supervisor.
+    /// </summary>
     public void TakeTurn()
     {
         TakeInputs();
@@ -110,7 +117,9 @@ internal sealed class RunMailbox<TInput>(ActorLimits limits) : IInbox<TInput>, I
         }
     }
 
-    /// <summary>The supervisor has restarted the actor: inputs are taken again, and the timers of the failed turn are void.</summary>
+    /// <summary>
+    /// The supervisor has restarted the actor: inputs are taken again, and the timers of the failed turn are void.
+    /// </summary>
     public void Recover()
     {
         lock (_turn)

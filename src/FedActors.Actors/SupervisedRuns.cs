@@ -99,7 +99,8 @@ internal sealed class SupervisedRuns(SupervisorStrategy strategy)
 
     /// <summary>Another run has that name now, or none has.</summary>
     /// <param name="Renamed">The run that has moved to another name, if that is the reason.</param>
-    internal sealed record Changed(string Name, IRunMailbox? Renamed = null) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    internal sealed record Changed(string Name, IRunMailbox? Renamed = null)
+        : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     /// <param name="Event">An aggregator's <see cref="RunEvent"/> or a client's <see cref="ClientEffect"/>.</param>
     internal sealed record Published(string Run, object Event) : INoSerializationVerificationNeeded, IDeadLetterSuppression;

@@ -66,6 +66,7 @@ public sealed class HostedMemberTests
         }
 
         await AskAllAsync(atSeed, count: 3, "after");
+        Assert.False(Actors.ActorSystems.IsStarted, "A member has started a local actor system beside the cluster's.");
         Assert.True(federation.Warned.IsEmpty, string.Join('\n', federation.Warned));
     }
 

@@ -5,9 +5,9 @@ namespace FedActors.Cluster.Membership;
 
 /// <summary>
 /// <c>/user/aggregator</c> in every member. On the seed that holds the lease it is the singleton, and supervises one
-/// <c>AggregatorActor</c> per run. Elsewhere it stands in for that singleton. It takes <see cref="GetRunState"/>, <see cref="ListRuns"/>,
-/// <see cref="SubscribeToRuns"/> and <see cref="UnsubscribeFromRuns"/>. A question is repeated while the leader changes, and fails
-/// after half a minute without an answer.
+/// <c>AggregatorActor</c> per run. Elsewhere it stands in for that singleton. It takes <see cref="GetRunState"/>,
+/// <see cref="ListRuns"/>, <see cref="SubscribeToRuns"/> and <see cref="UnsubscribeFromRuns"/>. A question is repeated while the
+/// leader changes, and fails after half a minute without an answer.
 /// </summary>
 public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 {
@@ -118,7 +118,8 @@ public sealed class AggregatorProxy : ReceiveActor, IWithTimers
 
     private TimeoutException NoAnswer()
     {
-        string seed = _seed() is { } known ? $"the last one that did was {known.Host}" : "this member has not been connected with any";
+        string seed =
+            _seed() is { } known ? $"the last one that did was {known.Host}" : "this member has not been connected with any";
         double seconds = (PendingQuestion.AttemptsMax * TickInterval).TotalSeconds;
         return new TimeoutException($"No seed that leads a run has answered for {seconds:0} s; {seed}.");
     }

@@ -14,7 +14,9 @@ internal static class AkkaInternals
 
     private const string Actions = "Akka.Cluster.InternalClusterAction";
 
-    /// <summary>What this project binds to. The messages that the relay lets through by their type names are among them.</summary>
+    /// <summary>
+    /// What this project binds to. The messages that the relay lets through by their type names are among them.
+    /// </summary>
     public static IEnumerable<AkkaBinding> OfCluster =>
     [
         new("Akka.Actor.Internal.ActorSystemImpl, Akka", "Start"),
@@ -27,11 +29,13 @@ internal static class AkkaInternals
             .Where(name => name.Contains(", Akka", StringComparison.Ordinal)).Select(name => new AkkaBinding(name)),
     ];
 
-    /// <exception cref="MalformedInputException">One of them is missing; the message names it and the supported versions.</exception>
+    /// <exception cref="MalformedInputException">The message names what is missing and the supported versions.</exception>
     public static void Require(params IEnumerable<AkkaBinding> bindings) =>
         RefuseIfAny([.. bindings.Where(binding => !binding.Exists()).Select(binding => $"{binding}")]);
 
-    /// <summary>Checks that Akka.NET has heeded the settings on which the trust between members rests; it ignores unknown names.</summary>
+    /// <summary>
+    /// Checks that Akka.NET has heeded the settings on which the trust between members rests; it ignores unknown names.
+    /// </summary>
     /// <exception cref="MalformedInputException">It has not.</exception>
     public static void RequireSettings(ExtendedActorSystem system)
     {
@@ -52,8 +56,8 @@ internal static class AkkaInternals
         {
             throw new MalformedInputException(
                 $"Akka.NET {typeof(ActorSystem).Assembly.GetName().Version?.ToString(3)}",
-                $"FedActors needs {string.Join(", ", missing)}, which this version does not have. Supported versions of Akka.NET: "
-                + $"{SupportedVersions}. Use that for all Akka packages of the program.");
+                $"FedActors needs {string.Join(", ", missing)}, which this version does not have. "
+                + $"Supported versions of Akka.NET: {SupportedVersions}. Use that for all Akka packages of the program.");
         }
     }
 }

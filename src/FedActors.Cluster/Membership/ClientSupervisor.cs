@@ -31,8 +31,8 @@ public sealed class ClientSupervisor : ReceiveActor
     private static RunNotification Notification(string run, object effect) => effect switch
     {
         ClientEffect.Train train => new TrainingStarted(run, train.Key.Round.Value),
-        ClientEffect.TaskEnded ended =>
-            new TaskEnded(run, ended.Key.Round.Value, ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate, ended.Detail),
+        ClientEffect.TaskEnded ended => new TaskEnded(
+            run, ended.Key.Round.Value, ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate, ended.Detail),
         _ => throw new InvariantBrokenException($"The supervisor did not ask for {effect.GetType().Name}."),
     };
 
@@ -41,7 +41,7 @@ public sealed class ClientSupervisor : ReceiveActor
         if (wanted.AfterRound is not null)
         {
             Sender.Tell(new Status.Failure(new ArgumentException(
-                $"A client keeps no past events. Leave {nameof(wanted.AfterRound)} out, or subscribe at the {nameof(AggregatorProxy)}.")));
+                "A client keeps no past events. Leave AfterRound out, or subscribe at the AggregatorProxy.")));
             return;
         }
 

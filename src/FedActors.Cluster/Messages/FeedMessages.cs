@@ -11,4 +11,5 @@ internal sealed record FeedRequest(long Id, string? Run, long Feed, long Positio
 /// <param name="Id">That of the request.</param>
 /// <param name="Position">Where the next request continues in <paramref name="Feed"/>.</param>
 /// <param name="Runs">The runs, if the feed does not have the requested position.</param>
-internal sealed record FeedReply(long Id, long Feed, long Position, RunNotification[] Events, IReadOnlyList<ListedRun>? Runs = null);
+internal sealed record FeedReply(
+    long Id, long Feed, long Position, RunNotification[] Events, IReadOnlyList<ListedRun>? Runs = null);

@@ -28,7 +28,9 @@ public sealed record SiteDroppedOut(string Run, int Round, string? Site) : RunNo
 /// <param name="Round">The round, counted from 1.</param>
 public sealed record RoundFailed(string Run, int Round) : RunNotification(Run);
 
-/// <summary>A round is in the journal. A subscription reports each round once and in order, also across a change of leader.</summary>
+/// <summary>
+/// A round is in the journal. A subscription reports each round once and in order, also across a change of leader.
+/// </summary>
 /// <param name="Round">The round, counted from 1.</param>
 /// <param name="Model">The SHA-256 of the new model, in hexadecimal.</param>
 public sealed record ModelCommitted(string Run, int Round, string Model) : RunNotification(Run);

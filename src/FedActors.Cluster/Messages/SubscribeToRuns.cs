@@ -3,12 +3,12 @@ using Akka.Actor;
 namespace FedActors.Cluster.Messages;
 
 /// <summary>
-/// Subscribes an actor to <see cref="RunNotification"/>s until it stops or unsubscribes. Send it to the <c>AggregatorProxy</c> or the
-/// <c>ClientSupervisor</c> of the subscriber's own member. The sender receives <see cref="SubscribedToRuns"/>.
+/// Subscribes an actor to <see cref="RunNotification"/>s until it stops or unsubscribes. Send it to the <c>AggregatorProxy</c> or
+/// the <c>ClientSupervisor</c> of the subscriber's own member. The sender receives <see cref="SubscribedToRuns"/>.
 /// </summary>
 /// <param name="Subscriber">The actor that receives the events.</param>
 /// <param name="Run">The name of one run, which need not exist yet; null for all runs.</param>
-/// <param name="AfterRound">For the aggregator: first replay the commits after this round, 0 for all. Null starts from now.</param>
+/// <param name="AfterRound">The aggregator first replays the commits after this round; 0 for all, null for none.</param>
 public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, int? AfterRound = null)
     : INoSerializationVerificationNeeded
 {
@@ -17,7 +17,7 @@ public sealed record SubscribeToRuns(IActorRef Subscriber, string? Run = null, i
 
     /// <inheritdoc cref="SubscribeToRuns" path="/param[@name='AfterRound']"/>
     public int? AfterRound { get; } = AfterRound is null or >= 0 ? AfterRound
-        : throw new ArgumentOutOfRangeException(nameof(AfterRound), AfterRound, "Use 0 to replay all rounds, or null to start from now.");
+        : throw new ArgumentOutOfRangeException(nameof(AfterRound), AfterRound, "Use 0 to replay all rounds, or null for none.");
 }
 
 /// <summary>The subscription is in effect. The aggregator confirms it once a leading seed has answered.</summary>

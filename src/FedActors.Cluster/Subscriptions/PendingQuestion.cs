@@ -2,7 +2,9 @@ using Akka.Actor;
 
 namespace FedActors.Cluster.Subscriptions;
 
-/// <summary>The actors that wait for the leader's answer to one question. The question is repeated at each tick until it is answered.</summary>
+/// <summary>
+/// The actors that wait for the leader's answer to one question. The question is repeated at each tick until it is answered.
+/// </summary>
 /// <param name="ask">Asks the leader; the answer comes through <see cref="Answer"/>.</param>
 /// <param name="timeout">The failure for those who have waited in vain.</param>
 internal sealed class PendingQuestion(IActorRef self, Action ask, Func<Exception> timeout)

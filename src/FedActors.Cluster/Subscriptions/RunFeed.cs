@@ -41,7 +41,9 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         }
     }
 
-    /// <summary>Answers at once, after a read of the store, or when there is news. A seed that does not lead stays silent.</summary>
+    /// <summary>
+    /// Answers at once, after a read of the store, or when there is news. A seed that does not lead stays silent.
+    /// </summary>
     public void Answer(FeedRequest request, IActorRef asker)
     {
         if (!IsLeading)
@@ -74,7 +76,9 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     /// <summary>Reads the list of runs, and passes it on within the hosting actor.</summary>
     public void List(Action<RunList> answer) => Read(self, () => new RunList(Runs(null)), answer);
 
-    /// <summary>Looks for runs that have ended. The store is asked, because a run can also end before it has an aggregator.</summary>
+    /// <summary>
+    /// Looks for runs that have ended. The store is asked, because a run can also end before it has an aggregator.
+    /// </summary>
     public void Tick()
     {
         if (!IsActive || !IsLeading)
@@ -144,8 +148,8 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
     {
         int count = (int)Math.Min(_count - request.Position, EventsPerReplyMax);
         IEnumerable<RunNotification> events = Enumerable.Range(0, count).Select(i => _ring[(request.Position + i) % EventsKept])
-            .Where(happened => request.Run is null || request.Run == happened.Run);
-        return new FeedReply(request.Id, request.Feed, request.Position + count, [.. events.Select(happened => For(member, happened))]);
+            .Where(happened => request.Run is null || request.Run == happened.Run).Select(happened => For(member, happened));
+        return new FeedReply(request.Id, request.Feed, request.Position + count, [.. events]);
     }
 
     private ListedRun[] Runs(string? name)
@@ -155,7 +159,9 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
         return [.. all.Where(run => !leftOut.Contains(run)).Take(RunsMax)];
     }
 
-    /// <summary>Reads the store outside the actor. A read that is skipped or fails is not answered; the asker repeats its request.</summary>
+    /// <summary>
+    /// Reads the store outside the actor. A read that is skipped or fails is not answered; the asker repeats its request.
+    /// </summary>
     private void Read<T>(IActorRef asker, Func<T> read, Action<T> then)
     {
         Address member = asker.Path.Address;
@@ -166,7 +172,8 @@ internal sealed class RunFeed(IRunHistory history, SupervisedRuns runs, IActorRe
 
         long feed = Feed;
         _reads[member] = _reads.GetValueOrDefault(member) + 1;
-        _ = Task.Run(read).ContinueWith(task => self.Tell(new ReadDone(() => Finish(task)), ActorRefs.NoSender), TaskScheduler.Default);
+        _ = Task.Run(read)
+            .ContinueWith(task => self.Tell(new ReadDone(() => Finish(task)), ActorRefs.NoSender), TaskScheduler.Default);
 
         void Finish(Task<T> task)
         {

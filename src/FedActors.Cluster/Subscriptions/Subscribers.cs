@@ -52,7 +52,8 @@ internal sealed class Subscribers(IActorContext context, Func<ICanTell?> leader)
     /// <summary>Repeats the open requests: the leader may have changed, or a message may be lost.</summary>
     public void Tick()
     {
-        bool isSlow = leader() is not null && ++_ticksWithoutReply > PromptRepeatsMax && _ticksWithoutReply % TicksPerSlowRepeat != 0;
+        bool isSlow =
+            leader() is not null && ++_ticksWithoutReply > PromptRepeatsMax && _ticksWithoutReply % TicksPerSlowRepeat != 0;
         foreach ((long id, Subscription subscription) in _byRequest.Where(open => open.Value.IsConfirmed || !isSlow))
         {
             leader()?.Tell(subscription.Request(id), context.Self);

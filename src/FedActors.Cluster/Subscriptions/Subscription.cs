@@ -76,7 +76,9 @@ internal sealed class Subscription(SubscribeToRuns wanted, Action<RunNotificatio
         confirm();
     }
 
-    /// <summary>What the journal does not have, for example after the store was restored from a backup, is not waited for.</summary>
+    /// <summary>
+    /// What the journal does not have, for example after the store was restored from a backup, is not waited for.
+    /// </summary>
     private void TakeFromJournal(ListedRun run, RunNotification[] commits)
     {
         int before = Committed(run.Run);

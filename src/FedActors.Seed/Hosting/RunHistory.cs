@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary>What members' actors may know of the runs: names, phases and model digests, as <c>fedactors runs</c> has them.</summary>
+/// <summary>
+/// What members' actors may know of the runs: names, phases and model digests, as <c>fedactors runs</c> has them.
+/// </summary>
 /// <param name="term">The epoch in which this seed leads; null while it does not.</param>
 internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?> term) : IRunHistory
 {
@@ -23,15 +25,18 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         // The store has the seed's own run only once the sites have agreed on their columns.
         if (state.Queue is { RunId: var own } queue && !runs.Exists(run => run.Run == own))
         {
-            runs.Add(Listed(own, queue.Status() is { } status ? status is { Phase: "ended", IsFailing: true } ? "failed" : status.Phase : null));
+            RunStatus? status = queue.Status();
+            runs.Add(Listed(own, status is { Phase: "ended", IsFailing: true } ? "failed" : status?.Phase));
         }
 
         return runs;
     }
 
     public IEnumerable<ModelCommitted> Commits(string run, int afterRound, int countMax) => RunCatalog.IsOfTotals(run) ? []
-        : catalog.Journal().Read(run, afterRound + 1, countMax).Select(record => new ModelCommitted(run, record.Round.Value, $"{record.NextModel}"));
+        : catalog.Journal().Read(run, afterRound + 1, countMax)
+            .Select(record => new ModelCommitted(run, record.Round.Value, $"{record.NextModel}"));
 
     /// <summary>Reads the last round after the phase, so that an ended run is listed with all its rounds.</summary>
-    private ListedRun Listed(string run, string? phase) => new(run, phase ?? "waiting", catalog.Store.LastEntry(run)?.Round.Value ?? 0);
+    private ListedRun Listed(string run, string? phase) =>
+        new(run, phase ?? "waiting", catalog.Store.LastEntry(run)?.Round.Value ?? 0);
 }
