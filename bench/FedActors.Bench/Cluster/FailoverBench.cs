@@ -8,7 +8,7 @@ namespace FedActors.Bench.Cluster;
 /// <summary>How long a federation is without a leader that takes updates: three seeds on PostgreSQL, six nodes, rounds all the time.</summary>
 internal static class FailoverBench
 {
-    private const int Nodes = 6;
+    public const int Nodes = 6;
 
     private static readonly TimeSpan ConnectMax = TimeSpan.FromMinutes(1), RoundMax = TimeSpan.FromMinutes(1), GapMax = TimeSpan.FromMinutes(1);
 

@@ -34,7 +34,7 @@ internal sealed class LoadNode : IAsyncDisposable
         Id = kit.Identity.Client!.Value;
         _membership = plan.AreMembers ? new CentreMembership(kit.Identity, said => Trouble = said) : null;
         _transport = new PeerTransport(new SiteCredentials(kit)) { Cluster = _membership };
-        _link = new NodeLink(new NodeLinkOptions { Seeds = plan.Seeds, Software = "bench" }, _transport, OnLink);
+        _link = new NodeLink(new NodeLinkOptions { Seeds = plan.Seeds, Software = "bench", Lane = plan.Lane }, _transport, OnLink);
         _exit = plan.HasExit ? new SwitchedExit(_link, _transport, plan, kitDirectory, () => fleet.UsesExit) : null;
         ClientMachine machine = new SiteSecurity
         {
@@ -42,7 +42,7 @@ internal sealed class LoadNode : IAsyncDisposable
             Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
         }.CreateClient(Id, LoadPlan.Examples, new ClientOptions { RetryDelay = TimeSpan.FromMilliseconds(500), RetryDelayMax = TimeSpan.FromSeconds(5) });
         var executor = new ClientExecutor(machine, (IClientPort?)_exit ?? _link, ground, OnEffect);
-        _client = (Member?.Tree ?? ActorTree.Local).StartClient("bench", executor, new ActorLimits(work, MailboxMax, fleet.NoteFailure));
+        _client = (Member?.Tree ?? ActorTree.Local).StartClient($"{Id}-{plan.Lane}", executor, new ActorLimits(work, MailboxMax, fleet.NoteFailure));
         _probed = new ProbedRef(_client, (asked, answered) => _fleet.OnAnswered?.Invoke(asked, answered));
     }
 

@@ -10,6 +10,9 @@ internal sealed record LoadPlan
 
     public required IReadOnlyList<string> Seeds { get; init; }
 
+    /// <summary>The concurrent run that the nodes take part in; empty for the queue.</summary>
+    public string Lane { get; init; } = "";
+
     public TimeSpan Training { get; init; }
 
     /// <summary>Whether the nodes are members of the seeds' Akka.NET cluster too.</summary>

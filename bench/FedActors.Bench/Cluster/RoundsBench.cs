@@ -29,6 +29,15 @@ internal static class RoundsBench
         }
     }
 
+    public static void MembersLimits(BenchReport report)
+    {
+        foreach (int nodes in (int[])[10, 50])
+        {
+            using var cluster = new BenchCluster();
+            RawLimit(report, cluster, nodes);
+        }
+    }
+
     private static void Measure(BenchReport report, int nodes, double atLeast)
     {
         using var cluster = new BenchCluster();
@@ -97,11 +106,17 @@ internal static class RoundsBench
             report.Limit("4 KB appended and flushed", flush, "flushes/s");
         }
 
+        RawLimit(report, cluster, nodes);
+    }
+
+    private static void RawLimit(BenchReport report, BenchCluster cluster, int nodes)
+    {
+        TimeSpan time = TimeSpan.FromSeconds(report.IsQuick ? 2 : 5);
         using var peer = new RawPeer(cluster);
         int connections = Math.Min(nodes, 200);
         double requests = peer.RequestPairs(connections, 4 * Parameters, time), echoes = peer.Echoes(connections, time);
         report.Peer($"Kestrel and HttpClient, GET and PUT of 4 KB for each of {nodes:#,0} nodes", requests / nodes, "rounds/s", $"{connections} connections over TLS, one process");
         report.Peer($"WebSocket echoes, 3 for each of {nodes:#,0} nodes", echoes / 3 / nodes, "rounds/s", $"{connections} connections over TLS, one process");
-        report.Limit("both together, one after the other", 1 / ((nodes / requests) + (3 * nodes / echoes)), "rounds/s");
+        report.Limit($"both together, one after the other, {nodes:#,0} nodes", 1 / ((nodes / requests) + (3 * nodes / echoes)), "rounds/s");
     }
 }

@@ -27,17 +27,29 @@ internal sealed record SeedPlan
 
     public IReadOnlyList<string> Settings { get; init; } = [];
 
+    /// <summary>False if <see cref="Settings"/> name a model and data.</summary>
+    public bool DrawsUpdates { get; init; } = true;
+
+    /// <summary>The run without its name.</summary>
+    public string RunSettings => string.Create(CultureInfo.InvariantCulture, $$"""
+        run { rounds = {{Rounds}}, cohort = {{Cohort}}, members-min = {{MembersMin ?? Cohort}}, update-value-max = 1, examples-max = 1000 }
+        clients.heartbeat = 1 s
+        {{(DrawsUpdates ? NoData : "")}}
+        """);
+
+    private string NoData => string.Create(CultureInfo.InvariantCulture, $$"""
+        model { kind = none, parameters = {{Parameters}} }
+        data { source = none, centres = {{Math.Max(Cohort, MembersMin ?? 0)}} }
+        training.synthetic = true
+        """);
+
     public string Write(string kit, string directory)
     {
         Directory.CreateDirectory(directory);
         var text = new StringBuilder();
         text.AppendLine(CultureInfo.InvariantCulture, $$"""
             name = bench
-            run { rounds = {{Rounds}}, cohort = {{Cohort}}, members-min = {{MembersMin ?? Cohort}}, update-value-max = 1, examples-max = 1000 }
-            model { kind = none, parameters = {{Parameters}} }
-            data { source = none, centres = {{Math.Max(Cohort, MembersMin ?? 0)}} }
-            training.synthetic = true
-            clients.heartbeat = 1 s
+            {{RunSettings}}
             seed-node {
               kit = {{Quoted(kit)}}
               listen = "127.0.0.1:{{Port}}"

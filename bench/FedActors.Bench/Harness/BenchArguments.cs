@@ -4,11 +4,14 @@ internal sealed record BenchArguments
 {
     private const string Usage = """
         usage: bench [NAME]... [--quick] [--json] [--gate]
+               bench NAME... --beside DIR [--turns N] [--quick]
                bench --list
           NAME     which benchmarks; all where none is named
           --quick  fewer and smaller repetitions
           --json   one JSON object on standard output
           --gate   exit code 1 where a mark is missed
+          --beside another checkout, whose benchmarks run in turns with these; prints medians and their ratio
+          --turns  how often each of the two runs; 3 unless given
         """;
 
     public IReadOnlyList<Benchmark> Benchmarks { get; private init; } = [];
@@ -19,6 +22,11 @@ internal sealed record BenchArguments
 
     /// <summary>A missed mark makes the exit code 1.</summary>
     public bool IsGate { get; private init; }
+
+    /// <summary>The checkout to compare with; null for none.</summary>
+    public string? Beside { get; private init; }
+
+    public int Turns { get; private init; } = 3;
 
     public bool IsList { get; private init; }
 
@@ -38,6 +46,11 @@ internal sealed record BenchArguments
                 case "--json": arguments = arguments with { IsJson = true }; break;
                 case "--gate": arguments = arguments with { IsGate = true }; break;
                 case "--list": arguments = arguments with { IsList = true }; break;
+                case "--beside" when i + 1 < args.Count: arguments = arguments with { Beside = args[++i] }; break;
+                case "--turns" when i + 1 < args.Count && int.TryParse(args[i + 1], out int turns) && turns > 0:
+                    arguments = arguments with { Turns = turns };
+                    i++;
+                    break;
                 case BenchChild.PartOption when i + 1 < args.Count && int.TryParse(args[i + 1], out int part):
                     arguments = arguments with { Part = part };
                     i++;
@@ -57,6 +70,12 @@ internal sealed record BenchArguments
                     chosen.Add(found);
                     break;
             }
+        }
+
+        if (arguments.Beside is null ? args.Contains("--turns") : arguments.IsJson || arguments.IsGate)
+        {
+            Console.Error.WriteLine($"bench: --turns needs --beside, and --beside works without --json and --gate.\n{Usage}");
+            return null;
         }
 
         return arguments with { Benchmarks = chosen.Count == 0 ? Catalogue.All : chosen };

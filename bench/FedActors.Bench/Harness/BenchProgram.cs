@@ -28,6 +28,12 @@ internal static class BenchProgram
             return 0;
         }
 
+        if (arguments.Beside is { } checkout)
+        {
+            Console.Out.WriteLine(Heading(Machine.Here()));
+            return Comparison.Run(arguments, checkout) ? 0 : Failed;
+        }
+
         return Measure(arguments);
     }
 

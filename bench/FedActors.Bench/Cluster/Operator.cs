@@ -1,0 +1,24 @@
+using System.Diagnostics;
+
+namespace FedActors.Bench.Cluster;
+
+/// <summary>Starts runs on a benchmark's cluster with the command line, as a person would.</summary>
+internal sealed class Operator(BenchCluster cluster, IReadOnlyList<string> seeds)
+{
+    private readonly string _kit = cluster.Operator();
+
+    /// <summary>Runs <c>fedactors start --now</c> and waits for its answer.</summary>
+    public void StartNow(string name, string settings)
+    {
+        string file = Path.Combine(cluster.Path, $"{name}.conf");
+        File.WriteAllText(file, $"{settings}\nname = {name}\n");
+        string[] arguments = [Programs.Cli, "start", file, "--now", "--kit", _kit, .. seeds.SelectMany(seed => (string[])["--seed", seed])];
+        using Process start = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        string errors = start.StandardError.ReadToEnd();
+        start.WaitForExit();
+        if (start.ExitCode != 0)
+        {
+            throw new InvalidOperationException($"Run {name} was not started: {errors}");
+        }
+    }
+}
