@@ -8,6 +8,9 @@ internal sealed record SeedOptions
     /// <summary>The run, which every seed of the federation has to describe alike.</summary>
     public required FederationOptions Federation { get; init; }
 
+    /// <summary>No setting: the seed rehearses a take-over within another seed's process. It joins no cluster and exports nothing.</summary>
+    public bool IsRehearsal { get; init; }
+
     /// <summary>The same file with the defaults of earlier releases, for a run that began under those; null if they are the same.</summary>
     public FederationOptions? WithEarlierDefaults { get; init; }
 

@@ -19,11 +19,15 @@ internal sealed class RunExports : IDisposable
     private readonly List<News> _openRound = [];
     private volatile ExportedRun? _run;
     private int _isAwaited;
+    private bool _isMuted;
 
     private RunExports(IEnumerable<IRunReceiver> receivers, Action<string> say) => _receivers = [.. receivers.Select(receiver => new ReceiverQueue(receiver, say))];
 
     /// <summary>What ails receivers, a sentence each.</summary>
     public IEnumerable<string> Alarms => _receivers.Select(receiver => receiver.Alarm).OfType<string>();
+
+    /// <summary>Exports nothing, not even to the process's meters and traces.</summary>
+    public static RunExports Muted() => new([], _ => { }) { _isMuted = true };
 
     /// <summary>Those that settings and environment name; often none.</summary>
     /// <param name="environment">The environment's variables.</param>
@@ -53,7 +57,7 @@ internal sealed class RunExports : IDisposable
         lock (_gate)
         {
             CatchUp();
-            _run = run;
+            _run = _isMuted ? null : run;
             _tasks.Clear();
             _trace.End("another run begins");
             _sites.Clear();

@@ -29,6 +29,9 @@ public sealed class ThreeSeedsTests
 
         six.StartSeed(leader);
         six.SeedAt(leader).Until("follows");
+
+        // Its rehearsal of a take-over has run to the end, and the checks below show that it has left no trace in the run.
+        six.SeedAt(leader).Until("warmed-up");
         six.UntilRound(round.Int("round") + 3);
         Assert.Empty(Verdict.BegunTwice(six.Log));
         (int rounds, string model) = six.Finish();

@@ -44,6 +44,8 @@ internal sealed class InProcessFederation : IDisposable
         _ground = new TrainingPool(CentreOf, options.ThreadCount, waitingMax: Math.Max(1024, task.Centres));
     }
 
+    private ActorTree Tree { get; init; } = null!;
+
     /// <summary>Starts the run, or goes on after the journal's last round, and returns when it is over.</summary>
     /// <param name="journal">Committed rounds; the caller owns it.</param>
     /// <param name="models">Global models; the caller owns it.</param>
@@ -54,8 +56,20 @@ internal sealed class InProcessFederation : IDisposable
         FederationOptions options, FederatedTask task, ILocalJournal journal, IModelStore models, RunLog log, CancellationToken stop,
         ContributionMeter? contributions = null)
     {
-        using var run = new InProcessFederation(options, task, journal, models, log, contributions);
+        using var run = new InProcessFederation(options, task, journal, models, log, contributions) { Tree = ActorTree.Local };
         return run.Execute(stop);
+    }
+
+    /// <summary>Plays a run in memory, so that its code is compiled. It starts no actor system: a member has only the cluster's.</summary>
+    public static void Rehearse(string settings, CancellationToken stop)
+    {
+        FederationOptions options = FederationReader.ReadText(settings, "rehearsal");
+        using var run = new InProcessFederation(
+            options, FederatedTaskFactory.Create(options), new MemoryJournal(), new MemoryModelStore(), new RunLog(() => 0), contributions: null)
+        {
+            Tree = new ActorTree(),
+        };
+        run.Execute(stop);
     }
 
     private RunEnd Execute(CancellationToken stop)
@@ -128,7 +142,7 @@ internal sealed class InProcessFederation : IDisposable
         };
         int mailboxMax = Math.Min(1 << 24, Math.Max(MailboxLeast, _task.Centres * MessagesPerClient));
         var limits = new ActorLimits(_aggregatorWork, mailboxMax, Failed);
-        RunMailbox<RunInput> aggregator = ActorTree.Local.StartAggregator(_run.RunId, machine, _run, ports, limits);
+        RunMailbox<RunInput> aggregator = Tree.StartAggregator(_run.RunId, machine, _run, ports, limits);
         _actors.Add(() => aggregator.StopAsync(EndMax));
         IInbox<ClientInput>[] clients = [.. Enumerable.Range(0, _task.Centres).Select(id => SpawnClient(new ClientId(id), aggregator))];
         links.Connect(clients);
@@ -157,7 +171,7 @@ internal sealed class InProcessFederation : IDisposable
             .CreateClient(id, _task.ExamplesOf(id), _clientOptions);
         var port = new InProcessPort(id, Only, aggregator, _models, _updateStore);
         var limits = new ActorLimits(_aggregatorWork, MailboxLeast, Failed);
-        RunMailbox<ClientInput> actor = ActorTree.Local.StartClient($"{_run.RunId}~site{id.Value}", new ClientExecutor(machine, port, _ground), limits);
+        RunMailbox<ClientInput> actor = Tree.StartClient($"{_run.RunId}~site{id.Value}", new ClientExecutor(machine, port, _ground), limits);
         _actors.Add(() => actor.StopAsync(EndMax));
         return actor;
     }

@@ -13,6 +13,8 @@ namespace FedActors.Network.Client;
 /// <param name="trouble">Told in a sentence of what nobody had expected; the watch goes on. Null where nobody wants to know.</param>
 internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, Action<Epoch>? resigned = null, Action<string>? trouble = null) : IAsyncDisposable
 {
+    private const int ProbePauseMillisecondsMax = 32;
+
     private static readonly TimeSpan Redial = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan RedialMax = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(1);
@@ -44,12 +46,13 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
         {
             try
             {
-                if (await HoldAsync(leader, epoch, cancellation))
+                bool wasHeld = await HoldAsync(leader, epoch, cancellation);
+                if (wasHeld)
                 {
                     (hadSession, wait) = (true, Redial);
                 }
 
-                if (hadSession && await IsRefusedAsync(leader, cancellation))
+                if (hadSession && await (wasHeld ? IsSoonRefusedAsync(leader, cancellation) : IsRefusedAsync(leader, cancellation)))
                 {
                     gone(epoch);
                     return;
@@ -103,6 +106,22 @@ internal sealed class LeaderWatch(PeerTransport transport, Action<Epoch> gone, A
 
     private static Task<FrameSocket> DialAsync(PeerTransport transport, Uri seed, CancellationToken cancellation) =>
         FrameSocket.DialAsync(transport, new Uri(seed, WirePaths.Peer), cancellation);
+
+    /// <summary>A dying process closes its sockets one after the other, so its port may accept a little longer than a connection lasts.</summary>
+    private static async Task<bool> IsSoonRefusedAsync(Uri leader, CancellationToken cancellation)
+    {
+        for (int pause = 2; !await IsRefusedAsync(leader, cancellation); pause *= 2)
+        {
+            if (pause > ProbePauseMillisecondsMax)
+            {
+                return false;
+            }
+
+            await Task.Delay(pause, cancellation);
+        }
+
+        return true;
+    }
 
     private static async Task<bool> IsRefusedAsync(Uri leader, CancellationToken cancellation)
     {

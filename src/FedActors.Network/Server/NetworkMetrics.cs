@@ -7,7 +7,7 @@ internal sealed class NetworkMetrics : IDisposable
 {
     public const string MeterName = "FedActors.Network";
 
-    private readonly Meter _meter = new(MeterName);
+    private readonly Meter _meter;
     private readonly Counter<long> _refusals;
     private readonly Counter<long> _received;
     private readonly Counter<long> _sent;
@@ -16,8 +16,9 @@ internal sealed class NetworkMetrics : IDisposable
     private long _receivedBytes;
     private long _sentBytes;
 
-    public NetworkMetrics()
+    public NetworkMetrics(string meter = MeterName)
     {
+        _meter = new Meter(meter);
         _refusals = _meter.CreateCounter<long>("fedactors.refusals", description: "Requests, frames and sessions that were refused, by reason.");
         _received = _meter.CreateCounter<long>("fedactors.update.bytes", "By", "Bytes of updates received.");
         _sent = _meter.CreateCounter<long>("fedactors.blob.bytes", "By", "Bytes of blobs sent.");

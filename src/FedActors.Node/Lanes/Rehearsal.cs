@@ -103,9 +103,7 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
             new LocalTraining(), TimeSpan.Zero)), frame);
         WireCodec.Read(frame.WrittenSpan, WireSide.Seed);
 
-        FederationOptions run = FederationReader.ReadText(isMasked ? $"{Play}\n{Masked}" : Play, Name);
-        InProcessFederation.Run(run, FederatedTaskFactory.Create(run), new MemoryJournal(), new MemoryModelStore(),
-            new RunLog(() => 0), _ending.Token);
+        InProcessFederation.Rehearse(isMasked ? $"{Play}\n{Masked}" : Play, _ending.Token);
         node.Log.Event(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
     }
 

@@ -1,3 +1,5 @@
+using FedActors.Actors;
+
 namespace FedActors.Seed.Hosting;
 
 /// <summary>One seed: its server, its part in having one leader, and the runs while it leads.</summary>
@@ -5,6 +7,8 @@ internal sealed class SeedHost : ILeadershipHost
 {
     // Together with the server's own bound these stay below what the whole stop may take.
     private static readonly TimeSpan ReleaseMax = TimeSpan.FromSeconds(2), StoreWorkMax = TimeSpan.FromSeconds(4), SuccessorMax = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan WarmUpEndMax = TimeSpan.FromSeconds(1);
+
     private static readonly Refusal Stopping = new(
         Reasons.ShuttingDown, "this seed is stopping; connect again, to another one or to this one when it is back.", Retryable: true, RetryAfterMilliseconds: 50);
 
@@ -23,7 +27,9 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly LeadershipDriver _leadership;
     private readonly PeerTransport _transport;
     private readonly LeaderWatch _watch;
-    private readonly SeedCluster _cluster;
+
+    // Null in a rehearsal: a process has one actor system.
+    private readonly SeedCluster? _cluster;
 
     // Set by the leadership's thread only. The task completes when the runs of all terms have no more work in hand.
     private volatile LeaderTerm? _term;
@@ -40,12 +46,14 @@ internal sealed class SeedHost : ILeadershipHost
         _transport = new PeerTransport(new SiteCredentials(kit));
         var history = new RunHistory(view.Catalog, state, () => _term?.Epoch.Value);
         var member = new MemberOptions { Akka = options.Akka, Actors = actors, HasClient = above is not null, History = history };
-        _cluster = new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
-        above?.Tree = _cluster.Tree;
+        _cluster = options.IsRehearsal ? null
+            : new SeedCluster(kit, _transport, network.Cluster, options.Limits.MembersMax, log, member, () => state.Queue.RunState(kit.Identity.Name));
+        ActorTree tree = _cluster?.Tree ?? new ActorTree();
+        above?.Tree = tree;
         _services = new SeedServices
         {
             Options = options,
-            Tree = _cluster.Tree,
+            Tree = tree,
             Store = store,
             Self = self,
             Address = network.Address,
@@ -70,7 +78,7 @@ internal sealed class SeedHost : ILeadershipHost
         // Before anything is listened on or written: another process's store, or another federation's, ends this one.
         bool isOpen = store.TryOpen();
         var clock = new WallClock(TimeProvider.System);
-        using var state = new SeedState(clock.Now, options.Federation.Run, () => RunExports.Of(
+        using var state = new SeedState(clock.Now, options.Federation.Run, () => options.IsRehearsal ? RunExports.Muted() : RunExports.Of(
             options.Federation.Export, Environment.GetEnvironmentVariable, trouble => log.Event(LogLevel.Warning, "export-trouble", trouble, ("reason", trouble))));
         var news = new RecentNews(TimeProvider.System);
         log.Copy += news.Hear;
@@ -95,18 +103,22 @@ internal sealed class SeedHost : ILeadershipHost
         view.OwnRun = options.Federation;
         state.Queue.Begin(options.Federation.Run);
         var host = new SeedHost(options, task, store.Store, network, state, view, clock, kit, log, stop, actors, above);
-        (view.WishMade, view.Cluster) = (host.LookForWishes, host._cluster.Members);
+        (view.WishMade, view.Cluster) = (host.LookForWishes, () => host._cluster?.Members());
         host._leadership.Start();
-        WarmUp.Begin(log, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), () => store.Store.Rehearse(options.Federation.Run.RunId));
+        Task warmUp = options.IsRehearsal ? Task.CompletedTask
+            : WarmUp.Begin(options, store.Store, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), log, stop.Token);
         (string reason, HostExit exit) = stop.Wait();
         host.StopAll(reason);
+
+        // It removes its files as it ends.
+        warmUp.Wait(WarmUpEndMax);
         return exit;
     }
 
     public void Lead(Epoch epoch)
     {
         _watch.Rest();
-        _cluster.Lead();
+        _cluster?.Lead();
         _state.Lead(_name, _network.Address, epoch);
         _network.Router.StepDown(Lane.NotYet("the seed looks up which runs are under way"));
         _network.Lanes.Queue.ExpectRun();
@@ -136,7 +148,7 @@ internal sealed class SeedHost : ILeadershipHost
     {
         _state.NotLead((leader.Name, address), epoch);
         _watch.Follow(new Uri(address), epoch);
-        _cluster.Follow(leader, address);
+        _cluster?.Follow(leader, address);
         _network.Router.StepDown(new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address));
     }
 
@@ -188,7 +200,7 @@ internal sealed class SeedHost : ILeadershipHost
         }
 
         // The cluster takes a while to agree that this seed leaves; nodes do not wait for that.
-        var leaving = Task.Run(_cluster.Leave);
+        var leaving = Task.Run(() => _cluster?.Leave());
 
         // Nodes that are told who leads are back with the next round; others would ask around.
         _network.Stop(isReleased && wasLeading && _network.PartFromSeeds() ? _leadership.Successor(SuccessorMax) : null);

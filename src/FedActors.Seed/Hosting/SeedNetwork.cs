@@ -12,7 +12,7 @@ internal sealed class SeedNetwork : IDisposable
     private SeedNetwork(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedState state, ILogger log)
     {
         TimeProvider time = TimeProvider.System;
-        _metrics = new NetworkMetrics();
+        _metrics = options.IsRehearsal ? new NetworkMetrics("FedActors.Rehearsal") : new NetworkMetrics();
         Lanes = new LaneFactory(options, state, _metrics, log);
         Router = new LaneRouter(Lanes.Queue.Sessions, time);
         view.OwnRun = options.Federation;
