@@ -17,7 +17,10 @@ internal sealed class ActorWork<TResult>(Func<TResult> work, Action<WorkOutcome<
             outcome = new WorkOutcome<TResult>(WorkStatus.Failed, default, error);
         }
 
-        report(outcome);
+        using (Handoff.OfferThread())
+        {
+            report(outcome);
+        }
     }
 
     public void Discard() => report(new WorkOutcome<TResult>(WorkStatus.Rejected, default, null));

@@ -43,6 +43,27 @@ internal static class SafetensorsWriter
         }
     }
 
+    /// <summary>The model in a file that this writer made of that shape without metadata, read without parsing; null for any other file.</summary>
+    internal static ModelVector? ReadBack(ReadOnlySpan<byte> file, ModelShape shape)
+    {
+        Layout layout = LayoutOf(shape, metadata: null);
+        if (file.Length != layout.Head.Length + ((long)shape.Dimension * sizeof(float)) || !file.StartsWith(layout.Head))
+        {
+            return null;
+        }
+
+        var model = new ModelVector(shape, GC.AllocateUninitializedArray<float>(shape.Dimension));
+        file = file[layout.Head.Length..];
+        foreach (TensorShape tensor in layout.Tensors)
+        {
+            Span<byte> values = MemoryMarshal.AsBytes(model[tensor]);
+            file[..values.Length].CopyTo(values);
+            file = file[values.Length..];
+        }
+
+        return model;
+    }
+
     internal static Layout LayoutOf(ModelShape shape, IReadOnlyDictionary<string, string>? metadata) =>
         metadata is null ? Plain.GetValue(shape, static shape => new Layout(shape, null)) : new Layout(shape, metadata);
 

@@ -129,12 +129,13 @@ internal sealed class TrainingAggregation : IAggregation
             : evaluation.Metrics.ValueOf(goal.Name) ?? _options.BestBy?.Of(_ports.Evaluator!, model.Memory, evaluation));
     }
 
-    /// <summary>In parallel: the sum is twice as long as the model, and hashing it takes about as long as storing the model.</summary>
+    /// <summary>In parallel for a large model: hashing the sum, which is twice as long, takes about as long as storing the model.</summary>
     private (Sha256Digest Model, Sha256Digest Sum, Sha256Digest? ServerVectors) Store(ModelVector model, IClosedSum sum)
     {
         Sha256Digest stored = default, summed = default;
         Sha256Digest? kept = null;
-        (_ports.Ranges ?? InlineRangeRunner.Instance).Run(3, part => _ = part switch
+        IRangeRunner? ranges = model.Dimension > _ports.FoldInTurnMax ? _ports.Ranges : null;
+        (ranges ?? InlineRangeRunner.Instance).Run(3, part => _ = part switch
         {
             0 => stored = _ports.Models.Put(model),
             1 => summed = sum.Digest(),

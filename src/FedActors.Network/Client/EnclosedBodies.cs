@@ -18,6 +18,11 @@ internal sealed class EnclosedBodies
             return null;
         }
 
+        if (shape is not null && SafetensorsWriter.ReadBack(enclosed.File.Span, shape) is { } usual)
+        {
+            return usual;
+        }
+
         try
         {
             var intake = new SafetensorsIntake(enclosed.File.Length, shape, $"model {task.Model.Short}");

@@ -7,7 +7,7 @@ namespace FedActors.Network.Client;
 internal sealed class FrameSocket : IDisposable
 {
     // Most frames are shorter; a longer one gets a longer buffer for as long as it takes.
-    private const int UsualBytes = 1024;
+    private const int UsualBytes = 1024, TlsRecordBytes = 1 << 14;
 
     // A seed that hangs must be noticed some time, whatever it asked for.
     private const int PingAskedMax = 30_000;
@@ -171,7 +171,7 @@ internal sealed class FrameSocket : IDisposable
 
     private static byte[] Longer(byte[] buffer)
     {
-        byte[] longer = ArrayPool<byte>.Shared.Rent(buffer.Length * 2);
+        byte[] longer = ArrayPool<byte>.Shared.Rent(Math.Max(buffer.Length * 2, TlsRecordBytes));
         buffer.CopyTo(longer, 0);
         ArrayPool<byte>.Shared.Return(buffer);
         return longer;

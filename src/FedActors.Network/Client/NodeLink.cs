@@ -29,6 +29,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private bool _hasServed;
     private string? _lastUpload;
     private ModelShape? _shape;
+    private Tuple<ModelShape, ValueCode, SafetensorsImage>? _image;
     private Task _dialling = Task.CompletedTask;
 
     /// <summary>A link that has not begun; <see cref="Start"/> begins it.</summary>
@@ -291,7 +292,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
                 return;
         }
 
-        client.Tell(new ClientInput.FromAggregator(frame.Message));
+        Handoff.Tell(client, new ClientInput.FromAggregator(frame.Message));
     }
 
     private Refusal? OnRefused(Uri seed, Refusal refusal)
@@ -400,7 +401,12 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         : update.Values.Length > shape.Dimension ? SafetensorsImage.OfRing(update.Values.Length).Of(update.Values)
         : update.Values.Length != shape.Dimension ? null
         : update.Coded is { } coded ? coded
-        : new SafetensorsImage(shape, update.Travels, SharedLayout.PartsOf(shape).Numbers).Of(update.Values);
+        : ImageOf(shape, update.Travels).Of(update.Values);
+
+    /// <summary>All updates of a run have the same head, which is written once.</summary>
+    private SafetensorsImage ImageOf(ModelShape shape, ValueCode values) => _image is { } last && ReferenceEquals(last.Item1, shape) && last.Item2 == values
+        ? last.Item3
+        : (_image = Tuple.Create(shape, values, new SafetensorsImage(shape, values, SharedLayout.PartsOf(shape).Numbers))).Item3;
 
     /// <summary>The leader first, because it surely has the model; then every other seed.</summary>
     private IReadOnlyList<Uri> Sources()

@@ -273,7 +273,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         if (!_isWriting)
         {
             _isWriting = true;
-            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
+            Handoff.Queue(this);
         }
     }
 

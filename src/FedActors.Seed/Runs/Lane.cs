@@ -53,10 +53,7 @@ internal sealed partial class Lane
             return;
         }
 
-        var image = new SafetensorsImage(model.Shape, ValueCode.Float32);
-        var file = new byte[image.Length];
-        image.CopyTo(model.Values, 0, file);
-        Sessions.Enclose(digest, file);
+        Sessions.Enclose(digest, SafetensorsWriter.ToArray(model));
     }
 
     public string NameOf(ClientId client) => Sessions.NameOf(client) ?? $"{client}";

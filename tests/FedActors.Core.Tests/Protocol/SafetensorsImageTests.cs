@@ -21,6 +21,18 @@ public sealed class SafetensorsImageTests
     }
 
     [Fact]
+    public void Only_the_writers_own_file_of_that_shape_is_read_back_without_parsing()
+    {
+        ModelVector model = Model();
+        byte[] file = SafetensorsWriter.ToArray(model);
+
+        Assert.Equal(model.Values.ToArray(), SafetensorsWriter.ReadBack(file, Shape)!.Values.ToArray());
+        Assert.Null(SafetensorsWriter.ReadBack(file.AsSpan(..^1), Shape));
+        Assert.Null(SafetensorsWriter.ReadBack(file, ModelShape.Of(("z.weight", [5, 3]), ("a.bias", [7]), ("scalar", []))));
+        Assert.Null(SafetensorsWriter.ReadBack(SafetensorsWriter.ToArray(model, new Dictionary<string, string> { ["a"] = "b" }), Shape));
+    }
+
+    [Fact]
     public void Half_values_read_back_as_they_were_where_they_fit()
     {
         ModelVector model = Model();
