@@ -8,6 +8,7 @@ internal sealed class WatcherHub(ServerLimits limits)
 {
     private readonly ConcurrentDictionary<WebSocket, string> _open = new();
     private int _count;
+    private volatile bool _isClosed;
 
     /// <summary>Who they are, in order.</summary>
     public IReadOnlyList<string> Names => [.. _open.Values.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)];
@@ -29,6 +30,12 @@ internal sealed class WatcherHub(ServerLimits limits)
 
             using WebSocket socket = await context.WebSockets.AcceptWebSocketAsync();
             _open.TryAdd(socket, Peer.Of(context).Identity.Name);
+            if (_isClosed)
+            {
+                // It has connected while the others were told.
+                Close();
+            }
+
             try
             {
                 await Hold(socket, context.RequestAborted);
@@ -49,6 +56,7 @@ internal sealed class WatcherHub(ServerLimits limits)
     /// <summary>Says goodbye to all, so that they need not find out; returns whether there are any.</summary>
     public bool Close()
     {
+        _isClosed = true;
         bool isWatched = false;
         foreach (WebSocket socket in _open.Keys)
         {
