@@ -3,6 +3,10 @@ namespace Tidy.Tests;
 /// <summary>The shape of the solution: who knows whom, what the core needs, and the table that leads through a round.</summary>
 public sealed class ArchitectureTests
 {
+    // These come with Akka.Cluster or ASP.NET Core, or are needed only to compile.
+    private static readonly string[] Implied =
+        ["Akka", "Akka.Remote", "Microsoft.Extensions.Logging.Abstractions", "Microsoft.CodeAnalysis.BannedApiAnalyzers"];
+
     [Fact]
     public void Projects_reference_what_the_architecture_allows_and_nothing_else() => SourceTree.RequireNone(
         "The arrows between projects are few and decided (docs/ARCHITECTURE.md).", ProjectArrows.Check(ProjectArrows.Read()));
@@ -25,7 +29,7 @@ public sealed class ArchitectureTests
         }
 
         Assert.Empty(reached.SelectMany(project => ProjectArrows.Included($"src/FedActors.{project}/FedActors.{project}.csproj", "PackageReference"))
-            .Except([.. ProjectArrows.Included("packages/Hosting/Hosting.csproj", "PackageReference"), "Akka", "Akka.Remote", "Microsoft.CodeAnalysis.BannedApiAnalyzers"]));
+            .Except([.. ProjectArrows.Included("packages/Hosting/Hosting.csproj", "PackageReference"), .. Implied]));
     }
 
     [Fact]
