@@ -19,7 +19,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     /// <summary>
     /// Whether a name is that of a step that adds up columns or scores, and not of a run that somebody has started.
     /// </summary>
-    public static bool IsOfTotals(string run) => SumsRun.RunOf(run) is not null || ScoresRun.Of(run) is not null;
+    public static bool IsOfTotals(string run) => SubRuns.IsSubRun(run);
 
     /// <summary>How a run has ended; null if it is not known to have ended.</summary>
     public RunEnd? EndOf(string run) => state.Find(run) is { } led ? led.EndOf(run) : Store.ConcurrentRuns.EndOf(run);

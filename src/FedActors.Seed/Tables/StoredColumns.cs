@@ -10,7 +10,7 @@ internal static class StoredColumns
     public static FederationStatistics? StatisticsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
     {
         List<FederationStatistics> published = [];
-        foreach (string earlier in known.Select(each => SumsRun.RunOf(each.RunId)).OfType<string>().Distinct().TakeWhile(name => name != run))
+        foreach (string earlier in SubRuns.OfColumns(known).Select(sums => sums.Key).TakeWhile(name => name != run))
         {
             if (TotalsOf(earlier, known, store) is { } totals)
             {
@@ -23,7 +23,7 @@ internal static class StoredColumns
 
     private static FederationStatistics? TotalsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
     {
-        foreach (RegisteredRun sums in known.Where(each => SumsRun.RunOf(each.RunId) == run).Reverse())
+        foreach (RegisteredRun sums in SubRuns.OfColumns(known)[run].Reverse())
         {
             if (OptionsOf(sums) is { Data.AgreedSchema: { } draft } options && RecordOf(store, sums.RunId, 1) is { } first
                 && (SumsOf(store, sums) ?? SumsBefore(options, first.NextModel, known, store)) is { } vector)
@@ -50,7 +50,7 @@ internal static class StoredColumns
     private static IEnumerable<RegisteredRun> Alike(FederationOptions sums, IReadOnlyList<RegisteredRun> known)
     {
         string wanted = TextOf(sums.Data.AgreedSchema!);
-        return known.Where(run => run.RunId != sums.Name && SumsRun.RunOf(run.RunId) is not null
+        return SubRuns.OfColumns(known).SelectMany(ofRun => ofRun).Where(run => run.RunId != sums.Name
             && OptionsOf(run) is { Data.AgreedSchema: { } draft } options && options.Run.ExamplesMax == sums.Run.ExamplesMax && TextOf(draft) == wanted).Reverse();
     }
 
@@ -95,7 +95,7 @@ internal static class StoredScores
     public static PublishedScores? Of(
         string run, int round, IReadOnlyList<RegisteredRun> known, FederationStore store, IReadOnlyList<string>? classNames = null)
     {
-        foreach (RegisteredRun scores in known.Where(each => ScoresRun.Of(each.RunId) == (run, round)).Reverse())
+        foreach (RegisteredRun scores in SubRuns.OfScores(known, run, round))
         {
             if (store.LastEntry(scores.RunId) is { } last && StoredColumns.Read(store, last.Open(store.Name).NextModel) is { } vector)
             {
@@ -109,8 +109,8 @@ internal static class StoredScores
 
     /// <summary>The scripts' metrics of the exported model that the sites have added up; null if they have not.</summary>
     /// <param name="last">The run's last record.</param>
-    public static PooledMetrics? NamedOf(RoundRecord last, IReadOnlyList<RegisteredRun> known, FederationStore store) => known
-        .Where(each => ScoresRun.Of(each.RunId) == (last.RunId, last.Round.Value)).Reverse()
+    public static PooledMetrics? NamedOf(RoundRecord last, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
+        SubRuns.OfScores(known, last.RunId, last.Round.Value)
         .Select(scores => PooledMetrics.Of(1, store.LastEntry(scores.RunId)?.Open(store.Name).Metrics))
         .FirstOrDefault(found => found is not null) is { } named ? named with { Round = (last.Best?.Round ?? last.Round).Value } : null;
 }

@@ -56,7 +56,7 @@ public sealed class LaneRouterTests
                 new ByteArrayContent(SafetensorsWriter.ToArray(update)), Stop);
 
         Problem notAsked = await (await Put("b")).Problem();
-        Assert.Equal((Reasons.NotSelected, "Run b: "), (notAsked.Reason, notAsked.Detail[..7]));
+        Assert.Equal((Reasons.StaleRound, "Run b: "), (notAsked.Reason, notAsked.Detail[..7]));
         Assert.Equal(Reasons.RunEnded, (await (await Put("old")).Problem()).Reason);
         Assert.Equal(Reasons.UnknownRun, (await (await Put("nobody")).Problem()).Reason);
         Assert.False((await Put("")).IsSuccessStatusCode);
