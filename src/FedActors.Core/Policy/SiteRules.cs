@@ -71,7 +71,7 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             ? null
         : Validate(task)
             ?? $"secure aggregation: this centre reveals no shares for round {task.TrainedFor}, "
-                + "because it could not write that down";
+                + "because it could not record that, or its node.policy.total-epsilon-max is used up";
 
     /// <summary>
     /// The task must continue the chain of records that this site has seen. If it does, its round counts as begun.
