@@ -4,8 +4,7 @@ namespace FedActors.Cli.Demo;
 
 /// <summary>
 /// The demo's story: four nodes begin a run, a second run is started beside it, a fifth node joins, one is killed, then the seed
-/// that leads, and
-/// both runs continue. Leaves no process behind.
+/// that leads, and both runs continue. Leaves no process behind.
 /// </summary>
 internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 {

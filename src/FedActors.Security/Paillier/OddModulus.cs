@@ -9,9 +9,8 @@ namespace FedActors.Security.Paillier;
 /// </summary>
 /// <remarks>
 /// P. Montgomery, "Modular multiplication without trial division", Mathematics of Computation 1985, in the order of C. Koc, T.
-/// Acar, B. Kaliski,
-/// "Analyzing and comparing Montgomery multiplication algorithms", 1996 (CIOS). Every step takes the same time for all numbers
-/// but for <see cref="Power"/>, whose exponents' lengths show, and for the conversions, which are the library's.
+/// Acar, B. Kaliski, "Analyzing and comparing Montgomery multiplication algorithms", 1996 (CIOS). Every step takes the same time
+/// for all numbers but for <see cref="Power"/>, whose exponents' lengths show, and for the conversions, which are the library's.
 /// </remarks>
 internal sealed unsafe class OddModulus
 {

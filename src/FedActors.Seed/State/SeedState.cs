@@ -2,8 +2,7 @@ namespace FedActors.Seed.State;
 
 /// <summary>
 /// Who leads, whether the store answers, and the runs that this seed leads. It is kept in memory, so that it can be reported
-/// while the
-/// store does not answer. Safe for many threads.
+/// while the store does not answer. Safe for many threads.
 /// </summary>
 internal sealed class SeedState : IDisposable
 {

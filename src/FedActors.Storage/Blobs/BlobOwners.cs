@@ -4,8 +4,7 @@ namespace FedActors.Storage.Blobs;
 
 /// <summary>
 /// Who needs each blob while one seed leads. Runs with the same settings make the same models, and a run stores a model before a
-/// record names
-/// it, so the store alone does not show what may be deleted. Safe for many threads.
+/// record names it, so the store alone does not show what may be deleted. Safe for many threads.
 /// </summary>
 internal sealed class BlobOwners
 {

@@ -5,8 +5,7 @@ namespace FedActors.Storage.Sql;
 
 /// <summary>
 /// Which runs are led beside the queue. The marks are in the table of keys, which stores of earlier releases have too. A seed of
-/// an earlier
-/// release ignores them, and leads these runs one after the other from the same journal.
+/// an earlier release ignores them, and leads these runs one after the other from the same journal.
 /// </summary>
 internal sealed class SqlConcurrentRuns(ISqlDatabase database)
 {
