@@ -139,6 +139,27 @@ public sealed class ConcurrentRunsTests
     }
 
     [Fact]
+    public void A_run_without_rounds_shows_what_its_population_has_spent()
+    {
+        using var cluster = new Cluster($$"""
+            {{Run}}
+            run { rounds = 1000, uploads-min = 1 }
+            privacy { mechanism = central, noise-multiplier = 4, epsilon = 1, delta = 1e-3 }
+            """);
+        string kit = cluster.Operator();
+        Site seed = cluster.Seed();
+        cluster.Node(0);
+        cluster.Node(1);
+        End(seed, "trial");
+        Start(cluster, kit, "late");
+        double Spent(string run) => OperatorCommand.Ask("status", "--run", run, "--kit", kit).GetProperty("run").GetProperty("epsilon").GetDouble();
+
+        Assert.Equal(0, End(seed, "late").GetProperty("rounds").GetInt32());
+        Assert.InRange(Spent("trial"), 0.5, 1);
+        Assert.Equal(Spent("trial"), Spent("late"), precision: 9);
+    }
+
+    [Fact]
     public void Masked_runs_on_the_same_tables_each_describe_sum_train_and_score()
     {
         const int Sites = 4;

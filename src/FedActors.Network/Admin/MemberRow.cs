@@ -1,7 +1,7 @@
 namespace FedActors.Network.Admin;
 
 /// <summary>A site that has ever joined.</summary>
-/// <param name="State">What it does: away, connected (it takes part in no run now), idle, working, or "not selected: " and what its machine lacks.</param>
+/// <param name="State">What it does: away, connected (it takes part in no run now), idle, working, "busy: " and the only run that an older node is in, or "not selected: " and what its machine lacks.</param>
 /// <param name="Since">Since when it is connected, or away; null where it left before the seed that answers led.</param>
 /// <param name="Asked">In how many committed rounds of the run it was asked; null where sampling is secret.</param>
 /// <param name="Counted">How many of its updates were counted; null where sampling is secret.</param>

@@ -170,7 +170,7 @@ internal sealed class AdminEndpoint(ISeedView view)
     {
         (TAnswer? answer, Problem? problem) = await _store.Ask(ask, context.RequestAborted);
         return problem ?? (answer is not null ? await Tell(context, answer, type)
-            : new Problem(404, Reasons.NotFound, "There is no such run, round or question; /v1/runs lists the runs.", Retryable: false));
+            : new Problem(404, Reasons.NotFound, "There is no such run, round or question; `fedactors runs` (/v1/runs) lists the runs.", Retryable: false));
     }
 
     private static Task<Problem?> Tell<TAnswer>(HttpContext context, TAnswer answer, JsonTypeInfo<TAnswer> type) =>

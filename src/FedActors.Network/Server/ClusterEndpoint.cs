@@ -25,13 +25,18 @@ internal sealed class ClusterEndpoint
     /// <summary>Counts and logs what the cluster has refused of a member.</summary>
     public void NoteRefusal(PeerIdentity? who, string reason, string detail) => Refusals!.Note(who, "cluster", reason, detail);
 
+    /// <summary>Whether <see cref="Attach"/> will be set soon. Members must then ask again, and not take the seed for an old one.</summary>
+    public bool IsStarting { get; init; }
+
     /// <summary>Holds one of them until either side ends it.</summary>
     public async Task<Problem?> Accept(HttpContext context)
     {
         Peer peer = Peer.Of(context);
         if (Attach is not { } cluster)
         {
-            return new Problem(404, Reasons.NotFound, "This seed is in no cluster.", Retryable: false);
+            return IsStarting
+                ? new Problem(503, Reasons.NoLeader, "This seed has just started.", Retryable: true, RetryAfterMilliseconds: 200)
+                : new Problem(404, Reasons.NotFound, "This seed is in no cluster.", Retryable: false);
         }
 
         if (!context.WebSockets.IsWebSocketRequest)

@@ -15,7 +15,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     private readonly ConcurrentDictionary<string, bool> _ended = new(StringComparer.Ordinal);
 
     // Versions begin at random, so that a node does not take another seed's list for the one that it knows.
-    private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], IsQueueIdle: false, SessionHub.JustStarted);
+    private volatile Snapshot _now = new(Random.Shared.Next(1 << 30), [], QueueSince: 0, SessionHub.JustStarted);
 
     public SessionHub Queue => queue;
 
@@ -33,13 +33,16 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     public void Add(string run, SessionHub hub)
     {
         hub.Refusals = queue.Refusals;
-        Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Run != run), new Lane(run, hub, NeedsSites: false)] });
+        Change(now => now with { Lanes = [.. now.Lanes.Where(lane => lane.Run != run), new Lane(run, hub, Since: null)] });
     }
 
     /// <summary>Whether a lane has a run that sites can take part in. Only such lanes are offered to nodes.</summary>
-    public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now => hub == queue
-        ? now with { IsQueueIdle = !needsSites }
-        : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { NeedsSites = needsSites } : lane)] });
+    public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now =>
+    {
+        int? since = needsSites ? now.Version : null;
+        return hub == queue ? now with { QueueSince = since }
+            : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = since } : lane)] };
+    });
 
     /// <summary>Requests for that run are refused as too late once it has no lane.</summary>
     public void MarkEnded(string run) => _ended[run] = true;
@@ -49,7 +52,7 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     /// <summary>This seed leads no run: all sessions end with that refusal, and the concurrent lanes are removed.</summary>
     public void StepDown(Refusal refusal)
     {
-        Snapshot before = Change(now => now with { Lanes = [], IsQueueIdle = false, NotLeading = refusal });
+        Snapshot before = Change(now => now with { Lanes = [], QueueSince = 0, NotLeading = refusal });
         queue.StepDown(refusal);
         Array.ForEach(before.Lanes, lane => lane.Hub.StepDown(refusal));
     }
@@ -108,12 +111,12 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     }
 
     /// <summary>
-    /// A node that names no lane stays where it has its session. Otherwise it gets the queue, or the oldest run if that is idle.
+    /// A node that names no lane stays where it has its session. Otherwise it gets the run that has needed sites the longest. Nodes at
+    /// their limit of runs choose in the same order, so two runs do not each hold a node that the other waits for.
     /// </summary>
     private SessionHub OnlyLaneOf(ClientId node, Snapshot now) => now.Lanes.Length == 0 ? queue
         : (Array.Find(now.Lanes, lane => lane.Hub.IsOnlyLaneOf(node))
-        ?? Array.Find(now.Lanes, lane => now.IsQueueIdle && lane.NeedsSites))?.Hub
-            ?? queue;
+        ?? now.Lanes.Where(lane => lane.Since < (now.QueueSince ?? int.MaxValue)).MinBy(lane => lane.Since))?.Hub ?? queue;
 
     private async Task<Snapshot> WaitAsync(Func<Snapshot, bool> mustWait, TimeSpan patience, CancellationToken cancellation)
     {
@@ -142,9 +145,13 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
         }
     }
 
-    private sealed record Lane(string Run, SessionHub Hub, bool NeedsSites);
+    /// <param name="Since">The version since which its run needs sites; null if it needs none.</param>
+    private sealed record Lane(string Run, SessionHub Hub, int? Since)
+    {
+        public bool NeedsSites => Since is not null;
+    }
 
-    private sealed record Snapshot(int Version, Lane[] Lanes, bool IsQueueIdle, Refusal? NotLeading)
+    private sealed record Snapshot(int Version, Lane[] Lanes, int? QueueSince, Refusal? NotLeading)
     {
         public TaskCompletionSource Replaced { get; init; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }

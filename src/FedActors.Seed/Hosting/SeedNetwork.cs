@@ -39,7 +39,7 @@ internal sealed class SeedNetwork : IDisposable
 
     public LaneRouter Router { get; }
 
-    public ClusterEndpoint Cluster { get; } = new();
+    public ClusterEndpoint Cluster { get; } = new() { IsStarting = true };
 
     /// <summary>Where nodes and seeds reach this one.</summary>
     public string Address { get; private set; } = "";

@@ -38,7 +38,10 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         SessionRow? anySession = session
             ?? lanes.Select(lane => lane.Sessions.GetValueOrDefault(client)).OfType<SessionRow>().FirstOrDefault();
         SessionHub? hub = (asked ?? lanes[0]).Progress.Sessions;
-        string doing = asked?.StateOf(client) ?? (anySession is not null || clusterStatus == "up" ? "connected" : "away");
+        Lane? holding = asked?.Progress.HasEnded != false ? null
+            : lanes.FirstOrDefault(lane => lane.Progress.Sessions?.IsOnlyLaneOf(client) == true);
+        string doing = asked?.StateOf(client) ?? (holding is not null ? $"busy: in run {holding.Progress.RunId}, and in one run at a time"
+            : anySession is not null || clusterStatus == "up" ? "connected" : "away");
         long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told
             : part?.Examples > 0 ? part?.Examples : null;
         (long refused, string? reason) = hub?.RefusedOf(client) ?? default;

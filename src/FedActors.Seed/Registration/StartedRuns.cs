@@ -19,6 +19,8 @@ internal static class StartedRuns
             ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} names files, which the seeds do not have. Nodes have the data: set data.source = declared."
             : options.Strategy.Assembly is not null
             ? "strategy.assembly names a file with code, which seeds load only for the run in their own configuration."
+            : SubRuns.IsSubRun(options.Name)
+            ? $"the name {options.Name} has the form under which a run's column sums or scores are stored; give this one another name."
             : null;
         if (flaw is not null)
         {

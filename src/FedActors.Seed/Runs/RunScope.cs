@@ -90,6 +90,10 @@ internal sealed class RunScope
         });
     });
 
+    /// <summary>Shows operators the run as the store has it.</summary>
+    public void ShowStored(RoundRecord? last, RunWish desired) =>
+        Lane.Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
+
     /// <summary>Tells the sites what the run asks and promises, so that they can decide on it.</summary>
     public void DescribeToSites(FederationOptions options) =>
         Term.WhileLeading(() => Lane.Tables.Describe(RunDescription.Of(options with { Run = Plan.Asking(options.Run) })));

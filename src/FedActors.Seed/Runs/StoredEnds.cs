@@ -45,9 +45,10 @@ internal static class StoredEnds
             return null;
         }
 
-        // Reading needs no lease.
-        var ledger = new PrivacyLedger(privacy, run.CohortSize, run.RunId,
-            store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population));
-        return SecureSumLimits.BudgetSpent(privacy, ledger.Budget) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
+        return SecureSumLimits.BudgetSpent(privacy, BudgetOf(store, run)!) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
     }
+
+    /// <summary>What all runs of this run's privacy population have spent; null without privacy. Reading needs no lease.</summary>
+    public static PrivacyStanding? BudgetOf(FederationStore store, RunOptions run) => run.Privacy is not { } privacy ? null
+        : new PrivacyLedger(privacy, run.CohortSize, run.RunId, store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population)).Budget;
 }

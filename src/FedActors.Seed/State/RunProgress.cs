@@ -107,7 +107,8 @@ internal sealed class RunProgress
     }
 
     /// <summary>The run as the store has it, now that this seed leads: what earlier leaders committed, and what operators want.</summary>
-    public void Resume(Epoch epoch, RoundRecord? last, RunWish wish)
+    /// <param name="spentBefore">The epsilon that other runs of its population have spent, if it has no round yet.</param>
+    public void Resume(Epoch epoch, RoundRecord? last, RunWish wish, double? spentBefore = null)
     {
         lock (_gate)
         {
@@ -118,7 +119,7 @@ internal sealed class RunProgress
 
             _committed = last?.Round.Value ?? 0;
             _metrics = last?.Metrics;
-            _epsilon = last?.Privacy?.Epsilon ?? (_privacy is null ? null : 0);
+            _epsilon = last?.Privacy?.Epsilon ?? spentBefore ?? (_privacy is null ? null : 0);
             _wish = wish.ToString().ToLowerInvariant();
         }
     }

@@ -6,7 +6,7 @@ internal sealed class RecallEndStep(RunEnd end) : IRunStep
     public Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         RoundRecord? last = end.CommittedRounds == 0 ? null : run.Store.LastEntry(run.Name)?.Open(run.Store.Name);
-        run.Lane.Progress.Resume(run.Term.Epoch, last, run.Store.Runs.Find(run.Name)?.Wish ?? RunWish.Run);
+        run.ShowStored(last, run.Store.Runs.Find(run.Name)?.Wish ?? RunWish.Run);
         run.ReportEnd(end);
         return Task.CompletedTask;
     }

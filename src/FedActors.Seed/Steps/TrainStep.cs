@@ -72,9 +72,9 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             Quorum = run.Quorum.ForAggregator,
             Corrected = before => run.Log.Event(LogLevel.Warning, "corrected",
                 $"the run has no committed round yet and takes this seed's settings; it had {before}", ("before", before)),
-            Opened = (epoch, last, wish) =>
+            Opened = (_, last, wish) =>
             {
-                progress.Resume(epoch, last, wish);
+                run.ShowStored(last, wish);
                 if (last is not null)
                 {
                     run.Log.Event(LogLevel.Information, "resumed",

@@ -86,11 +86,10 @@ public sealed class LaneRouterTests
     }
 
     [Fact]
-    public async Task A_node_that_names_no_run_gets_the_queue_or_while_that_is_idle_the_oldest_run_and_stays_there()
+    public async Task A_node_that_names_no_run_gets_the_run_that_has_needed_sites_longest_and_stays_there()
     {
         await using SeedFixture seed = await SeedFixture.Start();
-        SessionHub oldest = Add(seed, "a").Hub;
-        Add(seed, "b");
+        SessionHub oldest = Add(seed, "a").Hub, second = Add(seed, "b").Hub;
         Assert.Same(seed.Sessions, seed.Lanes.Find(null, Node).Hub);
 
         seed.Lanes.SetNeedsSites(seed.Sessions, false);
@@ -99,6 +98,12 @@ public sealed class LaneRouterTests
 
         seed.Lanes.SetNeedsSites(seed.Sessions, true);
         Assert.Same(oldest, seed.Lanes.Find(null, Node).Hub);
+        Assert.Same(oldest, seed.Lanes.Find(null, new ClientId(1)).Hub);
+
+        // The queue's new run comes after b, as it does at a node that has reached its limit.
+        seed.Lanes.SetNeedsSites(oldest, false);
+        Assert.Same(second, seed.Lanes.Find(null, new ClientId(1)).Hub);
+        seed.Lanes.SetNeedsSites(second, false);
         Assert.Same(seed.Sessions, seed.Lanes.Find(null, new ClientId(1)).Hub);
     }
 

@@ -94,6 +94,13 @@ public sealed class SeveralRunsTests : IDisposable
     }
 
     [Fact]
+    public void A_name_that_a_step_of_another_run_would_have_is_refused()
+    {
+        Lead("a");
+        Assert.Contains("column sums or scores", Start("zed.columns-1", now: true)!.Detail, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void A_seed_that_stands_by_neither_starts_nor_queues_a_run_that_is_to_begin_now()
     {
         Lead("a");
