@@ -178,7 +178,7 @@ public sealed class SessionTests
         await using RealMember centre = RealMember.Centre(federation, "hospital-a", seed);
 
         Assert.Null((await centre.Connected.WaitAsync(Patience, Cancellation)).Channel);
-        Assert.Null(centre.Member.System);
+        Assert.Empty(centre.Member.Members);
     }
 
     [Fact]
