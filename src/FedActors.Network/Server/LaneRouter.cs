@@ -39,9 +39,9 @@ internal sealed class LaneRouter(SessionHub queue, TimeProvider time)
     /// <summary>Whether a lane has a run that sites can take part in. Only such lanes are offered to nodes.</summary>
     public void SetNeedsSites(SessionHub hub, bool needsSites) => Change(now =>
     {
-        int? since = needsSites ? now.Version : null;
-        return hub == queue ? now with { QueueSince = since }
-            : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = since } : lane)] };
+        int? Since(int? before) => needsSites ? before ?? now.Version : null;
+        return hub == queue ? now with { QueueSince = Since(now.QueueSince) }
+            : now with { Lanes = [.. now.Lanes.Select(lane => lane.Hub == hub ? lane with { Since = Since(lane.Since) } : lane)] };
     });
 
     /// <summary>Requests for that run are refused as too late once it has no lane.</summary>
