@@ -147,5 +147,6 @@ class ClusterRunTests(InFolder):
         cluster.start("run.conf", {"name": "waiting", "run.members-min": 5, "data.centres": 5})
         beside = cluster.start("run.conf", {**evaluation, "name": "beside"}, now=True).wait(timeout=120)
         self.assertEqual(trained, beside.metrics())
-        self.assertEqual([("waiting", "waiting"), ("beside", "ended")], [(run["runId"], run["phase"]) for run in cluster.status()["runs"]])
+        phases = [(run["runId"], run["phase"]) for run in cluster.status()["runs"]]
+        self.assertEqual([("waiting", "waiting"), ("beside", "ended")], phases)
         self.assertEqual("waiting", cluster.get_run().name)

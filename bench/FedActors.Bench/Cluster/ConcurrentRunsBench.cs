@@ -25,7 +25,7 @@ internal static class ConcurrentRunsBench
         report.Ours($"no-op rounds of {Runs} runs at once on {Nodes} nodes, in total", RoundsPerSecond(report, fleets), "rounds/s", atLeast: alone);
     }
 
-    /// <summary>Real node processes, whose first slot is busy with a training that does not end during the measurement.</summary>
+    /// <summary>Real node processes, whose first slot is busy with a training that takes about a minute.</summary>
     public static void QuickBesideLong(BenchReport report)
     {
         const int sites = 2;
@@ -45,7 +45,7 @@ internal static class ConcurrentRunsBench
         })];
         try
         {
-            seed.Await("run-started", Patience);
+            Array.ForEach(nodes, node => node.Await("connected", Patience));
             Thread.Sleep(TimeSpan.FromSeconds(2));
             var person = new Operator(cluster, [seed.Address]);
             long began = Stopwatch.GetTimestamp();

@@ -11,6 +11,9 @@ internal sealed class LivenessChecker : WorldChecker
     private int _from;
     private int _goal;
 
+    // Training can diverge over the many rounds of a concurrent world. The run then rightly refuses the same update again and again.
+    private bool _hasDiverged;
+
     public LivenessChecker(SimulatedRun run, Action<Violation> report)
         : base(run, report)
     {
@@ -18,6 +21,13 @@ internal sealed class LivenessChecker : WorldChecker
         {
             Committed += happened is RunEvent.RoundCommitted ? 1 : 0;
             _plan = happened is RunEvent.RoundStarted started ? started.Plan : _plan;
+            _hasDiverged = happened switch
+            {
+                RunEvent.RoundCommitted => false,
+                RunEvent.SlotEnded { Outcome: SlotOutcome.Refused, Detail: { } why } =>
+                    why.Contains("run.update-value-max", StringComparison.Ordinal),
+                _ => _hasDiverged,
+            };
         };
         run.Ended += end => Require(
             Independent, !Cluster.HasConcurrentRuns || IsOwnReason(end.Reason),
@@ -36,7 +46,7 @@ internal sealed class LivenessChecker : WorldChecker
 
     public bool IsSatisfied => Committed >= _goal || Run.IsClosed;
 
-    public void Expect(int rounds) => (_from, _goal) = (Committed, Committed + rounds);
+    public void Expect(int rounds) => (_from, _goal, _hasDiverged) = (Committed, Committed + rounds, false);
 
     public void RequireProgress(TimeSpan limit)
     {
@@ -46,7 +56,7 @@ internal sealed class LivenessChecker : WorldChecker
         string name = Cluster.HasConcurrentRuns ? $"run {Run.Name}: " : "";
         string beside = resting is null ? "" : $"; run {resting.Name} is paused or has ended";
         Require(
-            resting is null ? "liveness" : Independent, IsSatisfied || IsSpent,
+            resting is null ? "liveness" : Independent, IsSatisfied || IsSpent || (_hasDiverged && Cluster.HasConcurrentRuns),
             $"{name}{Committed - _from} of {_goal - _from} rounds within {(int)limit.TotalSeconds} s after everything was healed; "
                 + $"end: {Run.End?.Detail ?? "none"}{beside}");
     }

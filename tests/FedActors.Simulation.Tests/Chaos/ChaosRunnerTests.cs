@@ -56,6 +56,14 @@ public sealed class ChaosRunnerTests
         Assert.Contains(lines, line => line.Contains("this centre has revealed shares"));
     }
 
+    [Fact]
+    public void A_concurrent_run_whose_training_has_diverged_is_not_expected_to_advance()
+    {
+        var lines = new List<string>();
+        Assert.Null(ChaosRun.Of(ConcurrentWorlds.Draw(70026118, runs: null), lines.Add).Violation);
+        Assert.Contains(lines, line => line.Contains("round 79 attempt 50 failed", StringComparison.Ordinal));
+    }
+
     /// <summary>Its second process had joined before the first one's update was counted, and the leader was replaced before it committed.</summary>
     [Fact]
     public void Update_of_a_process_that_a_newer_one_has_replaced_is_not_expected_of_the_newer_one() => Assert.Null(ChaosRun.Of(ChaosWorld.Draw(2162303)).Violation);
