@@ -17,10 +17,7 @@ internal sealed class ActorWork<TResult>(Func<TResult> work, Action<WorkOutcome<
             outcome = new WorkOutcome<TResult>(WorkStatus.Failed, default, error);
         }
 
-        using (Handoff.OfferThread())
-        {
-            report(outcome);
-        }
+        report(outcome);
     }
 
     public void Discard() => report(new WorkOutcome<TResult>(WorkStatus.Rejected, default, null));

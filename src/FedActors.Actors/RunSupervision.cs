@@ -12,7 +12,6 @@ internal sealed class RunSupervision
     public RunSupervision(SupervisedRuns runs, IActorContext context)
     {
         (_runs, _context) = (runs, context);
-        HandoffDispatcher.Register(context.System);
         runs.Attach(context.Self);
     }
 
@@ -48,7 +47,7 @@ internal sealed class RunSupervision
     {
         if (_runs.Find(name) is { } run)
         {
-            _children[name] = (_context.Watch(_context.ActorOf(run.Props.WithDispatcher(HandoffDispatcher.Id), name)), run.Mailbox);
+            _children[name] = (_context.Watch(_context.ActorOf(run.Props, name)), run.Mailbox);
         }
     }
 }

@@ -292,7 +292,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
                 return;
         }
 
-        Handoff.Tell(client, new ClientInput.FromAggregator(frame.Message));
+        client.Tell(new ClientInput.FromAggregator(frame.Message));
     }
 
     private Refusal? OnRefused(Uri seed, Refusal refusal)

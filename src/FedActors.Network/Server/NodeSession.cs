@@ -273,7 +273,7 @@ internal sealed class NodeSession(WebSocket socket, FrameBatch? frames, Peer pee
         if (!_isWriting)
         {
             _isWriting = true;
-            Handoff.Queue(this);
+            ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
         }
     }
 

@@ -95,9 +95,6 @@ internal sealed class SeedServer : IAsyncDisposable
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(Configure);
 
-        // Saves waking a thread for each read and write. Socket completions still run on the pool, so a handler delays its own connection only.
-        builder.WebHost.UseSockets(sockets => sockets.UnsafePreferInlineScheduling = true);
-
         // After Kestrel's own, because the last one counts.
         builder.Services.AddSingleton<IMemoryPoolFactory<byte>>(new LongBlocks());
         builder.Services.AddSingleton<IHostLifetime, SilentLifetime>();

@@ -8,8 +8,6 @@ namespace FedActors.Network.Server;
 /// </summary>
 internal sealed class SessionHub : IClientLinks
 {
-    private const int WrittenInTurnMax = 16;
-
     public static readonly Refusal JustStarted = new(
         Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200);
 
@@ -194,27 +192,15 @@ internal sealed class SessionHub : IClientLinks
 
     public void Release()
     {
-        NodeSession[] held;
         lock (_held)
         {
-            held = _held.Count == 0 ? [] : [.. _held.Distinct()];
-            _held.Clear();
-            _isHolding = false;
-        }
-
-        // The pool writes to a large cohort in parallel. The last few are written here, which wakes no thread.
-        int pooled = Math.Max(0, held.Length - WrittenInTurnMax);
-        foreach (NodeSession session in held.AsSpan(0, pooled))
-        {
-            session.Release();
-        }
-
-        foreach (NodeSession session in held.AsSpan(pooled))
-        {
-            using (Handoff.OfferThread())
+            foreach (NodeSession session in _held)
             {
                 session.Release();
             }
+
+            _held.Clear();
+            _isHolding = false;
         }
     }
 
@@ -313,7 +299,7 @@ internal sealed class SessionHub : IClientLinks
         long began = _time.GetTimestamp();
         for (var pause = TimeSpan.FromMilliseconds(1); ; pause = pause * 2 < MailboxPauseMax ? pause * 2 : MailboxPauseMax)
         {
-            TellResult result = Handoff.Tell(terms.Aggregator, input);
+            TellResult result = terms.Aggregator.Tell(input);
             if (result != TellResult.Full || _time.GetElapsedTime(began) > _limits.MailboxPatience)
             {
                 return result;
