@@ -34,7 +34,7 @@ internal static class Comparison
         foreach (IGrouping<(string, string), BenchRow> rows in here.GroupBy(row => (row.Benchmark, row.What)))
         {
             double[] own = Values(rows), others = Values(there.Where(row => (row.Benchmark, row.What) == rows.Key));
-            string note = own.Length == 0 || others.Length == 0 ? List(own) : string.Create(
+            string note = own.Length == 0 || others.Length == 0 || Median(others) == 0 ? List(own) : string.Create(
                 CultureInfo.InvariantCulture, $"{Median(own) / Median(others):0.00} times the other's median; here {List(own)}; there {List(others)}");
             Console.Out.WriteLine((rows.First() with { Value = own.Length == 0 ? null : Median(own), Note = note }).Text);
         }
