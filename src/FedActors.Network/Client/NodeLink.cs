@@ -29,7 +29,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private bool _hasServed;
     private string? _lastUpload;
     private ModelShape? _shape;
-    private Tuple<ModelShape, ValueCode, SafetensorsImage>? _image;
+    private CachedImage? _image;
     private Task _dialling = Task.CompletedTask;
 
     /// <summary>A link that has not begun; <see cref="Start"/> begins it.</summary>
@@ -404,9 +404,15 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         : ImageOf(shape, update.Travels).Of(update.Values);
 
     /// <summary>All updates of a run have the same head, which is written once.</summary>
-    private SafetensorsImage ImageOf(ModelShape shape, ValueCode values) => _image is { } last && ReferenceEquals(last.Item1, shape) && last.Item2 == values
-        ? last.Item3
-        : (_image = Tuple.Create(shape, values, new SafetensorsImage(shape, values, SharedLayout.PartsOf(shape).Numbers))).Item3;
+    private SafetensorsImage ImageOf(ModelShape shape, ValueCode values)
+    {
+        if (_image is not { } last || !ReferenceEquals(last.Shape, shape) || last.Values != values)
+        {
+            _image = last = new CachedImage(shape, values, new SafetensorsImage(shape, values, SharedLayout.PartsOf(shape).Numbers));
+        }
+
+        return last.Image;
+    }
 
     /// <summary>The leader first, because it surely has the model; then every other seed.</summary>
     private IReadOnlyList<Uri> Sources()
@@ -414,4 +420,6 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         Uri? leader = _session?.Seed;
         return leader is null ? _route.Seeds : [leader, .. _route.Seeds.Where(seed => seed != leader)];
     }
+
+    private sealed record CachedImage(ModelShape Shape, ValueCode Values, SafetensorsImage Image);
 }
