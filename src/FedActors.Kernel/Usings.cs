@@ -14,6 +14,7 @@ global using FedActors.Core.Payloads;
 global using FedActors.Core.Policy;
 global using FedActors.Core.Privacy;
 global using FedActors.Core.Protocol;
+global using FedActors.Core.Queries;
 global using FedActors.Core.Randomness;
 global using FedActors.Core.Receipts;
 global using FedActors.Core.Records;

@@ -13,35 +13,36 @@ public static class ProjectArrows
         ["Hocon"] = [],
         ["Data"] = ["Core"],
         ["Learning"] = ["Core", "Data"],
+        ["Analyses"] = ["Data", "Learning"],
         ["Torch"] = ["Learning", "Data", "Torch.Weaver"],
         ["Torch.Weaver"] = [],
         ["Actors"] = ["Core"],
-        ["Configuration"] = ["Core", "Hocon", "Data", "Learning"],
-        ["Reports"] = ["Hocon", "Data", "Learning", "Configuration"],
-        ["Federation"] = ["Core", "Hocon", "Data", "Learning", "Actors", "Configuration", "Reports"],
-        ["Computations"] = ["Data", "Configuration", "Federation"],
-        ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Computations"],
+        ["Configuration"] = ["Core", "Hocon", "Data", "Learning", "Analyses"],
+        ["Reports"] = ["Hocon", "Data", "Learning", "Configuration", "Analyses"],
+        ["Federation"] = ["Core", "Hocon", "Data", "Learning", "Actors", "Configuration", "Reports", "Analyses"],
+        ["Computations"] = ["Data", "Configuration", "Federation", "Analyses"],
+        ["Sites"] = ["Hocon", "Data", "Learning", "Configuration", "Reports", "Computations", "Analyses"],
         ["Daemon"] = ["Hocon", "Configuration", "Reports"],
         ["Export"] = ["Configuration", "Reports", "Sites", "Daemon"],
-        ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports"],
+        ["Simulation"] = ["Core", "Learning", "Federation", "Data", "Configuration", "Reports", "Analyses"],
         ["Storage"] = ["Core"],
         ["Network"] = ["Core"],
         ["Cluster"] = ["Actors", "Network"],
         ["Seed"] =
         [
             "Federation", "Data", "Configuration", "Reports", "Computations",
-            "Sites", "Daemon", "Export", "Cluster", "Network", "Storage",
+            "Sites", "Daemon", "Export", "Cluster", "Network", "Storage", "Analyses",
         ],
         ["Node"] =
         [
             "Export", "Federation", "Data", "Configuration", "Reports",
-            "Computations", "Sites", "Daemon", "Cluster", "Network",
+            "Computations", "Sites", "Daemon", "Cluster", "Network", "Analyses",
         ],
         ["Hosting"] = ["Node", "Seed"],
         ["Cli"] =
         [
             "Simulation", "Federation", "Data", "Configuration", "Reports", "Computations", "Sites",
-            "Daemon", "Export", "Hocon", "Network", "Storage", "Seed", "Node",
+            "Daemon", "Export", "Hocon", "Network", "Storage", "Seed", "Node", "Analyses",
         ],
     };
 

@@ -25,6 +25,12 @@ internal sealed record FederationOptions
 
     public ModelOptions Model { get; init; } = new();
 
+    /// <summary>The analyses that the run computes instead of training a model; null if it trains.</summary>
+    public StudyPlan? Study { get; init; }
+
+    /// <summary>The analysis methods that this process has installed. It is no setting.</summary>
+    public MethodCatalogue Methods { get; init; } = MethodCatalogue.BuiltIn;
+
     public TrainerOptions Trainer { get; init; } = new();
 
     /// <summary>Null if this process trains for all sites.</summary>

@@ -1,0 +1,81 @@
+namespace FedActors.Analyses.Numerics;
+
+/// <summary>
+/// The Cholesky factor of a positive semi-definite matrix, such as a model's information. A column that the earlier columns
+/// explain is left out, so that of collinear terms the last is dropped, as in R.
+/// </summary>
+internal sealed class SymmetricSystem
+{
+    private readonly double[] _factor;
+    private readonly bool[] _isDropped;
+
+    /// <param name="packed">The lower triangle, row by row; see <see cref="At"/>.</param>
+    /// <param name="tolerance">A column is dropped if the earlier ones leave at most this share of its diagonal element.</param>
+    /// <param name="dropped">Columns to leave out in any case; empty for none.</param>
+    public SymmetricSystem(ReadOnlySpan<double> packed, int size, double tolerance = 1e-11, ReadOnlySpan<bool> dropped = default)
+    {
+        Invariant.Require(packed.Length == PackedLength(size));
+        (Size, _factor, _isDropped) = (size, new double[packed.Length], new bool[size]);
+        for (int row = 0; row < size; row++)
+        {
+            Span<double> own = _factor.AsSpan(At(row, 0), row + 1);
+            for (int column = 0; column < row; column++)
+            {
+                own[column] = _isDropped[column] ? 0
+                    : (packed[At(row, column)] - Dot(own, Row(column), column)) / _factor[At(column, column)];
+            }
+
+            double diagonal = packed[At(row, row)], rest = diagonal - Dot(own, own, row);
+            _isDropped[row] = (!dropped.IsEmpty && dropped[row]) || !(rest > tolerance * diagonal) || !(diagonal > 0);
+            own[row] = _isDropped[row] ? 0 : Math.Sqrt(rest);
+        }
+    }
+
+    public int Size { get; }
+
+    public IReadOnlyList<bool> IsDropped => _isDropped;
+
+    public static int PackedLength(int size) => checked(size * (size + 1) / 2);
+
+    /// <summary>The position of an element in the packed lower triangle.</summary>
+    public static int At(int row, int column) => row >= column ? (row * (row + 1) / 2) + column : At(column, row);
+
+    /// <summary>Solves the system. Dropped columns get 0.</summary>
+    public double[] Solve(ReadOnlySpan<double> right)
+    {
+        var solution = new double[Size];
+        for (int row = 0; row < Size; row++)
+        {
+            solution[row] = _isDropped[row] ? 0 : (right[row] - Dot(Row(row), solution, row)) / _factor[At(row, row)];
+        }
+
+        for (int row = Size - 1; row >= 0; row--)
+        {
+            solution[row] = _isDropped[row] ? 0 : solution[row] / _factor[At(row, row)];
+            for (int column = 0; column < row; column++)
+            {
+                solution[column] -= _factor[At(row, column)] * solution[row];
+            }
+        }
+
+        return solution;
+    }
+
+    /// <summary>The inverse, row by row. Dropped rows and columns are 0.</summary>
+    public double[][] Inverse() =>
+        [.. Enumerable.Range(0, Size).Select(row => Solve([.. Enumerable.Range(0, Size).Select(at => at == row ? 1.0 : 0)]))];
+
+    // Not vectorised: every machine must get the same bits.
+    private static double Dot(ReadOnlySpan<double> left, ReadOnlySpan<double> right, int length)
+    {
+        double sum = 0;
+        for (int i = 0; i < length; i++)
+        {
+            sum += left[i] * right[i];
+        }
+
+        return sum;
+    }
+
+    private ReadOnlySpan<double> Row(int row) => _factor.AsSpan(At(row, 0), row + 1);
+}

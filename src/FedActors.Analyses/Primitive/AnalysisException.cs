@@ -1,0 +1,11 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>The settings or the data do not allow an analysis. The message gives the cause and the fix.</summary>
+public sealed class AnalysisException(string message) : Exception(message)
+{
+    /// <summary>The setting to correct, such as <c>formula</c>; null if it is none in particular.</summary>
+    public string? Setting { get; init; }
+}
+
+/// <summary>A site refuses to answer. The message leaves the site, so it must say nothing about single rows.</summary>
+public sealed class DisclosureException(string message) : Exception(message);

@@ -1,0 +1,60 @@
+using System.Text.Json.Serialization.Metadata;
+
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>
+/// An <see cref="IComputation{TState, TQuery}"/> with its state and queries as JSON, so that hosts and other computations can
+/// run it without knowing its types.
+/// </summary>
+public abstract class Computation
+{
+    private static readonly JsonSerializerOptions ByReflection = new()
+    {
+        IncludeFields = true,
+        NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver(),
+    };
+
+    private protected Computation()
+    {
+    }
+
+    /// <summary>Wraps a computation.</summary>
+    /// <param name="json">Source-generated metadata for both types, which starts faster; null to use reflection.</param>
+    public static Computation Of<TState, TQuery>(IComputation<TState, TQuery> computation, JsonSerializerContext? json = null)
+        where TQuery : class => new Typed<TState, TQuery>(computation, json?.Options ?? ByReflection);
+
+    internal abstract JsonElement Start();
+
+    internal abstract JsonElement? Ask(JsonElement state);
+
+    internal abstract SumLayout Layout(JsonElement query);
+
+    internal abstract void Answer(JsonElement query, ISiteData data, SumWriter sum);
+
+    internal abstract JsonElement Update(JsonElement state, SumReader total);
+
+    internal abstract AnalysisResult Finish(JsonElement state);
+
+    private sealed class Typed<TState, TQuery>(IComputation<TState, TQuery> inner, JsonSerializerOptions json) : Computation
+        where TQuery : class
+    {
+        internal override JsonElement Start() => Write(inner.Start());
+
+        internal override JsonElement? Ask(JsonElement state) => inner.Ask(Read<TState>(state)) is { } query ? Write(query) : null;
+
+        internal override SumLayout Layout(JsonElement query) => inner.Layout(Read<TQuery>(query));
+
+        internal override void Answer(JsonElement query, ISiteData data, SumWriter sum) =>
+            inner.Answer(Read<TQuery>(query), data, sum);
+
+        internal override JsonElement Update(JsonElement state, SumReader total) =>
+            Write(inner.Update(Read<TState>(state), total));
+
+        internal override AnalysisResult Finish(JsonElement state) => inner.Finish(Read<TState>(state));
+
+        private JsonElement Write<T>(T value) => JsonSerializer.SerializeToElement(value, json);
+
+        private T Read<T>(JsonElement value) => value.Deserialize<T>(json)!;
+    }
+}

@@ -1,0 +1,25 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>Runs a computation on rows that are at hand, without rounds: a site's own fit, for example.</summary>
+internal static class LocalComputation
+{
+    public static AnalysisResult Run(Computation computation, params IReadOnlyList<ISiteData> sites)
+    {
+        JsonElement state = computation.Start();
+        while (computation.Ask(state) is { } query)
+        {
+            SumLayout layout = computation.Layout(query);
+            var total = new long[layout.Length];
+            foreach (ISiteData site in sites)
+            {
+                var sum = new SumWriter(layout);
+                computation.Answer(query, site, sum);
+                System.Numerics.Tensors.TensorPrimitives.Add(total, sum.Encode(site), total);
+            }
+
+            state = computation.Update(state, new SumReader(layout, total));
+        }
+
+        return computation.Finish(state);
+    }
+}

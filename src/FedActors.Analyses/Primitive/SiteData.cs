@@ -1,0 +1,40 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>A site's columns in memory.</summary>
+internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> columns) : ISiteData
+{
+    private readonly ConcurrentDictionary<object, object> _cache = new();
+
+    public int Rows => rows;
+
+    public int Site { get; init; }
+
+    public int CellMin { get; init; } = 1;
+
+    public bool IsMasked { get; init; }
+
+    public SitePermissions Permissions { get; init; }
+
+    /// <summary>Receives the results that stay at the site.</summary>
+    public Action<AnalysisResult>? Keep { get; init; }
+
+    public ReadOnlySpan<double> this[string column] => columns.TryGetValue(column, out double[]? values) ? values
+        : throw new DisclosureException($"the query reads the column \"{column}\", which the run's description does not name");
+
+    public bool Permits(SitePermissions permission) => Permissions.HasFlag(permission);
+
+    public ISiteData Subset(ReadOnlySpan<int> rows)
+    {
+        int[] chosen = rows.ToArray();
+        var subset = columns.ToDictionary(column => column.Key, column => Array.ConvertAll(chosen, row => column.Value[row]));
+        return new SiteData(chosen.Length, subset)
+        {
+            Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep,
+        };
+    }
+
+    public T Cached<T>(object key, Func<T> create)
+        where T : class => (T)_cache.GetOrAdd(key, _ => create());
+
+    public void KeepPrivately(AnalysisResult result) => Keep?.Invoke(result);
+}

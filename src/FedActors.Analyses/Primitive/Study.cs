@@ -1,0 +1,35 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>What the seed and all sites know before the first query.</summary>
+/// <param name="Columns">The columns that the analyses need, as the sites have agreed on them.</param>
+/// <param name="Sites">The names of the sites, in ordinal order. Each of them answers every query.</param>
+public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<string> Sites)
+{
+    /// <summary>The column that holds each row's site, unless the tables have a column of that name.</summary>
+    public const string SiteColumn = "site";
+
+    /// <summary>The highest disclosure threshold of the sites, which applies to totals.</summary>
+    public int CellMin { get; init; } = 1;
+
+    /// <summary>Whether answers are masked.</summary>
+    public bool IsMasked { get; init; }
+
+    /// <summary>The run's random seed.</summary>
+    public ulong Seed { get; init; }
+
+    /// <summary>A column by its name, in any of the spellings that tables may use.</summary>
+    /// <exception cref="AnalysisException">There is none.</exception>
+    public StudyColumn Column(string name) => Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".");
+
+    /// <summary>The same; null if there is none.</summary>
+    public StudyColumn? Find(string name) => Columns.FirstOrDefault(column => column.Name == name)
+        ?? Columns.FirstOrDefault(column => Wording.Key(column.Name) == Wording.Key(name));
+}
+
+/// <summary>A column of a study.</summary>
+/// <param name="Levels">A category's levels, the reference level first; null for numbers.</param>
+public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = null)
+{
+    /// <summary>The unit of its numbers; null if the tables state none.</summary>
+    public string? Unit { get; init; }
+}

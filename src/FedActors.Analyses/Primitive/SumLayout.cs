@@ -1,0 +1,66 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>The named fields of an answer, which travels as one vector of int64.</summary>
+public sealed class SumLayout
+{
+    private readonly List<AnswerField> _fields = [];
+    private readonly Dictionary<string, AnswerField> _byName = new(StringComparer.Ordinal);
+
+    /// <summary>How many int64 values an answer has.</summary>
+    public int Length { get; private set; }
+
+    internal IReadOnlyList<AnswerField> Fields => _fields;
+
+    /// <summary>Adds numbers of rows. Without masks, a site refuses to send one that is below its disclosure threshold.</summary>
+    public SumLayout Count(string name, int length = 1) => Add(name, FieldKind.Count, length);
+
+    /// <summary>Adds integers that the threshold does not apply to, such as fixed-point values. Sums wrap at 2^64.</summary>
+    public SumLayout Fixed(string name, int length = 1) => Add(name, FieldKind.Fixed, length);
+
+    /// <summary>Adds float64 values, which are summed without rounding. Each takes 15 integers and must be below 2^256.</summary>
+    public SumLayout Exact(string name, int length = 1) => Add(name, FieldKind.Exact, length);
+
+    /// <summary>Adds the fields of another computation; <c>Part(name)</c> of a writer or reader finds them again.</summary>
+    public SumLayout Part(string name, SumLayout part)
+    {
+        ArgumentNullException.ThrowIfNull(part);
+        foreach (AnswerField field in part._fields)
+        {
+            Add($"{name}/{field.Name}", field.Kind, field.Length);
+        }
+
+        return this;
+    }
+
+    internal AnswerField Find(string name, bool isExact) =>
+        !_byName.TryGetValue(name, out AnswerField? field) ? throw new ArgumentException($"The layout has no field \"{name}\".")
+        : (field.Kind == FieldKind.Exact) == isExact ? field
+        : throw new ArgumentException($"The field \"{name}\" is {field.Kind}; use {(isExact ? "Integers" : "Values")} for it.");
+
+    private SumLayout Add(string name, FieldKind kind, int length)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(length);
+        long end = Length + ((long)length * (kind == FieldKind.Exact ? WideSum.Length : 1));
+        if (end > Query.AnswerLengthMax)
+        {
+            throw new AnalysisException(
+                $"an answer would have {end} integers or more; the limit is {Query.AnswerLengthMax}. Use fewer terms or groups.");
+        }
+
+        var field = new AnswerField(name, kind, Length, length);
+        if (!_byName.TryAdd(name, field))
+        {
+            throw new ArgumentException($"The layout has the field \"{name}\" already.", nameof(name));
+        }
+
+        _fields.Add(field);
+        Length = (int)end;
+        return this;
+    }
+}
+
+internal enum FieldKind { Count, Fixed, Exact }
+
+/// <param name="Offset">Where its integers begin in the answer.</param>
+/// <param name="Length">How many values it has.</param>
+internal sealed record AnswerField(string Name, FieldKind Kind, int Offset, int Length);

@@ -1,0 +1,38 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>The sum of all sites' answers to a query.</summary>
+public sealed class SumReader
+{
+    private readonly SumLayout _layout;
+    private readonly ReadOnlyMemory<long> _total;
+    private readonly string _prefix;
+
+    internal SumReader(SumLayout layout, ReadOnlyMemory<long> total, string prefix = "")
+    {
+        Invariant.Require(total.Length == layout.Length);
+        (_layout, _total, _prefix) = (layout, total, prefix);
+    }
+
+    /// <summary>A field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
+    public long[] Integers(string name)
+    {
+        AnswerField field = _layout.Find(_prefix + name, isExact: false);
+        return _total.Slice(field.Offset, field.Length).ToArray();
+    }
+
+    /// <summary>A field that was declared with <c>Exact</c>.</summary>
+    public double[] Values(string name)
+    {
+        AnswerField field = _layout.Find(_prefix + name, isExact: true);
+        var values = new double[field.Length];
+        for (int i = 0; i < values.Length; i++)
+        {
+            values[i] = WideSum.Value(_total.Span.Slice(field.Offset + (i * WideSum.Length), WideSum.Length));
+        }
+
+        return values;
+    }
+
+    /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
+    public SumReader Part(string name) => new(_layout, _total, $"{_prefix}{name}/");
+}

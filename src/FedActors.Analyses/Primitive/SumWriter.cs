@@ -1,0 +1,63 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>One site's answer to a query. All fields start at zero.</summary>
+public sealed class SumWriter
+{
+    // Leaves room in a WideSum for the values of 2^31 sites.
+    private static readonly double ValueMax = Math.ScaleB(1, 256);
+
+    private readonly SumLayout _layout;
+    private readonly long[] _integers;
+    private readonly Dictionary<AnswerField, double[]> _values;
+    private readonly string _prefix;
+
+    internal SumWriter(SumLayout layout)
+        : this(layout, new long[layout.Length], [], "")
+    {
+    }
+
+    private SumWriter(SumLayout layout, long[] integers, Dictionary<AnswerField, double[]> values, string prefix) =>
+        (_layout, _integers, _values, _prefix) = (layout, integers, values, prefix);
+
+    /// <summary>A field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
+    public Span<long> Integers(string name)
+    {
+        AnswerField field = _layout.Find(_prefix + name, isExact: false);
+        return _integers.AsSpan(field.Offset, field.Length);
+    }
+
+    /// <summary>A field that was declared with <c>Exact</c>.</summary>
+    public Span<double> Values(string name)
+    {
+        AnswerField field = _layout.Find(_prefix + name, isExact: true);
+        return _values.TryGetValue(field, out double[]? values) ? values : _values[field] = new double[field.Length];
+    }
+
+    /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
+    public SumWriter Part(string name) => new(_layout, _integers, _values, $"{_prefix}{name}/");
+
+    /// <summary>The answer as it travels.</summary>
+    /// <exception cref="DisclosureException">A value cannot be summed, or an unmasked count is below the threshold.</exception>
+    internal long[] Encode(ISiteData data)
+    {
+        long[] answer = [.. _integers];
+        foreach (AnswerField field in _layout.Fields)
+        {
+            if (field.Kind == FieldKind.Count && !data.IsMasked && data.CellMin > 1
+                && answer.AsSpan(field.Offset, field.Length).ContainsAnyInRange(1, data.CellMin - 1))
+            {
+                throw new DisclosureException(
+                    $"\"{field.Name}\" has a count below node.policy.cell-min = {data.CellMin}, and the sum is not masked");
+            }
+
+            double[] values = _values.GetValueOrDefault(field, []);
+            for (int i = 0; i < values.Length; i++)
+            {
+                WideSum.Add(answer.AsSpan(field.Offset + (i * WideSum.Length), WideSum.Length), Math.Abs(values[i]) < ValueMax
+                    ? values[i] : throw new DisclosureException($"\"{field.Name}\" has a value that is too large or no number"));
+            }
+        }
+
+        return answer;
+    }
+}

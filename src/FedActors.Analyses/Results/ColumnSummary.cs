@@ -1,0 +1,19 @@
+namespace FedActors.Analyses.Results;
+
+/// <summary>One column in one group of a descriptive table. A figure is null if the disclosure threshold withholds it.</summary>
+/// <param name="Group">Null for all rows.</param>
+internal sealed record ColumnSummary(string Column, string? Group, long? Rows, long? Missing)
+{
+    public double? Mean { get; init; }
+
+    public double? StandardDeviation { get; init; }
+
+    public double? LowerQuartile { get; init; }
+
+    public double? Median { get; init; }
+
+    public double? UpperQuartile { get; init; }
+
+    /// <summary>The rows of each level of a category.</summary>
+    public IReadOnlyDictionary<string, long?>? Counts { get; init; }
+}

@@ -1,0 +1,7 @@
+namespace FedActors.Analyses.Results;
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(StudyResult))]
+[JsonSerializable(typeof(AnalysisResult))]
+internal sealed partial class ResultJson : JsonSerializerContext;

@@ -1,0 +1,19 @@
+namespace FedActors.Analyses.Results;
+
+/// <summary>The Kaplan-Meier estimate of one group.</summary>
+/// <param name="Points">Ascending in time. The curve is 1 before the first, and constant between them.</param>
+internal sealed record SurvivalCurve(string Group, long Rows, long? Events, IReadOnlyList<SurvivalPoint> Points)
+{
+    /// <summary>The median survival time; null if the curve does not reach one half.</summary>
+    public Interval? Median { get; init; }
+}
+
+/// <summary>A time of the grid. A count is null if the disclosure threshold withholds it.</summary>
+internal sealed record SurvivalPoint(double Time, double Survival, long? AtRisk, long? Events)
+{
+    public double? StandardError { get; init; }
+
+    public double? Lower { get; init; }
+
+    public double? Upper { get; init; }
+}

@@ -1,0 +1,48 @@
+namespace FedActors.Analyses.Results;
+
+/// <summary>A model's performance on rows that it was not fitted to.</summary>
+/// <param name="Scheme">Such as "5-fold cross-validation".</param>
+internal sealed record ValidationResult(string Scheme, HeldOutScores All)
+{
+    /// <summary>The same for each site, as far as its policy allows.</summary>
+    public IReadOnlyList<HeldOutScores>? Sites { get; init; }
+
+    public IReadOnlyList<RocPoint>? Roc { get; init; }
+
+    public IReadOnlyList<CalibrationPoint>? Calibration { get; init; }
+
+    public IReadOnlyList<string>? Notes { get; init; }
+}
+
+/// <summary>The scores of held-out predictions. A score is null if it does not apply or is withheld.</summary>
+/// <param name="Site">Null for all sites.</param>
+internal sealed record HeldOutScores(string? Site, long? Rows)
+{
+    public long? Events { get; init; }
+
+    public Interval? Auc { get; init; }
+
+    public Interval? Brier { get; init; }
+
+    public Interval? CalibrationSlope { get; init; }
+
+    public Interval? CalibrationIntercept { get; init; }
+
+    public Interval? LogLoss { get; init; }
+
+    public Interval? Accuracy { get; init; }
+
+    public Interval? Rmse { get; init; }
+
+    public Interval? R2 { get; init; }
+
+    public Interval? Concordance { get; init; }
+
+    /// <summary>Why scores are missing.</summary>
+    public string? Note { get; init; }
+}
+
+internal sealed record RocPoint(double FalsePositiveRate, double TruePositiveRate);
+
+/// <summary>A group of rows with similar predictions.</summary>
+internal sealed record CalibrationPoint(long Rows, double Predicted, Interval Observed);

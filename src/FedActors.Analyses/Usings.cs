@@ -1,0 +1,5 @@
+// These need no using here and in projects that refer to this one.
+global using FedActors.Analyses.Catalogue;
+global using FedActors.Analyses.Methods;
+global using FedActors.Analyses.Primitive;
+global using FedActors.Analyses.Results;

@@ -1,0 +1,11 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>A site's half of a computation. The same query always gets the same answer.</summary>
+internal interface IQueryAnswerer
+{
+    /// <exception cref="QueryRefusedException">The site's rules do not allow the answer.</exception>
+    long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation);
+}
+
+/// <summary>A site does not answer a query. The message leaves the site, so it must say nothing about single rows.</summary>
+internal sealed class QueryRefusedException(string message) : Exception(message);
