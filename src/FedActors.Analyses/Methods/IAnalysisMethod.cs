@@ -36,6 +36,12 @@ public sealed record AnalysisNeeds(string Summary, IReadOnlyList<string> Columns
     /// <summary>Whether every column that the run does not ignore belongs to <see cref="Columns"/>.</summary>
     public bool UsesAllColumns { get; init; }
 
+    /// <summary>
+    /// Whether it reads the columns of the run's other analyses. If they name none, it reads every column that the run does not
+    /// ignore, as <see cref="OptionalColumns"/>.
+    /// </summary>
+    public bool FollowsOtherAnalyses { get; init; }
+
     /// <summary>The column that it predicts; null if there is none.</summary>
     public string? Outcome { get; init; }
 
