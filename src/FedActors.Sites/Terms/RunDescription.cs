@@ -16,6 +16,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>Whether sites describe their columns and add up column statistics before the first round.</summary>
     public bool AgreesOnColumns { get; init; }
 
+    /// <summary>The analyses that the run computes instead of training; null if it trains or evaluates a model.</summary>
+    public StudyPlan? Study { get; init; }
+
     public static RunDescription Of(FederationOptions options)
     {
         RunOptions run = options.Run;
@@ -33,6 +36,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             Purpose = options.Description.Length > 0 ? options.Description : null,
             Schema = options.Data.Schema,
             AgreesOnColumns = options.SitesAgreeOnColumns,
+            Study = options.Study,
         };
     }
 
