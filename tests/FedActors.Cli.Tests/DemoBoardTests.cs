@@ -46,12 +46,12 @@ public sealed class DemoBoardTests
 
         // The killed seed had committed two rounds more than it had logged.
         Hear("""{"event":"resumed","round":9,"run":"beside"}""");
-        Assert.Contains("no round since", _board.Second.WhyNotSurvived("m7", hadTime: true), StringComparison.Ordinal);
+        Assert.Contains("no round since", _board.Second.WhyNotSurvived("m7"), StringComparison.Ordinal);
         Hear("""{"event":"round","round":12,"model":"m12","run":"beside"}""");
-        Assert.Equal((3, null), (_board.Second.RoundsAfterKill, _board.Second.WhyNotSurvived("m7", hadTime: true)));
-        Assert.Contains("round 7 was committed, and is lost", _board.Second.WhyNotSurvived(null, hadTime: true), StringComparison.Ordinal);
+        Assert.Equal((3, null), (_board.Second.RoundsAfterKill, _board.Second.WhyNotSurvived("m7")));
+        Assert.Contains("round 7 was committed, and is lost", _board.Second.WhyNotSurvived(null), StringComparison.Ordinal);
         Hear("""{"event":"run-ended","rounds":12,"reason":"Failed","detail":"nobody came","run":"beside"}""");
-        Assert.Equal("it has failed: nobody came", _board.Second.WhyNotSurvived("m7", hadTime: true));
+        Assert.Equal("it has failed: nobody came", _board.Second.WhyNotSurvived("m7"));
     }
 
     private void Hear(string line)

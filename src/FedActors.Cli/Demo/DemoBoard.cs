@@ -28,7 +28,7 @@ internal sealed class DemoBoard
 
     /// <summary>The part of the first run's time that is over, from 0 to 1.</summary>
     public double Trained =>
-        _trainingSince is { } since ? Math.Min(1, (_seconds() - since) / DemoFederation.Training.TotalSeconds) : 0;
+        _trainingSince is { } since ? Math.Min(1, (_seconds() - since) / DemoRun.TrainingMin.TotalSeconds) : 0;
 
     public string? Address { get; private set; }
 

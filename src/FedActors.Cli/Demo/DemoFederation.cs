@@ -8,15 +8,12 @@ internal sealed class DemoFederation : IDisposable
 {
     public const string FirstRun = "demo", SecondRun = "beside";
 
-    /// <summary>How long the first run trains: as long as the demo's story takes, however fast the machine is.</summary>
-    public static readonly TimeSpan Training = TimeSpan.FromSeconds(18);
-
     /// <summary>Five centres of different size, each with its own classifier: the unequal kind of federation.</summary>
     private static readonly string s_run = $$"""
         name = {{FirstRun}}
         description = "One seed and five unequal nodes, as processes on this machine."
         seed = 8
-        run { rounds = 100000, cohort = 5, uploads-min = 2, members-min = 4, deadline = 10 s, time-budget = {{Training.TotalSeconds}} s }
+        run { rounds = 100000, cohort = 5, uploads-min = 2, members-min = 4, deadline = 10 s }
         clients.heartbeat = 1 s
         model { kind = mlp, hidden = [50] }
         training { epochs = 1, batch-size = 10, learning-rate = 0.01, weight-decay = 0.005 }
@@ -38,12 +35,11 @@ internal sealed class DemoFederation : IDisposable
         OperatorKit = Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" });
     }
 
-    /// <summary>The same sites and model with FedProx in place of FedAvg. It has no time limit: the demo stops it.</summary>
+    /// <summary>The same sites and model with FedProx in place of FedAvg.</summary>
     public static string SecondSettings { get; } = $"""
         {s_run}
         name = {SecondRun}
         description = "FedProx on the same sites, beside the first run."
-        run.time-budget = null
         strategy.name = fedprox
         training.batch-size = 50
         training.learning-rate = 0.05

@@ -13,13 +13,14 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private const string Seed = "seed-1", Fifth = "node-e", Victim = "node-c";
     private static readonly string[] First = ["node-a", "node-b", Victim, "node-d"];
 
-    // However slow the machine is, each part of the story gets its turn within the run's time.
+    // However slow the machine is, the story goes on.
     private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5),
         Look = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30), StopMax = TimeSpan.FromSeconds(3);
 
-    // On a slow machine the first run's time may be spent before the seed is back.
-    private static readonly TimeSpan RestartMax = TimeSpan.FromSeconds(12);
+    // The runs have no time limit of their own: on a slow machine it could pass before the seed is back.
+    public static readonly TimeSpan TrainingMin = TimeSpan.FromSeconds(18);
+    private static readonly TimeSpan ContinuingMax = TimeSpan.FromSeconds(90);
 
     private readonly DemoFederation _federation = new();
     private readonly Dictionary<string, DemoProcess> _processes = [];
@@ -40,10 +41,10 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             OperatorReader.Read(ConfigurationLoader.Load(Path.Combine(_federation.OperatorKit, "operator.conf"), [])).Kit);
         using var transport = new PeerTransport(new SiteCredentials(kit));
         var seeds = new SeedClient(transport, [_federation.Address]);
-        long restarted;
         using (new ClusterWatch(seeds, board))
         {
             Until(() => board.First.Round > 0 || board.First.Ended.IsCompleted, TimeSpan.MaxValue, stop);
+            long began = Stopwatch.GetTimestamp();
             board.Say($"demo: run {board.Second.Name} is started beside run {board.First.Name}, as by fedactors start --now");
             Ask(() => seeds.StartNowAsync(DemoFederation.SecondSettings, stop), stop);
             board.Say($"demo: {Fifth} is started while the run goes on");
@@ -60,15 +61,21 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
             _processes[Seed].WaitForLastLine();
             board.KillSeed();
             StartSeed();
-            restarted = Stopwatch.GetTimestamp();
-            Until(() => board.First.Ended.IsCompleted, TimeSpan.MaxValue, stop);
+            Until(() => board.Studies.All(run => run.RoundsAfterKill > 0 || run.Ended.IsCompleted), ContinuingMax, stop);
+            Until(() => false, TrainingMin - Stopwatch.GetElapsedTime(began), stop);
         }
 
-        RequireSurvived(board.First, seeds, hadTime: Stopwatch.GetElapsedTime(restarted) > RestartMax, stop);
-        Until(() => board.Second.RoundsAfterKill > 0 || board.Second.Ended.IsCompleted, StartMax, stop);
-        Ask(() => seeds.WishAsync(board.Second.Name, RunWish.Stop, stop), stop);
-        Until(() => board.Second.Ended.IsCompleted, StopMax, stop);
-        RequireSurvived(board.Second, seeds, hadTime: true, stop);
+        foreach (DemoStudy study in board.Studies)
+        {
+            RequireSurvived(study, seeds, stop);
+            Ask(() => seeds.WishAsync(study.Name, RunWish.Stop, stop), stop);
+        }
+
+        Until(() => board.Studies.All(study => study.Ended.IsCompleted), StartMax, stop);
+        if (board.Studies.FirstOrDefault(study => !study.Ended.IsCompleted || study.HasFailed) is { } unended)
+        {
+            throw new DemoFailedException($"run {unended.Name} has not stopped as asked. The logs are in {output}.");
+        }
 
         ModelPlace place = Ask(() => seeds.ModelAsync(board.First.Name, cancellation: stop), stop);
         seeds.ExportAsync(place, ModelPath).GetAwaiter().GetResult();
@@ -150,20 +157,18 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     }
 
     /// <summary>Checks against the store that a run has lost no round and has continued.</summary>
-    private void RequireSurvived(DemoStudy study, SeedClient seeds, bool hadTime, CancellationToken stop)
+    private void RequireSurvived(DemoStudy study, SeedClient seeds, CancellationToken stop)
     {
         int round = Math.Max(1, study.BeforeKill?.Round ?? 1);
         IReadOnlyList<Network.Admin.RoundRow> stored = Ask(() => seeds.RoundsAsync(study.Name, round, 1, stop), stop);
-        if (study.WhyNotSurvived(stored is [var found] ? found.Model : null, hadTime) is { } reason)
+        if (study.WhyNotSurvived(stored is [var found] ? found.Model : null) is { } reason)
         {
             throw new DemoFailedException(
                 $"run {study.Name} has not survived the killed node and seed: {reason}. The logs are in {output}.");
         }
     }
 
-    /// <summary>
-    /// On a slow machine a run may end at the moment when the seed is killed; then it answers once it has started again.
-    /// </summary>
+    /// <summary>Asks until the seed answers; it may still be starting.</summary>
     private static TAnswer Ask<TAnswer>(Func<Task<TAnswer>> question, CancellationToken stop)
     {
         for (TimeSpan waited = TimeSpan.Zero; ; waited += Look)

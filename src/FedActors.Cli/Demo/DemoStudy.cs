@@ -44,11 +44,10 @@ internal sealed class DemoStudy(string name)
     /// <summary>Why it has not survived the killed node and seed, as a clause; null if it has.</summary>
     /// <param name="storedModel">The model that the store has for the round of <see cref="BeforeKill"/>; null if it lacks that
     /// round.</param>
-    /// <param name="hadTime">Whether it had time for further rounds after the seed's restart.</param>
-    public string? WhyNotSurvived(string? storedModel, bool hadTime) =>
+    public string? WhyNotSurvived(string? storedModel) =>
         HasFailed ? $"it has failed: {Ended.Result}"
         : BeforeKill is { Round: > 0 } before && before.Model != storedModel
         ? $"round {before.Round} was committed, and is lost or changed"
-        : hadTime && RoundsAfterKill == 0 ? "it has committed no round since the seed was started again"
+        : RoundsAfterKill == 0 ? "it has committed no round since the seed was started again"
         : null;
 }
