@@ -8,7 +8,7 @@ internal static class ModelCommand
     public static Command Build()
     {
         var file = new Argument<string>("FILE.safetensors") { Description = "A safetensors file, ours or another's." };
-        DocumentedCommand show = new DocumentedCommand("show", "Show the tensors of a model file with their least, mean and largest value.",
+        DocumentedCommand show = new DocumentedCommand("show", "Show a model file's tensors, its columns, and the coefficients of a regression.",
             "fedactors model show runs/demo/model.safetensors") { file }.Does(parsed => Show(parsed.GetValue(file)!));
         return new DocumentedCommand("model", "Look at model files, and fetch them from a cluster.", "fedactors model show runs/demo/model.safetensors") { show, ModelFirstCommand.Build(), ModelExportCommand.Build() };
     }
@@ -55,6 +55,8 @@ internal static class ModelCommand
         {
             Console.Out.WriteLine(Screen.Printable(line));
         }
+
+        CoefficientTable.Print(path, card);
     }
 
     // The reader names the file too; once is enough.

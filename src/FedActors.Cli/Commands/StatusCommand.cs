@@ -119,6 +119,11 @@ internal static class StatusCommand
             yield return $"warning: {leak}";
         }
 
+        if (run.Phase == "ended" && centres?.Approximate is { } approximate)
+        {
+            yield return $"note: {approximate}";
+        }
+
         if (run.Epsilon is { } epsilon)
         {
             yield return $"privacy: epsilon {Figures.Epsilon(epsilon)} of {Figures.Epsilon(run.EpsilonMax)} spent at delta {run.Delta:0.##E+0}";

@@ -71,7 +71,7 @@ internal static class FederationJob
             // What a centre's own data say of a model leaves it in the clear: not where the run promises that nothing does.
             ModelVector? model = stop.IsCancellationRequested || options.Run.WithholdsLosses ? null : stored.Models.Find(left);
             return summary.With(CentreSurvey.Take(task, log.Participation, model, contributions, options.ThreadCount, new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf)))
-                .CheckedForLeak(task.Card, stop.IsCancellationRequested ? null : stored.Models.Find(left));
+                .WithNotesOn(task.Card, stop.IsCancellationRequested ? null : stored.Models.Find(left));
         }
     }
 

@@ -35,6 +35,11 @@ internal static class RunEnding
             Say($"warning: {leak}");
         }
 
+        if (summary.Approximate is { } approximate)
+        {
+            Say($"note: {approximate}");
+        }
+
         if (LossTrend.Of([.. log.Rows.Select(row => row.Loss).OfType<double>()]) is { } advice)
         {
             Say(advice);

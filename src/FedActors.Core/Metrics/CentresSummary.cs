@@ -65,6 +65,10 @@ internal sealed record CentresSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
+    /// <summary>For a cluster's regression on tables: that it is not the pooled fit, and how to get that. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Approximate { get; init; }
+
     /// <summary>The round of the model that <c>model export</c> gives: the best one with <c>run.best-by</c>, else the last.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? ExportedRound { get; init; }

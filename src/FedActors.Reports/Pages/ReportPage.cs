@@ -80,6 +80,7 @@ internal sealed class ReportPage(ReportContents contents)
     {
         _html.Append($"<header>\n<h1>{Text(Summary.Scenario)}</h1>\n<p>{Text(contents.Description)}</p>\n");
         _html.Append($"<p class=\"soft\">{Text(Ended())}</p>\n");
+        _html.Append(Summary.Approximate is { } note ? $"<p><strong>Note:</strong> {Text(note)}</p>\n" : "");
         _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
         Fact("rounds committed", $"{Summary.CommittedRounds}", $"of {Summary.Rounds}");
         Fact("accuracy", Figures.Percent(Summary.Accuracy), Summary.IsOfCentres ? "of the centres' own models, on average" : On());

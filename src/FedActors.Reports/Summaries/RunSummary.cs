@@ -29,6 +29,10 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
+    /// <summary>For a regression on a table: that it is not the pooled fit, and how to get that. Otherwise null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Approximate { get; init; }
+
     /// <summary>What is known of the model on these examples beyond accuracy and loss; null where it is not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
@@ -127,11 +131,15 @@ internal sealed record RunSummary
         Accuracy = metrics.Accuracy, Loss = metrics.Loss, MeasuredOn = on, Metrics = metrics, MeasuredRound = Best?.Round ?? CommittedRounds,
     };
 
-    /// <summary>The same with a warning if the model that the run leaves is nearly perfect.</summary>
-    public RunSummary CheckedForLeak(ModelCard card, ModelVector? model)
+    /// <summary>The same with what a reader must know of the run's model: that it is approximate, or nearly perfect.</summary>
+    public RunSummary WithNotesOn(ModelCard card, ModelVector? model)
     {
         // A handful of test rows says less than the centres' rows do.
         (ModelMetrics? metrics, string? on) = Metrics?.Examples >= LeakCheck.RowsMin ? (Metrics, MeasuredOn) : (Centres?.Metrics, Centres?.MeasuredOn);
-        return metrics is null ? this : this with { Leak = LeakCheck.Of(metrics, on, Best?.Round ?? CommittedRounds, card, () => model) };
+        return this with
+        {
+            Leak = metrics is null ? Leak : LeakCheck.Of(metrics, on, Best?.Round ?? CommittedRounds, card, () => model),
+            Approximate = Approximation.Of(card),
+        };
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;
 
@@ -63,8 +64,9 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         {
             CentreRow[] rows = [.. runs.Store.Sites.All()
                 .Select(site => Row(site.Site, known.Of(site.Site.Client.Value), said.GetValueOrDefault(site.Site.Client)))];
-            IReadOnlyList<string>? classes =
-                StoredColumns.SchemaOf(runs.Find(run)!)?.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
+            ModelCard card =
+                StoredColumns.OptionsOf(runs.Find(run)!) is { } options ? FederatedTaskFactory.CardOf(options) : new ModelCard();
+            IReadOnlyList<string>? classes = card.Schema?.Label.Classes is { Count: > 0 } names ? names : null;
             RoundRecord? last = runs.Journal().Last(run);
             int exported = (last?.Best?.Round ?? last?.Round)?.Value ?? 0;
             PublishedScores? summed = said.Values.Any(report => report.Scores is not null) ? null
@@ -84,7 +86,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             };
             LeakWarning? leak = last is null
                 ? null : _leaks.Of(runs.Find(run)!, last, summary.Metrics, summary.MetricsRound, runs.Store);
-            summary = summary with { Leak = leak };
+            summary = summary with { Leak = leak, Approximate = Approximation.Of(card) };
             return rows.Length > CentresSummary.RowsMax ? summary with { Rows = [] } : summary;
         });
     }

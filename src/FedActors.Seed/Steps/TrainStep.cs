@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Steps;
 
@@ -30,6 +31,11 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             Settings = ChangedSettings.ForRegions(options),
         });
         SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? FederatedTaskFactory.CreateForSeed(options);
+        if (Approximation.Of(FederatedTaskFactory.CardOf(options)) is { } notice)
+        {
+            run.Log.Event(LogLevel.Information, "approximate", notice);
+        }
+
         while (run.End is null)
         {
             try

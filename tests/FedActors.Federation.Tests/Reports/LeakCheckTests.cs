@@ -57,7 +57,7 @@ public sealed class LeakCheckTests : IDisposable
         RunSummary summary = FinalMetrics.AddTo(log, log.Summarise("t", options.Run, end, 0, 1), task, model)
             .With(CentreSurvey.Take(task, log.Participation, model, null, threads: 1));
         RoundRecord last = journal.Last(options.Run.RunId)!;
-        return (summary.CheckedForLeak(task.Card, model).Leak,
+        return (summary.WithNotesOn(task.Card, model).Leak,
             LeakCheck.Of(last with { Metrics = new RoundMetrics(last.Metrics.TrainLoss) }, task.Card, () => model));
 
         string Row(int row)

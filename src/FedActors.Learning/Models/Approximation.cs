@@ -1,0 +1,22 @@
+namespace FedActors.Learning.Models;
+
+/// <summary>Tells users that a regression trained by gradient steps is not the pooled fit, and how to get that.</summary>
+internal static class Approximation
+{
+    /// <summary>The notice; null unless the model is a regression on the columns of a table.</summary>
+    public static string? Of(ModelCard card)
+    {
+        if (card is not { Architecture.Kind: "logistic" or "softmax" or "linear", Schema: { Picture: null, Label: var label } })
+        {
+            return null;
+        }
+
+        const string Cause = "this model is approximate: it averages gradient steps, so its coefficients can differ from those of "
+            + "one regression over all rows, most of all if the sites differ.";
+        string outcome = label.Name.All(letter => char.IsAsciiLetter(letter) || letter == '_') ? label.Name : $"`{label.Name}`";
+        return label.Classes.Count > 2
+            ? $"{Cause} For an outcome with two classes, analysis {{ kind = glm, family = binomial }} gives the exact fit"
+            : $"{Cause} For the exact fit, with standard errors, use analysis {{ kind = glm, "
+                + $"family = {(label.IsClass ? "binomial" : "gaussian")}, formula = \"{outcome} ~ .\" }}";
+    }
+}
