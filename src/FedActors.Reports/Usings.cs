@@ -2,5 +2,7 @@
 global using FedActors.Reports.Charts;
 global using FedActors.Reports.Pages;
 global using FedActors.Reports.PrivacyPlans;
+global using FedActors.Reports.Results;
+global using FedActors.Reports.Studies;
 global using FedActors.Reports.Summaries;
 global using FedActors.Reports.Sweeps;

@@ -9,7 +9,9 @@ internal static class ReportWriter
     /// <summary>The page, relative to the report's directory.</summary>
     public const string PageName = "index.html";
 
-    private const string SummaryName = "summary.json", PartialEnding = ".partial";
+    public const string SummaryName = "summary.json";
+
+    private const string PartialEnding = ".partial";
 
     // The page is last: where it is, the rest is there too.
     private static readonly string[] RunNames = ["rounds.csv", "rounds.jsonl", "timeline.csv", "centres.csv", SummaryName, PageName];
@@ -43,22 +45,24 @@ internal static class ReportWriter
     /// <summary>Writes the report, replacing the files of one that is there.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
-    public static string Write(string directory, ReportContents contents) => Write(directory, RunNames, () => Draw(contents));
+    public static string Write(string directory, ReportContents contents) => Write(directory, [.. RunNames.Zip(Draw(contents))]);
 
     /// <summary>Writes the report of a comparison, replacing the files of a report that is there.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
     public static string Write(string directory, Comparison comparison, string command) => Write(
-        directory, ComparisonNames,
-        () => [ComparisonTables.Csv(comparison), ComparisonTables.Json(comparison) + "\n", ComparisonTables.Page(comparison, command)]);
+        directory, ComparisonTables.Csv(comparison), ComparisonTables.Json(comparison), ComparisonTables.Page(comparison, command));
 
     /// <summary>Writes a table, its JSON and its page under the file names of a comparison.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
     public static string Write(string directory, string csv, string json, string page) =>
-        Write(directory, ComparisonNames, () => [csv, json + "\n", page]);
+        Write(directory, [.. ComparisonNames.Zip([csv, json + "\n", page])]);
 
-    private static string Write(string directory, string[] names, Func<string[]> draw)
+    /// <summary>Writes these files in their order, and deletes the other files of an earlier report.</summary>
+    /// <returns>The full path of the page.</returns>
+    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    public static string Write(string directory, IReadOnlyList<(string Name, string Text)> files)
     {
         if (ObstacleAt(directory) is { } obstacle)
         {
@@ -66,26 +70,21 @@ internal static class ReportWriter
         }
 
         string target = Path.GetFullPath(directory);
-        string[] texts = draw();
         bool isNew = !Directory.Exists(target);
         Directory.CreateDirectory(target);
         try
         {
-            foreach ((string name, string text) in names.Zip(texts))
+            foreach ((string name, string text) in files)
             {
                 File.WriteAllText(Path.Combine(target, name + PartialEnding), text);
             }
 
-            foreach (string name in names)
+            foreach ((string name, _) in files)
             {
                 File.Move(Path.Combine(target, name + PartialEnding), Path.Combine(target, name), overwrite: true);
             }
 
-            foreach (string other in Names.Except(names))
-            {
-                // Of an earlier report of the other kind.
-                File.Delete(Path.Combine(target, other));
-            }
+            Delete(target, name => files.All(file => file.Name != name));
         }
         catch
         {
@@ -99,9 +98,16 @@ internal static class ReportWriter
     private static bool IsOurs(string path)
     {
         string name = Path.GetFileName(path);
-        name = name.EndsWith(PartialEnding, StringComparison.Ordinal) ? name[..^PartialEnding.Length] : name;
-        return Names.Contains(name) && !Directory.Exists(path);
+        bool isPartial = name.EndsWith(PartialEnding, StringComparison.Ordinal);
+        name = isPartial ? name[..^PartialEnding.Length] : name;
+
+        // A user's own data may be called survival.csv; beside a summary it is a report's.
+        bool isResult = ResultCsv.IsName(name) && (isPartial || File.Exists(Path.Combine(Path.GetDirectoryName(path)!, SummaryName)));
+        return (Names.Contains(name) || isResult) && !Directory.Exists(path);
     }
+
+    private static void Delete(string directory, Func<string, bool> isUnwanted) =>
+        Array.ForEach([.. Directory.GetFiles(directory).Where(path => IsOurs(path) && isUnwanted(Path.GetFileName(path)))], File.Delete);
 
     private static string[] Draw(ReportContents contents) =>
     [
@@ -115,11 +121,7 @@ internal static class ReportWriter
 
     private static void TakeBack(string directory, bool isNew)
     {
-        foreach (string name in Names)
-        {
-            File.Delete(Path.Combine(directory, name + PartialEnding));
-        }
-
+        Delete(directory, name => name.EndsWith(PartialEnding, StringComparison.Ordinal));
         if (isNew && !Directory.EnumerateFileSystemEntries(directory).Any())
         {
             Directory.Delete(directory);

@@ -27,13 +27,5 @@ internal static class SiteLogCsv
         .Prepend(Line(Columns.Select(column => column.Name)));
 
     private static string Line(IEnumerable<string?> cells) =>
-        $"{string.Join(',', cells.Select(cell => Cell(SafeText.Visible(cell ?? ""))))}\n";
-
-    private static string Cell(string text)
-    {
-        bool isFormula = text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..]
-            && !double.TryParse(text, CultureInfo.InvariantCulture, out _);
-        string cell = isFormula ? $"'{text}" : text;
-        return cell.AsSpan().ContainsAny("\",;") ? $"\"{cell.Replace("\"", "\"\"", StringComparison.Ordinal)}\"" : cell;
-    }
+        $"{string.Join(',', cells.Select(cell => CsvText.Cell(SafeText.Visible(cell ?? ""))))}\n";
 }

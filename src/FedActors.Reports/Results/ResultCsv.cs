@@ -1,0 +1,80 @@
+namespace FedActors.Reports.Results;
+
+/// <summary>Results as CSV files in long form, with all digits. An empty cell is withheld or does not exist.</summary>
+internal static class ResultCsv
+{
+    private static readonly (string Name, string Header, Func<AnalysisResult, IEnumerable<object?[]>?> Rows)[] Tables =
+    [
+        ("coefficients.csv", "term,label,estimate,standard_error,lower,upper,statistic,p_value,ratio,ratio_lower,ratio_upper,note",
+            result => result.Terms?.Select(term => (object?[])
+            [
+                term.Name, term.Label, term.Estimate, term.StandardError, term.Lower, term.Upper, term.Statistic, term.PValue,
+                .. Cells(term.Ratio), term.Note,
+            ])),
+        ("statistics.csv", "statistic,value", result => result.Statistics?.Select(pair => (object?[])[pair.Key, pair.Value])),
+        ("descriptives.csv", "column,group,level,rows,missing,mean,standard_deviation,lower_quartile,median,upper_quartile",
+            result => result.Summaries?.SelectMany(Descriptives)),
+        ("survival.csv", "group,time,at_risk,events,survival,standard_error,lower,upper",
+            result => result.Curves?.SelectMany(curve => curve.Points.Select(point => (object?[])
+            [
+                curve.Group, point.Time, point.AtRisk, point.Events, point.Survival, point.StandardError, point.Lower, point.Upper,
+            ]))),
+        ("validation.csv", "scheme,site,rows,events,measure,estimate,lower,upper,note",
+            result => result.Validation?.SelectMany(Scores)),
+        ("roc.csv", "scheme,false_positive_rate,true_positive_rate",
+            result => result.Validation?.SelectMany(scheme => (scheme.Roc ?? [])
+                .Select(point => (object?[])[scheme.Scheme, point.FalsePositiveRate, point.TruePositiveRate]))),
+        ("calibration.csv", "scheme,rows,predicted,observed,lower,upper",
+            result => result.Validation?.SelectMany(scheme => (scheme.Calibration ?? [])
+                .Select(point => (object?[])[scheme.Scheme, point.Rows, point.Predicted, .. Cells(point.Observed)]))),
+    ];
+
+    private const string ParticipantsName = "participants.csv";
+
+    /// <summary>Whether a report may have a file of that name.</summary>
+    public static bool IsName(string name) => name == ParticipantsName || Tables.Any(table => table.Name == name)
+        || (name.Split('-', '.') is ["table", var number, "csv"] && number.Length > 0 && number.All(char.IsAsciiDigit));
+
+    /// <summary>The files for which the analyses have rows.</summary>
+    public static IEnumerable<(string Name, string Text)> Files(IReadOnlyList<AnalysisResult> results) =>
+        from table in Tables
+        let rows = results.SelectMany(result => (table.Rows(result) ?? []).Select(row => row.Prepend(result.Name))).ToList()
+        where rows.Count > 0
+        select (table.Name, $"analysis,{table.Header}\n{string.Concat(rows.Select(Line))}");
+
+    public static (string Name, string Text) File(int number, ResultTable table) =>
+        ($"table-{number}.csv", string.Concat(table.Rows.Prepend(table.Header).Select(Line)));
+
+    public static (string Name, string Text) File(Participants participants)
+    {
+        object?[][] rows =
+        [
+            ["site", "count", "column", "rows"], [null, "analysed", null, participants.Analysed],
+            [null, "incomplete", null, participants.Incomplete],
+            .. participants.Missing.Select(pair => (object?[])[null, "missing", pair.Key, pair.Value]),
+            .. participants.Sites.SelectMany(site => (object?[][])
+                [[site.Site, "analysed", null, site.Analysed], [site.Site, "incomplete", null, site.Incomplete]]),
+        ];
+        return (ParticipantsName, string.Concat(rows.Select(Line)));
+    }
+
+    private static IEnumerable<object?[]> Descriptives(ColumnSummary one) =>
+    [
+        [
+            one.Column, one.Group, null, one.Rows, one.Missing, one.Mean, one.StandardDeviation, one.LowerQuartile, one.Median,
+            one.UpperQuartile,
+        ],
+        .. one.Counts?.Select(level => (object?[])[one.Column, one.Group, level.Key, level.Value, .. new object?[6]]) ?? [],
+    ];
+
+    private static IEnumerable<object?[]> Scores(ValidationResult scheme) =>
+        from scores in (scheme.Sites ?? []).Prepend(scheme.All)
+        from score in ValidationSection.Scores
+        where (score.Of(scores) ?? score.Of(scheme.All)) is not null
+        select (object?[])[scheme.Scheme, scores.Site, scores.Rows, scores.Events, score.Key, .. Cells(score.Of(scores)), scores.Note];
+
+    private static object?[] Cells(Interval? interval) => [interval?.Estimate, interval?.Lower, interval?.Upper];
+
+    private static string Line(IEnumerable<object?> cells) =>
+        $"{string.Join(',', cells.Select(cell => cell is string text ? CsvText.Cell(text) : $"{cell}"))}\n";
+}

@@ -1,0 +1,74 @@
+namespace FedActors.Reports.Results;
+
+/// <summary>HTML with numbered tables and figures. Arguments are plain text unless their name says HTML.</summary>
+internal sealed class ResultDocument
+{
+    /// <summary>Stands for a figure that is withheld or does not exist.</summary>
+    public const string Dash = "–";
+
+    private readonly StringBuilder _html = new();
+    private readonly Dictionary<int, ResultTable> _tables = [];
+    private int _tableCount, _figureCount;
+
+    /// <summary>The tables that methods have formatted themselves, by their number on the page.</summary>
+    public IReadOnlyDictionary<int, ResultTable> MethodTables => _tables;
+
+    public static string Text(string text) => ShownText.Escape(text);
+
+    /// <summary>A formatted number as HTML, with a true minus sign.</summary>
+    public static string Number(string? text) => text is null ? Dash : Text(text.Replace('-', '−'));
+
+    public static string Count(long? count) => count is { } known ? StudyNumbers.Count(known) : Dash;
+
+    public void Append(string html) => _html.Append(html);
+
+    public void Heading(int level, string text) => Append($"<h{level}>{Text(text)}</h{level}>\n");
+
+    public void Paragraph(string text, string style = "") =>
+        Append($"<p{(style.Length > 0 ? $" class=\"{style}\"" : "")}>{Text(text)}</p>\n");
+
+    public void Definitions(string style, IEnumerable<(string Name, string Html)> entries) =>
+        _html.Append($"<dl class=\"{style}\">\n")
+            .AppendJoin("", entries.Select(entry => $"<div><dt>{Text(entry.Name)}</dt><dd>{entry.Html}</dd></div>\n"))
+            .Append("</dl>\n");
+
+    public void Figure(string caption, string html) =>
+        Append($"<figure>\n{html}<figcaption><b>Figure {++_figureCount}.</b> {Text(caption)}</figcaption>\n</figure>\n");
+
+    public void Table(ResultTable table)
+    {
+        Table(table.Title, table.Header, table.Rows.Select(row => Row(row is [var name, ..] ? name : "", row.Skip(1).Select(Text))),
+            table.Note);
+        _tables[_tableCount] = table;
+    }
+
+    /// <param name="rowsHtml">Each from <see cref="Row"/>.</param>
+    /// <param name="forest">The plot in each row's first cell, which has no heading; null for none.</param>
+    public void Table(string title, IEnumerable<string> heads, IEnumerable<string> rowsHtml, string? note, ForestPlot? forest = null)
+    {
+        List<string> cells = [.. heads.Select(head => $"<th scope=\"col\">{Text(head)}</th>")];
+        if (forest is not null)
+        {
+            cells.Insert(1, "<td class=\"plot\"></td>");
+        }
+
+        Append($"<figure>\n<figcaption><b>Table {++_tableCount}.</b> {Text(title)}</figcaption>\n<div class=\"scroll\">");
+        Append($"<table{(forest is null ? "" : " class=\"forest\"")}>\n<thead><tr>{string.Concat(cells)}</tr></thead>\n");
+        Append($"<tbody>\n{string.Concat(rowsHtml)}</tbody>\n");
+        if (forest is not null)
+        {
+            Append($"<tfoot><tr><th></th><td class=\"plot\">{forest.Scale()}</td><td colspan=\"{cells.Count - 2}\"></td></tr></tfoot>\n");
+        }
+
+        Append($"</table></div>\n{(string.IsNullOrEmpty(note) ? "" : $"<p class=\"note\">{Text(note)}</p>\n")}</figure>\n");
+    }
+
+    /// <param name="name">Leading spaces indent it.</param>
+    /// <param name="stripHtml">The row's part of a forest plot.</param>
+    public static string Row(string name, IEnumerable<string> cellsHtml, string? stripHtml = null) =>
+        $"<tr><th scope=\"row\"{(name.StartsWith(' ') ? " class=\"level\"" : "")}>{Text(name.TrimStart())}</th>"
+        + (stripHtml is null ? "" : $"<td class=\"plot\">{stripHtml}</td>")
+        + $"{string.Concat(cellsHtml.Select(cell => $"<td>{cell}</td>"))}</tr>\n";
+
+    public override string ToString() => _html.ToString();
+}

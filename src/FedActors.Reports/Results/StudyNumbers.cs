@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+
+namespace FedActors.Reports.Results;
+
+/// <summary>Statistics with the digits that a paper would print.</summary>
+internal static partial class StudyNumbers
+{
+    private static readonly Dictionary<string, string> Spellings = new(StringComparer.Ordinal)
+    {
+        ["aic"] = "AIC", ["bic"] = "BIC", ["auc"] = "AUC", ["rmse"] = "RMSE", ["r2"] = "R²", ["r squared"] = "R²", ["f"] = "F",
+        ["p value"] = "p-value", ["log likelihood"] = "log-likelihood", ["log rank"] = "log-rank", ["wald"] = "Wald",
+        ["chi squared"] = "χ²", ["likelihood ratio"] = "likelihood-ratio", ["df"] = "degrees of freedom",
+    };
+
+    /// <summary>A whole number in full; any other with three significant digits, and one decimal at least.</summary>
+    public static string Value(double value) => double.IsInteger(value) && Math.Abs(value) < 1e15 ? Count((long)value)
+        : Fixed(value, Math.Max(1, Decimals(value, 3)));
+
+    public static string Count(long count) => Math.Abs(count) < 10_000 ? $"{count}" : $"{count:#,0}";
+
+    /// <summary>Three decimals, so that a value near 0.05 shows on which side it lies.</summary>
+    public static string PValue(double p) => p < 0.001 ? "<0.001" : p > 0.99 ? ">0.99" : p.ToString(p < 0.1 ? "0.000" : "0.00");
+
+    /// <summary>Such as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to give the interval's width two digits.</summary>
+    /// <param name="isRatio">Whether a value near zero keeps two significant digits.</param>
+    public static string WithInterval(Interval interval, bool isRatio = false)
+    {
+        double estimate = interval.Estimate;
+        if (interval is not { Lower: { } lower, Upper: { } upper })
+        {
+            return Value(estimate);
+        }
+
+        int decimals = Math.Max(Decimals(upper - lower, 2), Math.Abs(estimate) switch { < 10 => 2, < 100 => 1, _ => 0 });
+        return $"{One(estimate)} ({One(lower)} to {One(upper)})";
+
+        string One(double value) => Fixed(value, !isRatio ? decimals : value >= 1000 ? 0 : Math.Max(decimals, Decimals(value, 2)));
+    }
+
+    /// <summary>Such as <c>0.412 (0.163)</c>: the error has three significant digits, and the estimate as many decimals.</summary>
+    public static string WithError(double estimate, double error) =>
+        $"{Fixed(estimate, Decimals(error, 3))} ({Fixed(error, Decimals(error, 3))})";
+
+    /// <summary>A key of <see cref="AnalysisResult.Statistics"/> in words: <c>logRankPValue</c> is "Log-rank p-value".</summary>
+    public static string StatisticName(string key)
+    {
+        string words = Capital().Replace(key, letter => $" {letter.Value.ToLowerInvariant()}").Trim();
+        words = Spellings.Aggregate($" {words} ", (text, pair) => text.Replace($" {pair.Key} ", $" {pair.Value} ")).Trim();
+        return words.StartsWith("p-", StringComparison.Ordinal) ? words : Capitalised(words);
+    }
+
+    public static string Statistic(string key, double value) =>
+        key.EndsWith("pValue", StringComparison.OrdinalIgnoreCase) ? PValue(value) : Value(value);
+
+    public static string Capitalised(string text) => text is [>= 'a' and <= 'z', ..] ? $"{(char)(text[0] - 32)}{text[1..]}" : text;
+
+    private static int Decimals(double value, int digits) =>
+        value == 0 || !double.IsFinite(value) ? 0 : Math.Max(0, digits - 1 - (int)Math.Floor(Math.Log10(Math.Abs(value))));
+
+    private static string Fixed(double value, int decimals)
+    {
+        if (!double.IsFinite(value))
+        {
+            return value > 0 ? "∞" : value < 0 ? "-∞" : "NaN";
+        }
+
+        if (Math.Abs(value) >= 1e9 || (decimals > 6 && Math.Abs(value) is > 0 and < 1e-3))
+        {
+            return value.ToString("0.00e0");
+        }
+
+        string text = value.ToString($"{(Math.Abs(value) < 10_000 ? 'F' : 'N')}{Math.Min(decimals, 9)}");
+        return text.AsSpan().ContainsAnyExcept("-0.") ? text : text.TrimStart('-');
+    }
+
+    [GeneratedRegex("(?<![A-Z])[A-Z](?![A-Z])|[A-Z](?=[a-z])|(?<=[a-z])P(?=Value)")]
+    private static partial Regex Capital();
+}

@@ -1,0 +1,25 @@
+namespace FedActors.Reports.Results;
+
+/// <summary>The curves of a Kaplan-Meier analysis.</summary>
+internal static class SurvivalSection
+{
+    public static void Draw(ResultDocument page, AnalysisResult result, Study study)
+    {
+        if (result.Curves is not { Count: > 0 } curves)
+        {
+            return;
+        }
+
+        double[] grid = [.. curves.SelectMany(curve => curve.Points).Select(point => point.Time).Distinct().Order()];
+        string time = TimeName(result.Formula, study);
+        int panels = (curves.Count + SurvivalChart.CurvesMax - 1) / SurvivalChart.CurvesMax;
+        bool isWithheld = curves.Any(curve => curve.Points.Any(point => point.AtRisk is null));
+        page.Figure(
+            $"Kaplan-Meier estimates with pointwise 95% confidence bands.{(isWithheld ? " A dash is a withheld count." : "")}",
+            string.Concat(curves.Chunk((curves.Count + panels - 1) / panels).Select(some => SurvivalChart.Draw(some, grid, time))));
+    }
+
+    private static string TimeName(string? formula, Study study) =>
+        formula?.Split('(', ',') is [_, var first, _, ..] && study.Find(first.Trim(' ', '`')) is { } column
+            ? $"{column.Name}{(column.Unit is { } unit ? $" ({unit})" : "")}" : "Time";
+}

@@ -1,0 +1,44 @@
+using static FedActors.Reports.Results.ResultDocument;
+
+namespace FedActors.Reports.Studies;
+
+/// <summary>Which rows a study analyses and which it excludes.</summary>
+internal static class ParticipantsSection
+{
+    public static void DrawFlow(ResultDocument page, StudyResult result, StudyFacts facts)
+    {
+        Participants rows = result.Participants;
+        string source = $"Rows at {Figures.Count(result.Study.Sites.Count, "site")}"
+            + (facts.Data?.Where is { } filter ? $" where {filter}" : "");
+        string missing = string.Concat(rows.Missing.OrderByDescending(pair => pair.Value)
+            .Select(pair => $"<li>{Text(pair.Key)} missing: {(pair.Value is null ? "withheld" : Count(pair.Value))}</li>"));
+        string excluded = rows.Incomplete == 0 ? "" : $"<div class=\"box out\">Excluded as incomplete {Size(rows.Incomplete)}"
+            + $"{(missing.Length > 0 ? $"<ul>{missing}</ul>" : "")}</div>\n";
+        page.Heading(2, "Participants");
+        page.Figure(
+            rows.Incomplete == 0 ? "Flow of participants. No row lacks a needed value."
+            : $"Flow of participants. All analyses use the same rows.{(rows.Missing.Count > 1 ? " A row can lack several values." : "")}",
+            $"<div class=\"flow\">\n<div class=\"box\">{Text(source)} {Size(rows.Analysed + rows.Incomplete)}</div>\n"
+            + $"<div class=\"down\"></div>\n{excluded}<div class=\"box\">Analysed {Size(rows.Analysed)}</div>\n</div>\n");
+    }
+
+    public static void DrawSites(ResultDocument page, StudyResult result)
+    {
+        Participants all = result.Participants;
+        if (all.Sites.All(site => site.Analysed is null))
+        {
+            page.Paragraph($"The sites are {string.Join(", ", result.Study.Sites)}. They did not disclose their own numbers of rows.");
+            return;
+        }
+
+        SiteParticipants[] rows = [.. all.Sites, new("All sites", all.Analysed, all.Incomplete)];
+        page.Table(
+            "Rows by site", ["Site", "Excluded", "Analysed", "Share of analysed"],
+            rows.Select(row => Row(row.Site,
+                [Count(row.Incomplete), Count(row.Analysed), Number((1.0 * row.Analysed / Math.Max(1, all.Analysed))?.ToString("0.0%"))])),
+            rows.Any(row => row.Analysed is null || row.Incomplete is null)
+                ? "A dash is a count that the disclosure threshold or the site's policy withholds." : null);
+    }
+
+    private static string Size(long? rows) => rows is null ? "<b>number withheld</b>" : $"<b>n = {Count(rows)}</b>";
+}

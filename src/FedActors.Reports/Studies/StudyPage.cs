@@ -1,0 +1,107 @@
+using static FedActors.Reports.Results.ResultDocument;
+
+namespace FedActors.Reports.Studies;
+
+/// <summary>The page of a study's report, in the order of a paper's results. It has no script and loads nothing.</summary>
+internal static class StudyPage
+{
+    public static ResultDocument Draw(StudyResult result, StudyFacts facts)
+    {
+        var page = new ResultDocument();
+        DrawHead(page, result, facts);
+        ParticipantsSection.DrawFlow(page, result, facts);
+
+        // The description of the participants comes first, so that it is Table 1.
+        AnalysisResult[] analyses = [.. result.Analyses.OrderBy(one => one.Summaries is not null ? 0 : 1)];
+        foreach (AnalysisResult analysis in analyses)
+        {
+            DrawAnalysis(page, analysis, TitleOf(analysis, analyses), result.Study);
+        }
+
+        page.Heading(2, "Results by site");
+        ParticipantsSection.DrawSites(page, result);
+        foreach (AnalysisResult analysis in analyses)
+        {
+            foreach (ValidationResult scheme in analysis.Validation ?? [])
+            {
+                ValidationSection.DrawSites(page, scheme, TitleOf(analysis, analyses));
+            }
+        }
+
+        page.Heading(2, "Methods");
+        page.Paragraph(StudyProse.Methods(result, analyses, facts));
+        page.Heading(2, "Protections");
+        page.Definitions("entries", StudyProse.Protections(result.Study, facts).Select(entry => (entry.Name, Text(entry.Text))));
+        page.Heading(2, "The run");
+        page.Definitions("entries", StudyProse.Run(result, facts)
+            .Select(entry => (entry.Name, entry.IsCode ? $"<code>{Text(entry.Text)}</code>" : Text(entry.Text))));
+        page.Append("</main>\n</body>\n</html>\n");
+        return page;
+    }
+
+    private static void DrawHead(ResultDocument page, StudyResult result, StudyFacts facts)
+    {
+        page.Append($"""
+            <!doctype html>
+            <html lang="en">
+            <head>
+            <meta charset="utf-8">
+            <meta name="viewport" content="width=device-width, initial-scale=1">
+            <link rel="icon" href="data:,">
+            <title>{Text(facts.Run)} - FedActors</title>
+            <style>{StudyStyle.Css}</style>
+            </head>
+            <body>
+            <main class="results">
+
+            """);
+        page.Heading(1, facts.Run);
+        if (!string.IsNullOrEmpty(facts.Purpose))
+        {
+            page.Paragraph(facts.Purpose, "lead");
+        }
+
+        int warnings = result.Analyses.Sum(analysis => analysis.Warnings?.Count ?? 0);
+        page.Paragraph(
+            $"{Count(result.Participants.Analysed)} rows analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
+            + (facts.Finished is { } finished ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}." : "")
+            + (warnings > 0 ? $" The results have {Figures.Count(warnings, "warning")}." : ""), "soft");
+    }
+
+    private static void DrawAnalysis(ResultDocument page, AnalysisResult analysis, string title, Study study)
+    {
+        page.Heading(2, title);
+        if (analysis.Formula is { } formula)
+        {
+            page.Paragraph(formula, "formula");
+        }
+
+        foreach (string warning in analysis.Warnings ?? [])
+        {
+            page.Append($"<p class=\"warning\"><b>Warning.</b> {Text(warning)}</p>\n");
+        }
+
+        TermTable.Draw(page, analysis);
+        SurvivalSection.Draw(page, analysis, study);
+        foreach (ResultTable table in analysis.Tables ?? [])
+        {
+            page.Table(table);
+        }
+
+        if (analysis.Statistics is { Count: > 0 } statistics)
+        {
+            page.Definitions("statistics", statistics.Select(
+                pair => (StudyNumbers.StatisticName(pair.Key), Number(StudyNumbers.Statistic(pair.Key, pair.Value)))));
+        }
+
+        if (analysis.Validation is { Count: > 0 } validation)
+        {
+            page.Heading(3, "Validation");
+            ValidationSection.DrawOverall(page, validation);
+        }
+    }
+
+    /// <summary>Two models of one outcome have the same title; their names tell them apart.</summary>
+    private static string TitleOf(AnalysisResult analysis, AnalysisResult[] all) =>
+        all.Count(other => other.Title == analysis.Title) > 1 ? $"{analysis.Title} ({analysis.Name})" : analysis.Title;
+}

@@ -1,0 +1,85 @@
+namespace FedActors.Reports.Studies;
+
+/// <summary>What a report says in words about methods, protections and the run. Each sentence depends on a fact of the run.</summary>
+internal static class StudyProse
+{
+    public static string Methods(StudyResult result, IEnumerable<AnalysisResult> analyses, StudyFacts facts)
+    {
+        string?[] sentences =
+        [
+            $"We analysed {StudyNumbers.Count(result.Participants.Analysed)} rows from "
+                + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
+            facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
+            result.Participants.Incomplete == 0 ? null
+                : "Rows with a missing value in a column that any analysis requires were excluded (complete-case analysis).",
+            "All results were computed from sums over each site's rows, which were added across sites without rounding.",
+            .. analyses.SelectMany(analysis => (string?[])[analysis.Method, Validation(analysis)]).Distinct(),
+            analyses.Any(analysis => analysis.Terms?.Any(term => term.PValue is not null) == true)
+                ? "The p-values of coefficients are two-sided and not adjusted for multiple comparisons." : null,
+        ];
+        return string.Join(' ', sentences.OfType<string>());
+    }
+
+    public static IEnumerable<(string Name, string Text)> Protections(Study study, StudyFacts facts)
+    {
+        bool isCluster = facts.Host == StudyHost.Cluster;
+        yield return ("Rows", isCluster ? "The rows stayed at their sites. Sites sent descriptions of their columns, and sums."
+            : $"This run was {(facts.Host == StudyHost.Process ? "made" : "simulated")} in one process, which read the rows of "
+                + "all sites. Only a cluster keeps the sites' rows apart.");
+        yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed saw each site's sums." : "")}"
+            : !isCluster ? "The sums were masked as on a cluster. Within one process this protects nothing."
+            : "Each site masked its sums (secure aggregation), so the seed saw only totals over all sites. "
+                + "Masks do not hide figures that are computed for a single site, such as results by site.");
+        yield return ("Disclosure threshold", study.CellMin <= 1 ? "None. Small counts are shown as they are."
+            : $"{study.CellMin} rows, the highest of the sites' thresholds. Smaller counts other than zero are withheld.");
+        if (isCluster)
+        {
+            yield return ("Approval", "Each site accepted the run's description under its own policy before it sent anything "
+                + "about its data.");
+        }
+
+        if (isCluster && facts.Permissions.HasFlag(SitePermissions.EventTimes))
+        {
+            yield return ("Event times", "The sites permitted sums for each time of a grid. Such sums can differ by one person.");
+        }
+
+        if (isCluster && facts.Permissions.HasFlag(SitePermissions.LeaveOneSiteOut))
+        {
+            yield return ("Leave one site out", "The sites permitted sums over all sites but one, which reveal each site's part.");
+        }
+
+        if (facts.Receipts is > 0 and { } receipts)
+        {
+            yield return ("Receipts", $"The journal holds the sites' signatures for {Figures.Count(receipts, "answer")}.");
+        }
+
+        yield return ("Differential privacy", "None. No noise was added.");
+    }
+
+    public static IEnumerable<(string Name, string Text, bool IsCode)> Run(StudyResult result, StudyFacts facts)
+    {
+        (string Name, string? Text, bool IsCode)[] entries =
+        [
+            ("Name", facts.Run, false), ("Federation", facts.Federation, false), ("Started by", facts.RequestedBy, false),
+            ("Sites", string.Join(", ", result.Study.Sites), false), ("Data set", facts.Data?.Set, false),
+            ("Row filter", facts.Data?.Where, true),
+            .. (facts.Plan?.Analyses ?? []).Select(analysis => ($"Analysis {analysis.Name}", (string?)Settings(analysis), true)),
+            ("Random seed", $"{result.Study.Seed}", false), ("Rounds", facts.Rounds?.ToString(), false),
+            ("Finished", facts.Finished?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'"), false),
+            ("Description (SHA-256)", facts.DescriptionDigest, true), ("Result (SHA-256)", facts.ResultDigest, true),
+            ("Last record (SHA-256)", facts.RecordDigest, true), ("Command", facts.Command, true),
+            ("Report written by", $"FedActors {typeof(StudyProse).Assembly.GetName().Version!.ToString(3)}", false),
+        ];
+        return entries.Where(entry => entry.Text is not null).Select(entry => (entry.Name, entry.Text!, entry.IsCode));
+    }
+
+    private static string? Validation(AnalysisResult analysis) => analysis.Validation is { Count: > 0 } schemes
+        ? $"Predictive performance was assessed by {string.Join(" and by ", schemes.Select(scheme => scheme.Scheme))}." : null;
+
+    private static string Settings(AnalysisSpec analysis) => string.Join(", ", analysis.Settings
+        .Select(pair => $"{pair.Key} = {(pair.Value is [var one] ? Quoted(one) : $"[{string.Join(", ", pair.Value.Select(Quoted))}]")}")
+        .Prepend($"kind = {analysis.Kind}"));
+
+    private static string Quoted(string text) => text.Length > 0 && text.All(char.IsAsciiLetterOrDigit) ? text
+        : $"\"{text.Replace("\\", "\\\\").Replace("\"", "\\\"")}\"";
+}

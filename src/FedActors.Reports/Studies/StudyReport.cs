@@ -1,0 +1,25 @@
+namespace FedActors.Reports.Studies;
+
+/// <summary>The report of a run of analyses: one self-contained page, its tables as CSV, and the result's JSON.</summary>
+internal static class StudyReport
+{
+    /// <summary>Writes the report, replacing the files of one that is there.</summary>
+    /// <returns>The full path of the page.</returns>
+    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    public static string Write(string directory, StudyResult result, StudyFacts facts) =>
+        ReportWriter.Write(directory, Files(result, facts));
+
+    /// <summary>The files of the report; the page is last.</summary>
+    public static IReadOnlyList<(string Name, string Text)> Files(StudyResult result, StudyFacts facts)
+    {
+        ResultDocument page = StudyPage.Draw(result, facts);
+        return
+        [
+            (ReportWriter.SummaryName, JsonSerializer.Serialize(result, ResultJson.Default.StudyResult)),
+            ResultCsv.File(result.Participants),
+            .. page.MethodTables.Select(table => ResultCsv.File(table.Key, table.Value)),
+            .. ResultCsv.Files(result.Analyses),
+            (ReportWriter.PageName, page.ToString()),
+        ];
+    }
+}
