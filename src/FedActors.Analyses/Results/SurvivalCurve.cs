@@ -6,7 +6,13 @@ internal sealed record SurvivalCurve(string Group, long Rows, long? Events, IRea
 {
     /// <summary>The median survival time; null if the curve does not reach one half.</summary>
     public Interval? Median { get; init; }
+
+    /// <summary>The numbers at risk at a few times from 0 on, which are the same for all groups.</summary>
+    public IReadOnlyList<RiskCount> AtRisk { get; init; } = [];
 }
+
+/// <param name="Rows">Null if the disclosure threshold withholds it.</param>
+internal sealed record RiskCount(double Time, long? Rows);
 
 /// <summary>A time of the grid. A count is null if the disclosure threshold withholds it.</summary>
 internal sealed record SurvivalPoint(double Time, double Survival, long? AtRisk, long? Events)

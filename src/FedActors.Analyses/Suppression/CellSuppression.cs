@@ -1,0 +1,72 @@
+namespace FedActors.Analyses.Suppression;
+
+/// <summary>
+/// Withholds the small counts of a table, and enough others that its totals do not restore them. This is the hypercube method:
+/// each withheld cell is a corner of a withheld rectangle, and the withheld cells of a line hold at least the threshold together.
+/// </summary>
+internal static class CellSuppression
+{
+    public static bool IsFew(long? count, int cellMin) => count > 0 && count < cellMin;
+
+    /// <summary>Protects counts whose last is their total.</summary>
+    public static long?[] OfLine(IEnumerable<long?> counts, int cellMin)
+    {
+        long?[][] table = [.. counts.Select(count => new[] { count })];
+        Apply(table, cellMin);
+        return [.. table.Select(row => row[0])];
+    }
+
+    /// <summary>Sets the withheld cells to null. Cells that are null already are protected too.</summary>
+    /// <param name="table">
+    /// Its last row holds the totals of the columns, which are withheld only if nothing else helps. If it has several columns,
+    /// the last holds the totals of the rows.
+    /// </param>
+    public static void Apply(long?[][] table, int cellMin)
+    {
+        (int Row, int Column)[][] columns =
+            [.. table[0].Select((_, column) => table.Select((_, row) => (row, column)).ToArray())];
+        var lines = columns.Concat(columns.Length == 1 ? [] : table.Select((_, row) => columns.Select(cells => cells[row]).ToArray()));
+        var primary = columns.SelectMany(cells => cells)
+            .Where(at => table[at.Row][at.Column] is var count && (count is null || IsFew(count, cellMin))).ToList();
+        primary.ForEach(at => table[at.Row][at.Column] = null);
+        primary.ForEach(at => WithholdRectangle(table, at));
+        while (lines.Select(line => NextToWithhold(table, line, cellMin)).FirstOrDefault(at => at is not null) is { } next)
+        {
+            WithholdRectangle(table, next);
+        }
+    }
+
+    /// <summary>The smallest published count of a line whose withheld cells hold few rows together.</summary>
+    private static (int Row, int Column)? NextToWithhold(long?[][] table, (int Row, int Column)[] line, int cellMin)
+    {
+        long?[] counts = [.. line.Select(at => table[at.Row][at.Column])];
+        return counts[..^1].Contains(null) && IsFew(counts[^1] - counts[..^1].Sum(), cellMin)
+            ? line.Where((_, i) => counts[i] > 0).MinBy(at => table[at.Row][at.Column]) : null;
+    }
+
+    private static void WithholdRectangle(long?[][] table, (int Row, int Column) cell)
+    {
+        int height = table.Length, width = table[0].Length;
+
+        // A reader knows that a withheld cell is not empty, so zeros cannot be corners.
+        double Cost(int row, int column) => table[row][column] switch
+        {
+            null => 0,
+            0 => double.PositiveInfinity,
+            long count => (row == height - 1 ? 100 : 1) + (column == width - 1 ? 2 : 0) + (count / (count + 1000.0)),
+        };
+
+        (int Row, int Column, double Cost) best = (cell.Row, cell.Column, double.PositiveInfinity);
+        for (int row = 0; row < height && best.Cost > 0; row++)
+        {
+            for (int column = 0; column < width && row != cell.Row; column++)
+            {
+                double cost = Cost(row, cell.Column) + Cost(cell.Row, column) + Cost(row, column);
+                best = cost < best.Cost && (column != cell.Column || width == 1) ? (row, column, cost) : best;
+            }
+        }
+
+        table[cell.Row][cell.Column] = table[cell.Row][best.Column] = null;
+        table[best.Row][cell.Column] = table[best.Row][best.Column] = null;
+    }
+}
