@@ -25,6 +25,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>With <see cref="RunStage.Wait"/>: whether updates will be masked, so that nodes can prepare for it.</summary>
     public bool IsMasked { get; init; }
 
+    /// <summary>With <see cref="RunStage.Compute"/>: the sites that answer every query, in ordinal order.</summary>
+    public IReadOnlyList<string>? Sites { get; init; }
+
     /// <summary>The run's model; null where the node's own file says it.</summary>
     public ModelTerms? Model { get; init; }
 

@@ -23,4 +23,7 @@ internal enum RunStage
 
     /// <summary>To take part in adding up what that model answers.</summary>
     AddScores,
+
+    /// <summary>To answer the queries of a run of analyses, if the site is one of <see cref="RunBrief.Sites"/>.</summary>
+    Compute,
 }
