@@ -33,6 +33,10 @@ public interface ISiteMemory
     /// <returns>False where that was done as often as it may be, or where it cannot be written down.</returns>
     bool Reveal(string runId, RoundNumber round, Sha256Digest? model = null, double inverseSquare = 0);
 
+    /// <summary>Notes that this site is about to answer masked queries on a subject among these sites. The same sites again cost nothing.</summary>
+    /// <returns>False if it has answered in as many other cohorts as it may, or if that cannot be written down.</returns>
+    internal bool AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort) => false;
+
     /// <summary>Notes that a round of a run that this site takes part in is committed; without effect for other runs and for earlier rounds.</summary>
     /// <returns>How that contradicts what was told before, as a sentence, the first time; else null.</returns>
     string? Commit(string runId, ClientMessage.RoundCommitted committed);

@@ -43,4 +43,7 @@ internal sealed record MaskPlan(int CohortMax, int ColludersMax, int Degree, int
 {
     public static MaskPlan Of(SecAggSetting setting) =>
         new(setting.CohortMax, setting.ColludersMax, setting.Degree, setting.Threshold, setting.SurvivorsMin, setting.IsMasked);
+
+    /// <summary>Every pair of sites has a mask and no secret is shared, so it takes all other sites to unmask one.</summary>
+    public static MaskPlan OfFixedCohort(int sites) => new(sites, sites - 2, sites - 1, sites - 1, sites, IsMasked: true);
 }

@@ -125,6 +125,17 @@ internal sealed class SiteMemory(Func<DateOnly> today, SiteState? state = null, 
         }
     }
 
+    /// <remarks>A cohort takes two entries among the openings, however many rounds it answers: its own, and one that counts for the subject.</remarks>
+    bool ISiteMemory.AdmitCohort(Sha256Digest subject, IEnumerable<ClientId> cohort)
+    {
+        var own = Sha256Digest.Of(Encoding.UTF8.GetBytes($"{subject} {string.Join(' ', cohort.Order())}"));
+        lock (_gate)
+        {
+            return _state.Opened.Contains(own) || (_state.Opened.Count(opened => opened == subject) < SeenRun.RevealsMax
+                && Change(_state with { Opened = [.. _state.Opened.Append(own).Append(subject).TakeLast(OpeningsMax)] }, mustBeSaved: true));
+        }
+    }
+
     public string? Commit(string runId, ClientMessage.RoundCommitted committed)
     {
         lock (_gate)

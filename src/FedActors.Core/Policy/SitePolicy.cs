@@ -67,10 +67,11 @@ public sealed record SitePolicy
             return new PolicyRefusal("terms", "the task does not say what its run promises; upgrade the seeds, or remove the policy");
         }
 
-        MaskPlan? masks = task.Masked is { } masked ? MaskPlan.Of(masked.Setting) : null;
-        return JudgeName(terms.RunId) ?? JudgeRun(task, terms, dimension, memory) ?? JudgeCohort(terms, masks)
+        MaskPlan? masks = task.Masked is { } masked ? MaskPlan.Of(masked.Setting)
+            : task.Query is { IsMasked: true } ? MaskPlan.OfFixedCohort(terms.Cohort) : null;
+        return JudgeName(terms.RunId) ?? (task.Query is null ? JudgeRun(task, terms, dimension, memory) : null) ?? JudgeCohort(terms, masks)
             ?? JudgePrivacy(task, terms, asksForNoise: task.Masked?.NoiseDeviation is not null) ?? JudgeTotal(task, terms, memory)
-            ?? JudgeTransport(terms, task.Masked is not null || task.IsKept, masks);
+            ?? JudgeTransport(terms, task.HidesUpdate || task.IsKept, masks);
     }
 
     /// <summary>The first rule that a run breaks by its promises alone, before there is a task. Models and rounds per day are judged by task.</summary>

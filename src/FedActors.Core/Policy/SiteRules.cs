@@ -73,6 +73,11 @@ internal sealed class SiteRules(SiteSecurity site) : ISiteRules, IRevealLimit
             ?? $"secure aggregation: this centre reveals no shares for round {task.TrainedFor}, "
                 + "because it could not record that, or its node.policy.total-epsilon-max is used up";
 
+    /// <summary>Records that the site is about to answer masked queries among these sites. Returns why it must not, or null.</summary>
+    public string? AdmitCohort(ClientId[] cohort) => site.Memory?.AdmitCohort(site.Queries!.Subject, cohort) != false ? null
+        : $"{QueryWork.Refused}the site has answered this study in {SeenRun.RevealsMax} other sets of sites, or cannot record this one. "
+            + "Sums over different sites disclose their difference; run it with the same sites as before";
+
     /// <summary>
     /// The task must continue the chain of records that this site has seen. If it does, its round counts as begun.
     /// </summary>

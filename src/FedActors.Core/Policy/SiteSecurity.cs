@@ -23,6 +23,9 @@ internal sealed record SiteSecurity
     /// <summary>What may leave beside updates. A node narrows its policy's list by its disclosure threshold.</summary>
     public MetricsPolicy Metrics { get => field ?? MetricsPolicy.Of(Policy); init; }
 
+    /// <summary>The computation that the site has approved; null for training.</summary>
+    public QuerySite? Queries { get; init; }
+
     public ClientMachine CreateClient(
         ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null, bool isRegion = false)
     {
@@ -34,7 +37,8 @@ internal sealed record SiteSecurity
             Secrets = Secrets,
             Trust = Trust,
             Rules = rules,
-            Sum = Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules),
+            Sum = Queries is { } approved ? new QueryClient(approved.IsMasked, Secrets, Trust, rules.AdmitCohort)
+                : Secrets is null || Trust is null ? PlainSumClient.Instance : new MaskedClient(Secrets, Trust, rules),
         };
     }
 }

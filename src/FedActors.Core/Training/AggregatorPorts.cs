@@ -40,6 +40,9 @@ public sealed record AggregatorPorts : RoundPorts
     /// </summary>
     public bool ClosesInPlace { get; init; }
 
+    /// <summary>Chooses the queries of a computation, whose states go to <see cref="ServerVectors"/>; null for training.</summary>
+    internal IQuerySource? Queries { get; init; }
+
     /// <summary>The run above, where this aggregator is that of a region; else null.</summary>
     internal RegionBridge? Above { get; init; }
 

@@ -69,6 +69,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// </summary>
     public bool IsRegion { get; init; }
 
+    /// <summary>The sites and masks of a computation; null for training. <see cref="ForQueries"/> sets it.</summary>
+    internal QueryOptions? Queries { get; private init; }
+
     /// <summary>Whether the run only evaluates its first model.</summary>
     internal bool IsEvaluation => EvaluationOnly.IsAskedBy(Local);
 
@@ -86,7 +89,8 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         Privacy is null ? null : SecureSum.NoisyTask(SlotsMax, FixedPointScale.For(UpdateValueMax, 1, Math.Max(1, SlotsMax)));
 
     /// <summary>How the updates of a round are summed.</summary>
-    internal override ISumProtocol Sum => Privacy is null && Encryption is null ? PlainSum.Instance : SecureSum;
+    internal override ISumProtocol Sum => Queries is { IsMasked: true } ? CohortMaskedSum.Instance
+        : Privacy is null && Encryption is null ? PlainSum.Instance : SecureSum;
 
     private SecureSum SecureSum => new(RunId, CohortSize, UploadsMin, ClipNorm, Privacy, Encryption);
 
@@ -98,16 +102,16 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// </summary>
     internal override long FullWeight => Encryption?.WeightMax ?? VersionOptions.FullWeight;
 
-    internal override bool HidesUpdates => Encryption is not null;
+    internal override bool HidesUpdates => Encryption is not null || Queries is { IsMasked: true };
 
     /// <remarks>An evaluation has only one round.</remarks>
     internal override bool WaitsForPopulation => IsEvaluation;
 
     internal override string? RegionRefusal => IsRegion ? "a region has centres and no regions of its own" : null;
 
-    internal override bool TakesRegionSums => RegionOptions.ValidateSums(this) is null;
+    internal override bool TakesRegionSums => Queries is null && RegionOptions.ValidateSums(this) is null;
 
-    internal override RoundRules CreateRules() => new TrainingRules(this);
+    internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this);
 
     /// <remarks>
     /// All updates weigh the same with privacy, because the noise hides a site of weight 1, and with a robust rule, because
@@ -117,9 +121,36 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
 
     Schedule? IScheduleFactory.CreateSchedule(RunMachine run) =>
-        IsRegion ? new RegionSchedule(run, masksUpdates: HidesUpdates)
+        Queries is { } queries ? new QuerySchedule(run, queries)
+        : IsRegion ? new RegionSchedule(run, masksUpdates: HidesUpdates)
         : HidesUpdates && Versions is { } versions ? new MaskedBufferSchedule(run, versions)
         : null;
+
+    /// <summary>A computation with this run's name, timers and receipts, and nothing of its training.</summary>
+    /// <exception cref="ArgumentException">The cohort is not valid, or too small for masks.</exception>
+    internal RunOptions ForQueries(QueryOptions queries) => queries.Validate() is { } error ? throw new ArgumentException(error) : new()
+    {
+        RunId = RunId,
+        StartedBy = StartedBy,
+        Seed = Seed,
+        Queries = queries,
+        IsRegion = IsRegion,
+        RoundsMax = int.MaxValue,
+        CohortSize = queries.Cohort.Count,
+        UploadsMin = queries.Cohort.Count,
+        MembersMin = queries.Cohort.Count,
+        Population = Population,
+        Receipts = Receipts,
+        TimeBudget = TimeBudget,
+        Deadline = Deadline,
+        AttemptsMax = AttemptsMax,
+        RetryDelay = RetryDelay,
+        ResendInterval = ResendInterval,
+        SilenceMax = SilenceMax,
+        HeartbeatInterval = HeartbeatInterval,
+        Suspicion = Suspicion,
+        ReconnectGrace = ReconnectGrace,
+    };
 
     /// <summary>The same run, once its model is known.</summary>
     /// <param name="dimension">d.</param>

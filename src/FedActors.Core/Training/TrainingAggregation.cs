@@ -28,9 +28,10 @@ internal sealed class TrainingAggregation : IAggregation
 
     public bool CanClose => _model is not null;
 
-    /// <summary>The aggregation of a training run. A region takes no step of its own: its parent run makes the models.</summary>
-    public static IAggregation For(RunOptions options, AggregatorPorts ports) => !options.IsRegion
-        ? new TrainingAggregation(options, ports)
+    /// <summary>The aggregation of a run. A region takes no step of its own: its parent run makes the models.</summary>
+    public static IAggregation For(RunOptions options, AggregatorPorts ports) =>
+        options.Queries is { } queries ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!)
+        : !options.IsRegion ? new TrainingAggregation(options, ports)
         : new RegionAggregation(
             options.RunId, options.Sum.CreateWork(ports.ForSums), ports.ModelAfter, ports.Above!, ports.Models,
             ports.Closed!, ports.Receipts);

@@ -8,7 +8,8 @@ internal interface ISumClient
 {
     /// <summary>Why this client cannot take part in the task's sum, as a sentence; null if it can.</summary>
     string? Validate(ClientMessage.TrainTask task) =>
-        task.Masked is not null ? "this centre takes no masked tasks: it has no identity to sign with"
+        task.Query is not null ? "the task is a query, and this site has approved no computation"
+        : task.Masked is not null ? "this centre takes no masked tasks: it has no identity to sign with"
         : task.Deferred is not null ? "what was kept for a masked sum is not handed over without masks"
         : null;
 

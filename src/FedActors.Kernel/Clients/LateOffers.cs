@@ -19,11 +19,11 @@ internal sealed class LateOffers
     public bool Contains(TaskKey key) => IndexOf(key) >= 0;
 
     /// <summary>
-    /// Keeps an update that has no final answer. One that is hidden, or costs privacy whenever it leaves, is not kept.
+    /// Keeps an update that has no final answer, unless it is hidden, answers a query, or costs privacy whenever it leaves.
     /// </summary>
     public void Keep(ClientMessage.TrainTask task, FinishedUpdate finished, bool isCounted, List<ClientEffect> effects)
     {
-        if (task is not { Masked: null, IsKept: false, Terms: null or { Privacy: null } })
+        if (task is not { Masked: null, Query: null, IsKept: false, Terms: null or { Privacy: null } })
         {
             return;
         }

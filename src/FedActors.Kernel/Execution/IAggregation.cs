@@ -45,6 +45,8 @@ internal interface IAggregation
 
     // Only for schedules with effects of their own.
 
+    QueryTask? Query => null;
+
     ClosedRound? FindClosed() => null;
 
     void Notify(RoundEffect.Notice notice) => throw Unknown(notice);

@@ -188,7 +188,10 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) =>
         end.Error is MalformedInputException && !aggregation.CanClose
         ? throw end.Error
-        : new RoundInput.CloseFailed($"round {round} could not be closed: {Why(end)}", MayPass(end));
+        : new RoundInput.CloseFailed($"round {round} could not be closed: {Why(end)}", MayPass(end))
+        {
+            InputError = (end.Error as MalformedInputException)?.Message,
+        };
 
     private static bool MayPass(WorkOutcome<RoundInput> end) => end.Error is IOException || end.Status == WorkStatus.Rejected;
 

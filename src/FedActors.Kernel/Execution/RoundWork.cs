@@ -33,6 +33,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         return new RunInput.Start(epoch, model, last, first?.StartedAt, desired, budget, recent, known)
         {
             Closed = aggregation.FindClosed(),
+            Query = aggregation.Query,
         };
     }
 

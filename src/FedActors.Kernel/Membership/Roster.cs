@@ -76,6 +76,10 @@ public sealed class Roster
         && _entries[client.Value].IsMember
         && _entries[client.Value].Incarnation == incarnation;
 
+    /// <summary>Whether that client can be asked, even if it is busy with an earlier task.</summary>
+    internal bool IsPresent(ClientId client) => (uint)client.Value < (uint)_entries.Length
+        && _entries[client.Value] is { IsMember: true, IsAway: false, IsUnfit: false, Examples: > 0 };
+
     public Incarnation IncarnationOf(ClientId client) =>
         (uint)client.Value < (uint)_entries.Length ? _entries[client.Value].Incarnation : default;
 

@@ -36,6 +36,12 @@ public abstract record ClientMessage
         /// <summary>What is asked of a region; null for sites.</summary>
         public RegionOrder? Region { get; init; }
 
+        /// <summary>What is asked in a computation, whose query the task names as its model; null for training.</summary>
+        public QueryTask? Query { get; init; }
+
+        /// <summary>Whether the update leaves the site masked or encrypted.</summary>
+        internal bool HidesUpdate => Masked is not null || Query is { IsMasked: true };
+
         /// <summary>The task's W3C Trace Context, for nodes that export traces; null if it is not traced.</summary>
         public string? Trace { get; init; }
 
@@ -56,7 +62,7 @@ public abstract record ClientMessage
 
         /// <summary>What may leave beside the update. Measurements have no noise, so a masked or private run gets none.</summary>
         public SiteMetrics MayBeTold =>
-            Terms?.Privacy is not null || Masked is not null || IsKept ? SiteMetrics.Examples | SiteMetrics.Steps
+            Terms?.Privacy is not null || HidesUpdate || IsKept ? SiteMetrics.Examples | SiteMetrics.Steps
             // With example privacy the trainer reports losses only if the site has enabled that.
             : Local.ExamplePrivacy is not null ? SiteMetrics.Examples | SiteMetrics.Steps | SiteMetrics.TrainLoss
                 | SiteMetrics.GlobalLoss | SiteMetrics.GlobalAccuracy

@@ -18,4 +18,7 @@ public sealed record CloseResult(
 {
     /// <summary>The unmasked sum of the sites' <c>MetricDigits</c>; null if there is none.</summary>
     internal long[]? MetricSums { get; init; }
+
+    /// <summary>What the next round of a computation asks; null for training, and after the last round.</summary>
+    internal QueryTask? NextQuery { get; init; }
 }

@@ -13,6 +13,9 @@ public sealed record FoldOrder(RoundNumber Into, int Attempt, TaskKey Key, Clien
     /// <summary>The receipt that came with it, not checked yet; null where none did or none is kept.</summary>
     public SignedReceipt? Receipt { get; init; }
 
+    /// <summary>The keys under which the answer to a query must be masked; null if there are none.</summary>
+    internal Sha256Digest? Keys { get; init; }
+
     /// <summary>Whether it is the sum of a region.</summary>
     public bool IsRegion { get; init; }
 

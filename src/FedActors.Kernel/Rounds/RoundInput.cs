@@ -54,7 +54,11 @@ public abstract record RoundInput
     /// <param name="MayPass">
     /// Whether it was a failure of the store, such as a full disk: the close is asked for again until that has passed.
     /// </param>
-    public sealed record CloseFailed(string Reason, bool MayPass = false) : RoundInput;
+    public sealed record CloseFailed(string Reason, bool MayPass = false) : RoundInput
+    {
+        /// <summary>The message of the cause, if that lies in the data; else null.</summary>
+        internal string? InputError { get; init; }
+    }
 
     /// <summary>The journal answered.</summary>
     /// <param name="Outcome">Whether the record is in it.</param>

@@ -280,6 +280,7 @@ public sealed class RoundMachine
         {
             Receipt = Receipts.ReceiptOf(key, client, note),
             IsRegion = note.Region is not null,
+            Keys = Plan.Keys,
         }));
     }
 

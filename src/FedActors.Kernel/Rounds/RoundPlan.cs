@@ -44,6 +44,12 @@ public sealed record RoundPlan
     /// <summary>What secure aggregation asks; null where updates are sent in the clear.</summary>
     public MaskedTask? Masked { get; init; }
 
+    /// <summary>What is asked in a computation; null for training.</summary>
+    public QueryTask? Query { get; init; }
+
+    /// <summary>Digest of the keys that mask the answers to a query; null until they are agreed.</summary>
+    internal Sha256Digest? Keys { get; init; }
+
     /// <summary>How the schedule ends this round; null if the aggregator makes the next model from the sum.</summary>
     internal IRoundEnding? Ending { get; init; }
 

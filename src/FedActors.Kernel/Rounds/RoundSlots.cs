@@ -62,6 +62,8 @@ internal sealed class RoundSlots
 
     public UpdateNote? NoteOf(int slot) => _slots[slot].Note;
 
+    public string? DetailOf(int slot) => _slots[slot].Detail;
+
     public long WeightOf(int slot) => _slots[slot].Weight;
 
     /// <summary>

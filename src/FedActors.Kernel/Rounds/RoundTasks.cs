@@ -13,6 +13,7 @@ internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
             trainFor, plan.Masked, terms, planned.Deferred, LastCounted: planned.LastCounted)
         {
             After = setting.Link,
+            Query = plan.Query,
             Region = planned.Region is not { } region ? null
                 : new RegionOrder(plan.Scale, planned.ExamplesMax, region.WeightTotal),
         };

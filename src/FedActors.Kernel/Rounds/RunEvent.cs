@@ -26,7 +26,11 @@ public abstract record RunEvent
     public sealed record MemberLeft(ClientId Client, Incarnation Incarnation, int Members, string Reason) : RunEvent;
 
     /// <summary>The run waits for members.</summary>
-    public sealed record WaitingForMembers(int Members, int Needed) : RunEvent;
+    public sealed record WaitingForMembers(int Members, int Needed) : RunEvent
+    {
+        /// <summary>The sites that a computation waits for; null if any site would do.</summary>
+        public IReadOnlyList<ClientId>? Missing { get; init; }
+    }
 
     /// <summary>A region waits for the run above.</summary>
     /// <param name="Round">The round whose sum it has handed up; null where it has not been asked for one yet.</param>

@@ -32,6 +32,9 @@ public abstract record RunInput
         /// The last round that was closed and stored before its commit, by whichever aggregator; null for none.
         /// </summary>
         internal ClosedRound? Closed { get; init; }
+
+        /// <summary>What the next round of a computation asks; null for training.</summary>
+        internal QueryTask? Query { get; init; }
     }
 
     /// <summary>A control message, with the identity of its session.</summary>

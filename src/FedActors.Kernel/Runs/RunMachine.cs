@@ -450,8 +450,13 @@ public sealed class RunMachine
             return;
         }
 
-        // The wait doubles with each failure, up to a round's deadline, so that a temporary fault has time to pass.
-        double delay = Options.RetryDelay.TotalSeconds, factor = Math.Pow(2, Math.Min(Attempt - 1, 30));
+        RetryAfter(Attempt);
+    }
+
+    /// <summary>The wait doubles with each failure, up to a round's deadline, so that a temporary fault has time to pass.</summary>
+    internal void RetryAfter(int failures)
+    {
+        double delay = Options.RetryDelay.TotalSeconds, factor = Math.Pow(2, Math.Min(failures - 1, 30));
         var wait = TimeSpan.FromSeconds(Math.Min(delay * factor, Math.Max(Options.Deadline.TotalSeconds, delay)));
         WaitsForRetry = true;
         Effects.Add(new RoundEffect.SetTimer(RunTimer.Retry, wait));

@@ -14,7 +14,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
 
     public string? Validate(ClientMessage.TrainTask task)
     {
-        if (task.Masked is not { Setting: var setting } masked)
+        if (task is not { Query: null, Masked: { Setting: var setting } masked })
         {
             return PlainSumClient.Instance.Validate(task);
         }

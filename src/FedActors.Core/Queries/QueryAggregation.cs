@@ -1,0 +1,90 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>
+/// A computation as the aggregator's work. A record names the next query as its next model, and the state as its server vectors. The
+/// last record names the result and no state.
+/// </summary>
+internal sealed class QueryAggregation(string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
+    : IAggregation
+{
+    private readonly QuerySum _sum = new(options.IsMasked);
+    private Position? _present;
+    private Position? _next;
+
+    public ISumWork Sum => _sum;
+
+    public int Dimension => _present?.Query?.AnswerLength ?? 0;
+
+    public QueryTask? Query => TaskOf(_present!);
+
+    public void Open(RoundRecord? last)
+    {
+        if (last is null)
+        {
+            _present = At(source.Start());
+            _ = _present.Query ?? throw new MalformedInputException($"run {runId}", "the computation asks the sites nothing.");
+            return;
+        }
+
+        if (last.ServerVectors is not { } state)
+        {
+            _present = new Position([], null, Find(queries, last.NextModel, last));
+        }
+        else
+        {
+            _present = At(QueryBlob.Unpack(Find(states, state, last)));
+            if (ModelFile.Digest(_present.Blob) != last.NextModel)
+            {
+                throw new MalformedInputException($"run {runId}", $"the state after round {last.Round} leads to another query than "
+                    + "the committed one. Continue with the release and the computation that began the run, or start another run.");
+            }
+        }
+
+        Keep(last);
+    }
+
+    public Sha256Digest StoreModel() => queries.Put(_present!.Blob);
+
+    public void OpenSum(RoundEffect.OpenSum attempt) => _sum.Open(attempt, Dimension, []);
+
+    public CloseResult Close(RoundPlan plan, Func<IClosedSum> total)
+    {
+        Invariant.Require(total().Count == options.Cohort.Count);
+        Sha256Digest summed = _sum.Digest();
+        _next = At(source.Update(_present!.State, _sum.Values));
+        Sha256Digest? state = _next.Query is null ? null : states.Put(QueryBlob.Pack(_next.State));
+        return new CloseResult(queries.Put(_next.Blob), summed, UpdateNorm: 0, Evaluation: null, ServerVectors: state)
+        {
+            NextQuery = TaskOf(_next),
+        };
+    }
+
+    public void Keep(RoundRecord committed)
+    {
+        queries.Keep(committed.NextModel);
+        if (committed.ServerVectors is { } state)
+        {
+            states.Keep(state);
+        }
+    }
+
+    public void Advance(RoundRecord committed) => (_present, _next) = (_next, null);
+
+    private QueryTask? TaskOf(Position position) => position.Query is { } query ? options.TaskOf(query) : null;
+
+    private Position At(byte[] state) => source.Ask(state) switch
+    {
+        null => new Position(state, null, QueryBlob.Pack(source.Finish(state))),
+        { AnswerLength: >= 1 and <= Queries.Query.AnswerLengthMax } query => new Position(state, query, QueryBlob.Pack(query.Body)),
+        var query => throw new MalformedInputException(
+            $"run {runId}", $"a query asks for {query.AnswerLength} values; 1 to {Queries.Query.AnswerLengthMax} are allowed."),
+    };
+
+    private ModelVector Find(IModelStore store, Sha256Digest digest, RoundRecord last) => store.Find(digest)
+        ?? throw new MalformedInputException($"run {runId}", $"round {last.Round} is committed, but its blob {digest.Short} is not in "
+            + "the store. Restore the store from a copy that has it.");
+
+    /// <param name="Query">Null if the computation has finished.</param>
+    /// <param name="Blob">The packed query, or the packed result.</param>
+    private sealed record Position(byte[] State, Query? Query, ModelVector Blob);
+}

@@ -1,0 +1,50 @@
+using System.Buffers.Binary;
+
+namespace FedActors.Core.Queries;
+
+/// <summary>
+/// Queries, states and results in the form of a flat model, so that they are stored, fetched and audited as models are: the count of
+/// bytes, then the bytes, padded with zeros.
+/// </summary>
+internal static class QueryBlob
+{
+    /// <summary>The greatest query, state or result.</summary>
+    public const int BytesMax = 1 << 28;
+
+    /// <summary>What the records of a computation have in place of a strategy's name.</summary>
+    public const string RecordKind = "query";
+
+    /// <summary>Whether this is the last record of a computation. Its next model is then the result.</summary>
+    public static bool IsResult(RoundRecord record) => record is { Strategy: RecordKind, ServerVectors: null };
+
+    /// <exception cref="MalformedInputException">There are more than <see cref="BytesMax"/> bytes.</exception>
+    public static ModelVector Pack(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.Length > BytesMax)
+        {
+            throw new MalformedInputException(
+                "computation", $"a query, state or result has {bytes.Length} bytes; at most {BytesMax} are allowed.");
+        }
+
+        var values = new float[LengthFor(bytes.Length)];
+        Span<byte> packed = MemoryMarshal.AsBytes(values.AsSpan());
+        BinaryPrimitives.WriteInt32LittleEndian(packed, bytes.Length);
+        bytes.CopyTo(packed[sizeof(int)..]);
+        return new ModelVector(ModelShape.Flat(values.Length), values);
+    }
+
+    /// <exception cref="MalformedInputException">The vector was not made by <see cref="Pack"/>.</exception>
+    public static byte[] Unpack(ModelVector blob)
+    {
+        ReadOnlySpan<byte> packed = MemoryMarshal.AsBytes(blob.Values);
+        int length = BinaryPrimitives.ReadInt32LittleEndian(packed);
+        byte[] bytes = length is >= 0 and <= BytesMax && LengthFor(length) == blob.Dimension
+            ? packed.Slice(sizeof(int), length).ToArray()
+            : throw new MalformedInputException("computation", "expected a query, state or result, but found a model.");
+        GC.KeepAlive(blob);
+        return bytes;
+    }
+
+    /// <summary>The float32 places that so many bytes take.</summary>
+    public static int LengthFor(int bytes) => 1 + ((bytes + sizeof(float) - 1) / sizeof(float));
+}

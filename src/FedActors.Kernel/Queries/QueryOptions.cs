@@ -1,0 +1,27 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>Who answers the queries of a computation, and whether their answers are masked.</summary>
+/// <param name="Cohort">The sites in ascending order. Every round needs all of them.</param>
+internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMasked)
+{
+    /// <summary>The sites' names by slot, for messages; null for their numbers.</summary>
+    public IReadOnlyList<string>? Names { get; init; }
+
+    public string NameOf(int slot) => Names?[slot] ?? Cohort[slot].ToString();
+
+    /// <summary>Why no computation can run with these options, as a sentence; null if one can.</summary>
+    public string? Validate() =>
+        Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value)
+            ? "The cohort of a computation must list one or more sites, each once and in ascending order."
+        : IsMasked && Cohort.Count < SecAggSetting.CohortMin
+            ? $"Masks need {SecAggSetting.CohortMin} or more sites, and there are {Cohort.Count}: each could work out the other's "
+                + "answer from the sum. Add a site, or set aggregation.encryption = none."
+        : null;
+
+    /// <summary>What the tasks say of a query, before keys are agreed.</summary>
+    public QueryTask TaskOf(Query query) =>
+        new(QueryBlob.LengthFor(query.Body.Length), query.AnswerLength + (IsMasked ? 1 : 0), IsMasked, Keys: null)
+        {
+            Purpose = query.Purpose,
+        };
+}

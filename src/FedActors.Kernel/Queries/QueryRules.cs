@@ -1,0 +1,13 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>A computation ends with the record that names its result.</summary>
+internal sealed class QueryRules(RoundOptions options) : RoundRules(options)
+{
+    public override RoundRecord Describe(
+        RoundRecord record, RoundPlan plan, RoundSetting setting, IReadOnlyList<UpdateNote> notes, CloseResult result) =>
+        record with { Strategy = QueryBlob.RecordKind, ScaleExponent = 0 };
+
+    public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) => QueryBlob.IsResult(record)
+        ? (RunEndReason.TargetReached, $"the computation has finished in round {record.Round}")
+        : null;
+}

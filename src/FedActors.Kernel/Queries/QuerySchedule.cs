@@ -1,0 +1,129 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>
+/// The schedule of a computation: every round asks the same sites and needs them all. The run waits for a missing site without a
+/// time limit, because sums over different sites would not belong together.
+/// </summary>
+internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(run)
+{
+    private const string PolicyRefusal = "policy: ";
+
+    private ClientId[] _reported = [];
+    private int _failures;
+    private string? _closeFailure;
+
+    // The query after the open round; it holds once that round is committed.
+    private QueryTask? _next;
+
+    // The last committed round, as long as its keys may serve the next.
+    private RoundPlan? _keyed;
+
+    /// <summary>The query of the next round.</summary>
+    protected QueryTask? Query { get; set; }
+
+    public override void OnStarted(Instant now, RunInput.Start start)
+    {
+        Query = start.Query;
+        if (start.Last is { Cohort.Count: > 0 } last && !last.Cohort.SequenceEqual(queries.Cohort))
+        {
+            Run.Stop(RunEndReason.Failed, $"round {last.Round} was answered by {string.Join(", ", last.Cohort)}, and the sites are "
+                + $"now {string.Join(", ", queries.Cohort)}; a computation with other sites needs another run name");
+        }
+    }
+
+    public override void StartRound(Instant now)
+    {
+        ClientId[] missing = [.. queries.Cohort.Where(client => !Run.Roster.IsPresent(client))];
+        ReportMissing(missing);
+        if (missing.Length > 0)
+        {
+            return;
+        }
+
+        PlannedSlot[] slots = [.. queries.Cohort.Select(client => RoundPlanner.SlotOf(Run.Roster, client))];
+        Sha256Digest? keys = _keyed?.Slots.SequenceEqual(slots) == true ? _keyed.Keys : null;
+        RoundPlan plan = RoundPlanner.Plan(
+            Run.Setting, slots, Run.Members.CapabilitiesOf, Run.NextAttempt(), Run.Model, now, Run.Options.Deadline);
+        Run.Begin(plan with { Query = Query! with { Keys = keys }, Keys = keys }, now);
+    }
+
+    public override bool TryHandle(Instant now, RunInput input)
+    {
+        switch (input)
+        {
+            case RunInput.TimerDue { Timer: RunTimer.Deadline }: OnOverdue(); return true;
+            case RunInput.ForRound { Input: RoundInput.Closed closed }: _next = closed.Result.NextQuery; return false;
+            case RunInput.ForRound { Input: RoundInput.CloseFailed { MayPass: false } failed }:
+                _closeFailure = failed.InputError ?? failed.Reason;
+                return false;
+            default: return false;
+        }
+    }
+
+    public override void OnCommitted(Instant now, RoundPlan plan, RoundRecord record) =>
+        (Query, _keyed, _failures) = (_next, plan.Slots.Count > 0 ? plan : _keyed, 0);
+
+    /// <summary>An attempt that only lost a site is no failure: the next one begins when that site is back.</summary>
+    public override void OnFailed(Instant now, RoundMachine failed)
+    {
+        string? final = _closeFailure ?? RefusalsOf(failed);
+        (_keyed, _closeFailure) = (null, null);
+        int[] faulty = [.. failed.Slots.Where(outcome => outcome is SlotOutcome.Declined or SlotOutcome.Refused)];
+        if (final is not null)
+        {
+            Fail(final);
+        }
+        else if (faulty is [var slot, ..])
+        {
+            string reason = $"{queries.NameOf(slot)} gave no usable answer: {failed.Slots.DetailOf(slot)}";
+            if (++_failures < Run.Options.AttemptsMax)
+            {
+                Run.RetryAfter(_failures);
+            }
+            else
+            {
+                Fail($"round {failed.Plan.Round} failed {_failures} times in a row; {reason}");
+                _failures = 0;
+            }
+        }
+    }
+
+    protected virtual void Fail(string reason) => Run.Stop(RunEndReason.Failed, reason);
+
+    private string? RefusalsOf(RoundMachine failed)
+    {
+        string[] refusals = [.. failed.Slots.Where(outcome => outcome == SlotOutcome.Declined)
+            .Select(slot => (Name: queries.NameOf(slot), Reason: RefusalOf(failed.Slots.DetailOf(slot)!)))
+            .Where(site => site.Reason is not null)
+            .GroupBy(site => site.Reason, site => site.Name)
+            .Select(sites => $"{string.Join(", ", sites)} refused the query of round {failed.Plan.Round}: {sites.Key}")];
+        return refusals.Length == 0 ? null : string.Join("; ", refusals);
+    }
+
+    private static string? RefusalOf(string reason) =>
+        reason.StartsWith(QueryWork.Refused, StringComparison.Ordinal) ? reason[QueryWork.Refused.Length..]
+        : reason.StartsWith(PolicyRefusal, StringComparison.Ordinal) ? reason
+        : null;
+
+    /// <summary>The deadline only names the sites that have not answered.</summary>
+    private void OnOverdue()
+    {
+        if (Run.Round is { Phase: RoundPhase.Collecting } open)
+        {
+            ReportMissing([.. open.Slots.Where(outcome => outcome is SlotOutcome.Asked or SlotOutcome.Training or SlotOutcome.DroppedOut)
+                .Select(slot => queries.Cohort[slot])]);
+            Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Deadline, Run.Options.Deadline));
+        }
+    }
+
+    private void ReportMissing(ClientId[] missing)
+    {
+        if (missing.Length > 0 && !missing.SequenceEqual(_reported))
+        {
+            int needed = queries.Cohort.Count;
+            Run.Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(needed - missing.Length, needed) { Missing = missing }));
+        }
+
+        _reported = missing;
+    }
+}

@@ -1,0 +1,143 @@
+namespace FedActors.Security.Masks;
+
+/// <summary>
+/// One site's masks in a fixed cohort. It agrees on a secret with every other site once, and derives a mask from it for each round and
+/// query; the lower slot adds that mask and the higher one subtracts it. No secret is shared or revealed, so only the sum of all
+/// answers can be read. Safe for many threads.
+/// </summary>
+internal sealed class PairMasks : IDisposable
+{
+    private readonly Lock _gate = new();
+    private readonly AgreementKey _key;
+    private readonly ISiteTrust _trust;
+    private readonly int _sites;
+    private byte[][]? _secrets;
+    private bool _isDisposed;
+
+    // What was masked last. Rounds only rise, and a round covers one answer, so no mask is ever used for two.
+    private (RoundNumber Round, Sha256Digest Query, Sha256Digest Answer) _last;
+
+    /// <summary>Draws a key for the attempt of that task.</summary>
+    public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
+    {
+        (Task, _sites, _trust, _key) = (task, sites, trust, AgreementKey.Generate(randomness));
+        var unsigned = new KeyAdvertisement(ContextOf(runId, task.Round, task.Attempt, sites), task.Slot, _key.Point, _key.Point, []);
+        Offer = new SecAggReply.Keys(unsigned with { Signature = trust.Sign(CohortContext.AdvertisementText(unsigned)) }, trust.Certificate);
+    }
+
+    /// <summary>The task for which the key was drawn.</summary>
+    public TaskKey Task { get; }
+
+    /// <summary>This site's signed public key.</summary>
+    public SecAggReply.Keys Offer { get; }
+
+    /// <summary>The keys of all sites, as the aggregator has listed them; null until then.</summary>
+    public SecAggAsk.Share? List { get; private set; }
+
+    /// <summary>Digest of <see cref="List"/>.</summary>
+    public Sha256Digest? Keys { get; private set; }
+
+    /// <summary>Whether the list has been verified, which is the slow part.</summary>
+    public bool IsAgreed => Volatile.Read(ref _secrets) is not null;
+
+    public int Sites => _sites;
+
+    /// <summary>What each signed key is bound to, so that it serves no other run, attempt or size of cohort.</summary>
+    public static Sha256Digest ContextOf(string runId, RoundNumber round, int attempt, int sites) => Sha256Digest.Of(
+        [.. "fedactors/cohort-masks/1/context"u8, .. CohortContext.Bytes(round.Value), .. CohortContext.Bytes(attempt),
+            .. CohortContext.Bytes(sites), .. Encoding.UTF8.GetBytes(runId)]);
+
+    /// <summary>Takes the first list and ignores any other: a key serves one cohort.</summary>
+    public void Take(SecAggAsk.Share list)
+    {
+        if (List is null)
+        {
+            (List, Keys) = (list, CohortContext.CohortOf(Offer.Advertisement.Context, list.Cohort.Advertised));
+        }
+    }
+
+    /// <summary>The masked answer, followed by the tag of the keys; null if the site must not send one.</summary>
+    /// <param name="admit">Called once with the verified sites. Returns why this site must not answer among them, or null.</param>
+    public long[]? Mask(RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
+    {
+        lock (_gate)
+        {
+            var asked = (round, query, answer.Note.Body);
+            refusal = _isDisposed ? "its keys were replaced"
+                : round.Value <= _last.Round.Value && asked != _last ? $"its keys have masked another answer in round {_last.Round}"
+                : _secrets is null ? Agree(admit) : null;
+            if (refusal is not null)
+            {
+                return null;
+            }
+
+            _last = asked;
+            long[] body = [.. MemoryMarshal.Cast<float, long>(answer.Values), QueryTask.TagOf(Keys!.Value)];
+            AddMasks(MemoryMarshal.AsBytes(body.AsSpan(..^1)), [.. CohortContext.Bytes(round.Value), .. query.ToArray()]);
+            return body;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (_gate)
+        {
+            _isDisposed = true;
+            _key.Dispose();
+            Array.ForEach(_secrets ?? [], secret => CryptographicOperations.ZeroMemory(secret));
+        }
+    }
+
+    private void AddMasks(Span<byte> ring, ReadOnlySpan<byte> label)
+    {
+        using var scratch = new MaskScratch(ring.Length);
+        Span<byte> key = stackalloc byte[MaskStream.KeyLength];
+        for (int other = 0; other < _secrets!.Length; other++)
+        {
+            HMACSHA256.HashData(_secrets[other], label, key);
+            using var mask = new MaskStream(key, scratch);
+            mask.Apply(ring, firstChunk: 0, ringBits: 64, isSubtracted: other < Task.Slot);
+        }
+
+        CryptographicOperations.ZeroMemory(key);
+    }
+
+    private string? Agree(Func<ClientId[], string?> admit)
+    {
+        var cohort = new ClientId[_sites];
+        if ((Verify(cohort) ?? admit(cohort)) is { } refusal)
+        {
+            return refusal;
+        }
+
+        KeyAdvertisement[] others = [.. List!.Cohort.Advertised.Where(keys => keys.Slot != Task.Slot)];
+        var context = new CohortContext(Offer.Advertisement.Context, Keys!.Value);
+        byte[][] agreed = _key.Agree([.. others.Select(keys => keys.MaskKey)]);
+        Volatile.Write(ref _secrets, [.. others.Select((keys, at) => context.PairKey(agreed[at], Task.Slot, keys.Slot))]);
+        Array.ForEach(agreed, secret => CryptographicOperations.ZeroMemory(secret));
+        return null;
+    }
+
+    /// <summary>The list must have this site's key and a signed key of a different certified site in every other slot.</summary>
+    private string? Verify(ClientId[] cohort)
+    {
+        IReadOnlyList<KeyAdvertisement> listed = List!.Cohort.Advertised;
+        if (listed.Count != _sites || List.Certificates.Count != _sites)
+        {
+            return $"the list of keys has {listed.Count} sites; the task promises {_sites}";
+        }
+
+        ISiteBook book = _trust.OpenBook();
+        for (int slot = 0; slot < _sites; slot++)
+        {
+            cohort[slot] = book.Note(slot, List.Certificates[slot], out string? untrusted);
+            byte[] text = CohortContext.AdvertisementText(listed[slot] with { Context = Offer.Advertisement.Context });
+            if (untrusted is not null || listed[slot].Slot != slot || !book.Verify(slot, text, listed[slot].Signature))
+            {
+                return $"the key in slot {slot} is not valid: {untrusted ?? "its site has not signed it for this attempt"}";
+            }
+        }
+
+        return listed[Task.Slot].MaskKey.Bytes.SequenceEqual(_key.Point.Bytes) ? null : "the list of keys lacks this site's key";
+    }
+}

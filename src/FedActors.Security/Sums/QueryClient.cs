@@ -1,0 +1,119 @@
+namespace FedActors.Security.Sums;
+
+/// <summary>
+/// A site's half of the sums of a computation. With masks it offers a key when a task names none, waits for the list of all keys, and
+/// then masks one answer after the other with <see cref="PairMasks"/>.
+/// </summary>
+/// <param name="isMasked">What the site has approved. The aggregator cannot change it.</param>
+/// <param name="admit">Why the site must not answer among these sites, or null; see <see cref="PairMasks.Mask"/>.</param>
+internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISiteTrust? trust, Func<ClientId[], string?> admit)
+    : ISumClient
+{
+    // Masks for so many values take less time than handing them to another thread.
+    private const long InTurnMax = 1 << 15;
+
+    private PairMasks? _masks;
+
+    public string? Validate(ClientMessage.TrainTask task) =>
+        task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }
+            ? $"{QueryWork.Refused}the task is no query, and this site has approved a computation"
+        : query.IsMasked != isMasked
+            ? $"{QueryWork.Refused}the site has approved {(isMasked ? "masked" : "unmasked")} answers, and the task asks for others"
+        : !isMasked ? null
+        : secrets is null || trust is null ? $"{QueryWork.Refused}the site has no identity to sign its key with"
+        : terms.Cohort is < SecAggSetting.CohortMin or > SecAggSetting.CohortEnd || (uint)task.Key.Slot >= terms.Cohort
+            ? $"{QueryWork.Refused}masks need {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, this one among them"
+        : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
+        : "the site does not have the keys that the task names";
+
+    /// <summary>A new aggregator counts attempts from 1 again, and has no use for the list of the one before.</summary>
+    public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) =>
+        task.Query is { IsMasked: true, Keys: null } && (_masks?.Task != task.Key || (isFirstOfSession && _masks.List is not null));
+
+    public void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt)
+    {
+        if (isNewAttempt)
+        {
+            _masks?.Dispose();
+            _masks = new PairMasks(task.Terms!.RunId, task.Key, task.Terms.Cohort, secrets!, trust!);
+        }
+
+        if (task.Query is { IsMasked: true, Keys: null })
+        {
+            client.Send(new AggregatorMessage.Secured(task.Key, _masks!.Offer));
+        }
+    }
+
+    public void Send(ClientMachine client, ClientMessage.TrainTask task, LocalUpdate.Ready update)
+    {
+        int length = update.Values.Length / RegionBody.PerElement;
+        if (length != task.Query!.SumLength)
+        {
+            client.Decline($"{QueryWork.Refused}its answer has {length} values, and the query asks for {task.Query.SumLength}; "
+                + "the site and the seed need the same version of the computation");
+        }
+        else if (!isMasked)
+        {
+            client.Upload(update);
+        }
+        else if (_masks!.List is null)
+        {
+            client.Enter(ClientPhase.AwaitingShares);
+        }
+        else
+        {
+            Mask(client, new AnswerMasking(update, task, _masks, admit), isQuick: _masks.IsAgreed && (long)length * _masks.Sites <= InTurnMax);
+        }
+    }
+
+    public void Step(ClientMachine client, ClientInput input)
+    {
+        switch (input)
+        {
+            case ClientInput.FromAggregator { Message: ClientMessage.Secure { Ask: SecAggAsk.Share list } asked }
+                when _masks?.Task == asked.Key:
+                _masks.Take(list);
+                if (client.Phase == ClientPhase.AwaitingShares)
+                {
+                    client.SendUpdate();
+                }
+
+                break;
+            case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking): client.Upload(masked.Update); break;
+            case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking): client.Decline(failed.Reason); break;
+        }
+    }
+
+    public void Forget(RoundNumber? committed)
+    {
+        if (committed is null)
+        {
+            _masks?.Dispose();
+            _masks = null;
+        }
+    }
+
+    private static void Mask(ClientMachine client, AnswerMasking order, bool isQuick)
+    {
+        if (!isQuick)
+        {
+            client.Enter(ClientPhase.Masking);
+            client.Emit(new ClientEffect.Mask(order.Task.Key, order));
+        }
+        else if (order.Run(out string? refusal) is { } body)
+        {
+            client.Upload(body);
+        }
+        else
+        {
+            client.Decline(refusal!);
+        }
+    }
+
+    private sealed record AnswerMasking(
+        LocalUpdate.Ready Update, ClientMessage.TrainTask Task, PairMasks Masks, Func<ClientId[], string?> Admit) : MaskingOrder(Update, 1)
+    {
+        public override LocalUpdate.Ready? Run(out string? refusal) => Masks.Mask(Task.Key.Round, Task.Model, Update, Admit, out refusal)
+            is { } body ? QueryWork.UpdateOf(body) with { IsHidden = true } : null;
+    }
+}
