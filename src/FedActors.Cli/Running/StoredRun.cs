@@ -34,7 +34,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
 
     public IReceiptStore Receipts => _store.Receipts;
 
-    public IModelStore OpenServerVectors(ModelShape shape) => _store.OpenServerVectors(_options.Run.RunId, shape, _self, _epoch);
+    public IModelStore OpenServerVectors(ModelShape? shape) => _store.OpenServerVectors(_options.Run.RunId, shape!, _self, _epoch);
 
     public ICentreMemory MemoryOf(ClientId client) =>
         _memories.GetOrAdd(client, id => new FileCentreMemory(Path.Combine(_centres, $"{id.Value}"), Console.Error.WriteLine));

@@ -14,7 +14,7 @@ internal sealed class MemoryJournal : ILocalJournal
 
     public IReceiptStore Receipts { get; } = new MemoryReceipts();
 
-    public IModelStore OpenServerVectors(ModelShape shape) => _serverVectors;
+    public IModelStore OpenServerVectors(ModelShape? shape) => _serverVectors;
 
     public ICentreMemory MemoryOf(ClientId client) => _memories.GetOrAdd(client, _ => new VolatileMemory());
 
@@ -181,7 +181,8 @@ internal interface ILocalJournal : IRoundJournal
     IReceiptStore Receipts { get; }
 
     /// <summary>Where a strategy's server keeps what it needs from round to round.</summary>
-    IModelStore OpenServerVectors(ModelShape shape);
+    /// <param name="shape">Null for the states of a computation, whose lengths differ.</param>
+    IModelStore OpenServerVectors(ModelShape? shape);
 
     /// <summary>What a centre of these runs keeps for itself.</summary>
     ICentreMemory MemoryOf(ClientId client);

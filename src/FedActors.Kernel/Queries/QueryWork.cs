@@ -10,7 +10,11 @@ internal sealed class QueryWork(IQueryAnswerer answerer) : ISiteWork
     {
         try
         {
-            return UpdateOf(answerer.Answer(QueryBlob.Unpack(model), cancellation));
+            // A cancelled answer may still be running when the next begins, and answerers keep caches.
+            lock (answerer)
+            {
+                return UpdateOf(answerer.Answer(QueryBlob.Unpack(model), cancellation));
+            }
         }
         catch (QueryRefusedException refusal)
         {

@@ -1,0 +1,9 @@
+namespace FedActors.Core.Queries;
+
+/// <summary>How a computation ended.</summary>
+/// <param name="Result">What <see cref="IQuerySource.Finish"/> gave; null if the run ended before that.</param>
+internal sealed record QueryOutcome(RunEnd End, byte[]? Result)
+{
+    public static QueryOutcome Of(RunEnd end, IModelStore models) =>
+        new(end, end.Reason == RunEndReason.TargetReached ? QueryBlob.Unpack(models.Find(end.Model)!) : null);
+}

@@ -1,0 +1,179 @@
+using System.Runtime.ExceptionServices;
+
+namespace FedActors.Federation.InProcess;
+
+/// <summary>
+/// Hosts one run in this process, in real time: one aggregator actor, one client actor per site, and threads for the sites' work. The
+/// caller says what the rounds do.
+/// </summary>
+internal sealed class InProcessHost : IDisposable
+{
+    private const int MailboxLeast = 4096, MessagesPerClient = 8;
+    private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1);
+    private static readonly Incarnation Only = new(1);
+
+    // Nothing outside this process has to recover before a failed round is tried again.
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(5);
+
+    private readonly RunOptions _run;
+    private readonly InProcessSites _sites;
+    private readonly ILocalJournal _journal;
+    private readonly UpdateStore _updateStore = new();
+    private readonly InProcessLinks _links = new();
+    private readonly LocalSites _identities = new();
+    private readonly WorkPool _aggregatorWork = new(1);
+    private readonly TrainingPool _siteWork;
+    private readonly List<Func<Task>> _actors = [];
+    private readonly TaskCompletionSource<RunEnd> _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private bool _isDisposed;
+
+    /// <param name="journal">Committed rounds; the caller owns it.</param>
+    public InProcessHost(RunOptions run, InProcessSites sites, ILocalJournal journal)
+    {
+        // Nobody falls silent within one process: what would be taken for silence is a queue of greetings longer than the bound.
+        // Sites of one process sign only where they are told to: nobody but this process could be held to it.
+        ReceiptDemand receipts = run.Receipts == ReceiptDemand.Required ? ReceiptDemand.Required : ReceiptDemand.Off;
+        _run = run with { Receipts = receipts, RetryDelay = RetryDelay, SilenceMax = TimeSpan.Zero };
+        (_sites, _journal) = (sites, journal);
+        _siteWork = new TrainingPool(sites.WorkOf, sites.Threads, waitingMax: Math.Max(1024, sites.Count));
+    }
+
+    public WallClock Clock { get; } = new(TimeProvider.System);
+
+    /// <summary>The ports that are the same for all work. The caller adds its own.</summary>
+    public AggregatorPorts Ports(IModelStore models, Strategy strategy, Func<ModelVector> initialModel) => new()
+    {
+        Lead = () => _journal.TakeLease(_run.RunId),
+        Journal = _journal,
+        Models = models,
+        Ledger = _journal.Ledger,
+        Secrets = SystemRandomness.Instance,
+        OpenBook = _identities.OpenBook,
+        Receipts = _journal.Receipts,
+        UpdateStore = _updateStore,
+        Links = _links,
+        Strategy = strategy,
+        InitialModel = initialModel,
+        Ranges = new PoolRangeRunner(_sites.Threads),
+        Clock = Clock.Now,
+        Ended = end => _ended.TrySetResult(end),
+    };
+
+    /// <summary>Starts the run, or continues after the journal's last round, and returns when it is over.</summary>
+    /// <param name="stop">Ends the run within two seconds; committed rounds stay.</param>
+    public RunEnd Run(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration, CancellationToken stop)
+    {
+        IInbox<RunInput> aggregator = SpawnAll(tree, ports, configuration);
+        using (stop.Register(() => aggregator.Tell(new RunInput.StopRequested("stopped on request"))))
+        {
+            ((IAsyncResult)_ended.Task).AsyncWaitHandle.WaitOne();
+        }
+
+        Dispose();
+        if (_ended.Task.Exception is { InnerException: { } failure })
+        {
+            ExceptionDispatchInfo.Throw(failure);
+        }
+
+        // A stop may come while a record is being written; what the journal then has counts.
+        RunEnd end = _ended.Task.Result;
+        if (end.Reason != RunEndReason.Stopped || _journal.Last(_run.RunId) is not { } last || last.Round.Value <= end.CommittedRounds)
+        {
+            return end;
+        }
+
+        ports.Observe?.Invoke(Clock.Now(), new RunEvent.RoundCommitted(last));
+        return end with { CommittedRounds = last.Round.Value, Model = last.NextModel };
+    }
+
+    /// <summary>A run continues under the configuration it began with; another one would give a result that none explains.</summary>
+    /// <exception cref="MalformedInputException">The journal was written under another configuration.</exception>
+    public void RequireConfiguration(Sha256Digest configuration)
+    {
+        if (_journal.Last(_run.RunId) is { } last && last.Configuration != configuration)
+        {
+            throw new MalformedInputException(
+                $"run {_run.RunId}",
+                $"round {last.Round} was committed with the configuration {last.Configuration.Short}; "
+                + $"this one is {configuration.Short}. "
+                + "Go on with the configuration the run began with (run.rounds, targets, time-budget, threads and description may differ), "
+                + "or start another run in another directory.");
+        }
+    }
+
+    /// <summary>Ends the sites' work, the actors and the aggregator's work, in this order, and waits for each.</summary>
+    public void Dispose()
+    {
+        if (_isDisposed)
+        {
+            return;
+        }
+
+        _isDisposed = true;
+        _siteWork.Dispose();
+        Task.WhenAll(_actors.Select(stop => stop())).GetAwaiter().GetResult();
+        var last = new LastWork();
+        _aggregatorWork.Queue(last);
+        last.Done.Wait();
+        _aggregatorWork.Dispose();
+        _identities.Dispose();
+    }
+
+    private RunMailbox<RunInput> SpawnAll(ActorTree tree, AggregatorPorts ports, Sha256Digest configuration)
+    {
+        var machine = new RunMachine(_run, ports.Strategy, CohortSamplers.For(_run, SystemRandomness.Instance), configuration);
+        int mailboxMax = Math.Min(1 << 24, Math.Max(MailboxLeast, _sites.Count * MessagesPerClient));
+        var limits = new ActorLimits(_aggregatorWork, mailboxMax, Failed);
+        RunMailbox<RunInput> aggregator = tree.StartAggregator(_run.RunId, machine, _run, ports, limits);
+        _actors.Add(() => aggregator.StopAsync(EndMax));
+        IInbox<ClientInput>[] clients =
+            [.. Enumerable.Range(0, _sites.Count).Select(id => SpawnClient(tree, new ClientId(id), aggregator, ports.Models))];
+        _links.Connect(clients);
+
+        // All centres are connected before any is a member, and members before the first of them greets: the first round already has all
+        // to choose from, and who takes part does not depend on who was quickest.
+        aggregator.Tell(new RunInput.Population(_sites.Count, _sites.ExamplesOf));
+        foreach (IInbox<ClientInput> client in clients)
+        {
+            client.Tell(new ClientInput.Start());
+        }
+
+        return aggregator;
+    }
+
+    private RunMailbox<ClientInput> SpawnClient(ActorTree tree, ClientId id, IInbox<RunInput> aggregator, IModelStore models)
+    {
+        ClientMachine machine = new SiteSecurity
+        {
+            Secrets = SystemRandomness.Instance,
+            Trust = _identities.Of(id),
+            Queries = _run.Queries is { } queries ? new QuerySite(queries.IsMasked, Subject: default) : null,
+        }.CreateClient(id, _sites.ExamplesOf(id), _sites.Clients with { HeartbeatInterval = TimeSpan.Zero });
+        var executor = new ClientExecutor(machine, new InProcessPort(id, Only, aggregator, models, _updateStore), _siteWork);
+        var limits = new ActorLimits(_aggregatorWork, MailboxLeast, Failed);
+        RunMailbox<ClientInput> actor = tree.StartClient($"{_run.RunId}~site{id.Value}", executor, limits);
+        _actors.Add(() => actor.StopAsync(EndMax));
+        return actor;
+    }
+
+    private void Failed(Exception cause) => _ended.TrySetException(cause);
+}
+
+/// <summary>The sites of a run in this process, numbered from 0.</summary>
+/// <param name="Threads">How many sites work at the same time.</param>
+internal sealed record InProcessSites(int Count, Func<ClientId, long> ExamplesOf, Func<ClientId, ISiteWork> WorkOf, int Threads)
+{
+    public ClientOptions Clients { get; init; } = new();
+}
+
+/// <summary>The last work of a pool with one thread: when it is done, so is all before it.</summary>
+internal sealed class LastWork : IWorkItem
+{
+    private readonly TaskCompletionSource _done = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    public Task Done => _done.Task;
+
+    public void Execute() => _done.SetResult();
+
+    public void Discard() => _done.SetResult();
+}

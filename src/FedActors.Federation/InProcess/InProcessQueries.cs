@@ -1,0 +1,25 @@
+namespace FedActors.Federation.InProcess;
+
+/// <summary>Runs a computation in this process, with the rounds, masks and journal that a cluster has.</summary>
+internal static class InProcessQueries
+{
+    /// <summary>Starts the computation, or continues after the journal's last round, and returns when it is over.</summary>
+    /// <param name="run">Made by <see cref="RunOptions.ForQueries"/>, for sites that are numbered from 0.</param>
+    /// <param name="models">Takes queries and the result, whatever their length.</param>
+    /// <exception cref="MalformedInputException">The journal is that of another configuration, or lacks its state.</exception>
+    public static QueryOutcome Run(
+        RunOptions run, Sha256Digest configuration, IQuerySource source, Func<ClientId, IQueryAnswerer> answererOf, int threads,
+        ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop)
+    {
+        QueryWork[] work = [.. run.Queries!.Cohort.Select(site => new QueryWork(answererOf(site)))];
+        using var host = new InProcessHost(run, new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads), journal);
+        host.RequireConfiguration(configuration);
+        AggregatorPorts ports = host.Ports(models, new FedAvg(), () => QueryBlob.Pack([])) with
+        {
+            Queries = source,
+            ServerVectors = journal.OpenServerVectors(null),
+            Observe = observe,
+        };
+        return QueryOutcome.Of(host.Run(ActorTree.Local, ports, configuration, stop), models);
+    }
+}
