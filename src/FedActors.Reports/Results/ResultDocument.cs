@@ -46,7 +46,7 @@ internal sealed class ResultDocument
     /// <param name="forest">The plot in each row's first cell, which has no heading; null for none.</param>
     public void Table(string title, IEnumerable<string> heads, IEnumerable<string> rowsHtml, string? note, ForestPlot? forest = null)
     {
-        List<string> cells = [.. heads.Select(head => $"<th scope=\"col\">{Text(head)}</th>")];
+        List<string> cells = [.. heads.Select(head => $"<th scope=\"col\">{Heading(head)}</th>")];
         if (forest is not null)
         {
             cells.Insert(1, "<td class=\"plot\"></td>");
@@ -66,9 +66,12 @@ internal sealed class ResultDocument
     /// <param name="name">Leading spaces indent it.</param>
     /// <param name="stripHtml">The row's part of a forest plot.</param>
     public static string Row(string name, IEnumerable<string> cellsHtml, string? stripHtml = null) =>
-        $"<tr><th scope=\"row\"{(name.StartsWith(' ') ? " class=\"level\"" : "")}>{Text(name.TrimStart())}</th>"
+        $"<tr><th scope=\"row\"{(name.StartsWith(' ') ? " class=\"level\"" : "")}>{Heading(name.TrimStart())}</th>"
         + (stripHtml is null ? "" : $"<td class=\"plot\">{stripHtml}</td>")
         + $"{string.Concat(cellsHtml.Select(cell => $"<td>{cell}</td>"))}</tr>\n";
 
     public override string ToString() => _html.ToString();
+
+    /// <summary>A line may break after an underscore, but not within "(n = 740)".</summary>
+    private static string Heading(string text) => Text(text).Replace("_", "_<wbr>").Replace("(n = ", "(n\u00a0=\u00a0");
 }

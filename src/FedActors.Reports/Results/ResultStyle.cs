@@ -13,7 +13,7 @@ internal static class ResultStyle
         .results figcaption { margin: 8px 0; font-size: 14px; overflow-wrap: anywhere; break-after: avoid; }
         .results .note { margin: 6px 0; font-size: 13px; color: var(--soft); }
         .results .scroll { overflow-x: auto; }
-        .results table { width: 100%; border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums;
+        .results table { width: auto; min-width: min(100%, 620px); border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums;
           border-block: 1.5px solid var(--ink); }
         .results th, .results td { padding: 3px 8px; border: 0; color: inherit; text-align: right; white-space: nowrap; }
         .results thead tr { border-bottom: 1px solid var(--ink); }
@@ -31,7 +31,8 @@ internal static class ResultStyle
         .results .band { fill: currentColor; opacity: .13; }
         .c0 { color: var(--c0); } .c1 { color: var(--c1); stroke-dasharray: 7 2; } .c2 { color: var(--c2); stroke-dasharray: 2 2; }
         .c3 { color: var(--c3); stroke-dasharray: 9 2 2 2; } .c4 { color: var(--c4); } .c5 { color: var(--c5); stroke-dasharray: 4 3; }
-        .results .forest .plot { position: relative; width: 32%; min-width: 190px; }
+        .results .forest { width: 100%; } .results .forest th:first-child { min-width: 12em; }
+        .results .forest .plot { position: relative; width: 30%; min-width: 190px; }
         .results .forest td:nth-child(n+4), .results .forest thead th:nth-child(n+4) { width: 1%; }
         .results .forest tfoot { display: table-row-group; } .results .forest tfoot .plot { height: 28px; }
         .results .plot > svg { position: absolute; top: 0; left: 16px; width: calc(100% - 32px); height: 100%; }
@@ -49,7 +50,7 @@ internal static class ResultStyle
           .results table:not(.forest) th:first-child { position: sticky; left: 0; background: var(--card); }
           .results .forest, .results .forest thead, .results .forest tbody, .results .forest tfoot { display: block; }
           .results .forest tr { display: grid; grid-template-columns: minmax(0, 1fr) auto 4.4em; }
-          .results .forest tr > * { min-width: 0; width: auto !important; }
+          .results .forest tr > * { min-width: 0 !important; width: auto !important; }
           .results .forest tr > :nth-child(n+4):not(:last-child), .results .forest thead .plot { display: none; }
           .results .forest .plot { order: 1; grid-column: 1 / -1; height: 16px; }
           .results .forest .plot:not(:has(.mark, .axis)), .results .forest tfoot tr > :not(.plot) { display: none; }

@@ -23,7 +23,7 @@ internal static partial class StudyNumbers
 
     /// <summary>Such as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to give the interval's width two digits.</summary>
     /// <param name="isRatio">Whether a value near zero keeps two significant digits.</param>
-    public static string WithInterval(Interval interval, bool isRatio = false)
+    public static string WithInterval(Interval interval, bool isRatio = false, int decimalsMin = 2)
     {
         double estimate = interval.Estimate;
         if (interval is not { Lower: { } lower, Upper: { } upper })
@@ -31,7 +31,7 @@ internal static partial class StudyNumbers
             return Value(estimate);
         }
 
-        int decimals = Math.Max(Decimals(upper - lower, 2), Math.Abs(estimate) switch { < 10 => 2, < 100 => 1, _ => 0 });
+        int decimals = Math.Max(Decimals(upper - lower, 2), Math.Abs(estimate) switch { < 10 => decimalsMin, < 100 => 1, _ => 0 });
         return $"{One(estimate)} ({One(lower)} to {One(upper)})";
 
         string One(double value) => Fixed(value, !isRatio ? decimals : value >= 1000 ? 0 : Math.Max(decimals, Decimals(value, 2)));

@@ -10,13 +10,14 @@ internal static class SurvivalSection
             return;
         }
 
-        double[] grid = [.. curves.SelectMany(curve => curve.Points).Select(point => point.Time).Distinct().Order()];
+        double end = curves.SelectMany(curve => curve.Points.Select(one => one.Time).Concat(curve.AtRisk.Select(one => one.Time)))
+            .Where(time => time > 0).DefaultIfEmpty(1).Max();
         string time = TimeName(result.Formula, study);
         int panels = (curves.Count + SurvivalChart.CurvesMax - 1) / SurvivalChart.CurvesMax;
-        bool isWithheld = curves.Any(curve => curve.Points.Any(point => point.AtRisk is null));
+        bool isWithheld = curves.Any(curve => curve.AtRisk.Any(count => count.Rows is null));
         page.Figure(
             $"Kaplan-Meier estimates with pointwise 95% confidence bands.{(isWithheld ? " A dash is a withheld count." : "")}",
-            string.Concat(curves.Chunk((curves.Count + panels - 1) / panels).Select(some => SurvivalChart.Draw(some, grid, time))));
+            string.Concat(curves.Chunk((curves.Count + panels - 1) / panels).Select(some => SurvivalChart.Draw(some, end, time))));
     }
 
     private static string TimeName(string? formula, Study study) =>

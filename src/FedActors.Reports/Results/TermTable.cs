@@ -20,6 +20,10 @@ internal sealed class TermTable
 
     private bool HasRatios => _result.RatioName is not null;
 
+    /// <summary>The exponentiated intercept is no ratio, so it is left to the footnote unless it is all that the model has.</summary>
+    private TermEstimate? Footnoted => !HasRatios || _terms.Count == 1 ? null
+        : _terms.FirstOrDefault(term => term is { Name: Intercept, Estimate: not null, Note: null });
+
     public static void Draw(ResultDocument page, AnalysisResult result)
     {
         if (result.Terms is not { Count: > 0 } terms)
@@ -36,7 +40,7 @@ internal sealed class TermTable
     private IEnumerable<string> Rows()
     {
         string? previous = null;
-        foreach (TermEstimate term in _terms.OrderBy(term => term.Name == Intercept))
+        foreach (TermEstimate term in _terms.Where(term => term != Footnoted).OrderBy(term => term.Name == Intercept))
         {
             (string Column, string Level, string Reference)? category = CategoryOf(term);
             if (category is var (column, _, reference) && column != previous)
@@ -72,9 +76,7 @@ internal sealed class TermTable
             return [$"<i>{Text(Absent(term.Note))}</i>", Dash, Dash];
         }
 
-        // The exponentiated intercept is no ratio.
-        string shown = HasRatios && term.Name == Intercept ? ""
-            : Number(Shown(term) is { } interval ? StudyNumbers.WithInterval(interval, HasRatios) : null);
+        string shown = Number(Shown(term) is { } interval ? StudyNumbers.WithInterval(interval, HasRatios) : null);
         string? error = term.StandardError is not { } known ? HasRatios ? StudyNumbers.Value(estimate) : null
             : HasRatios ? StudyNumbers.WithError(estimate, known) : StudyNumbers.Value(known);
         return [shown, Number(error), Number(term.PValue is { } p ? StudyNumbers.PValue(p) : null)];
@@ -99,6 +101,7 @@ internal sealed class TermTable
             .Where(pair => !grouped.Contains(pair.Key)).Select(pair => $"{pair.Key} = {pair.Value}")];
         return $"CI, confidence interval; SE, standard error.{(HasRatios ? " The axis is logarithmic." : "")}"
             + " The effect of a numeric term is per unit."
+            + (Footnoted is { } intercept ? $" Intercept (SE): {Cells(intercept)[1]}." : "")
             + (others.Length > 0 ? $" Reference levels: {string.Join("; ", others)}." : "")
             + (_terms.Any(term => term.Note == "collinear") ? " A collinear term is determined by the terms before it." : "")
             + (_terms.Any(term => term.Note == "separation") ? " Under separation a term has no finite estimate." : "");

@@ -88,7 +88,7 @@ internal static class ValidationSection
         List<(string Caption, string Html)> panels = [];
         if (scheme.Roc is { Count: > 0 } roc)
         {
-            string? auc = scheme.All.Auc is { } area ? $"AUC {StudyNumbers.WithInterval(area)}" : null;
+            string? auc = scheme.All.Auc is { } area ? $"AUC {StudyNumbers.WithInterval(area, decimalsMin: 3)}" : null;
             panels.Add(("ROC curve", ValidationCharts.Roc(roc, auc)));
         }
 
@@ -107,7 +107,7 @@ internal static class ValidationSection
         }
     }
 
-    private static string Cell(Interval? score) => Number(score is null ? null : StudyNumbers.WithInterval(score));
+    private static string Cell(Interval? score) => Number(score is null ? null : StudyNumbers.WithInterval(score, decimalsMin: 3));
 
     private static string Sentence(string text) => $"{text.TrimEnd('.')}.";
 }
