@@ -73,6 +73,6 @@ internal static partial class StudyNumbers
         return text.AsSpan().ContainsAnyExcept("-0.") ? text : text.TrimStart('-');
     }
 
-    [GeneratedRegex("(?<![A-Z])[A-Z](?![A-Z])|[A-Z](?=[a-z])|(?<=[a-z])P(?=Value)")]
+    [GeneratedRegex("[A-Z]+(?![a-z])|[A-Z]")]
     private static partial Regex Capital();
 }
