@@ -32,4 +32,12 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
 {
     /// <summary>The unit of its numbers; null if the tables state none.</summary>
     public string? Unit { get; init; }
+
+    /// <summary>Whether it only organises the rows, as folds and groups do. The dot of a formula skips it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsAuxiliary { get; init; }
+
+    /// <summary>Whether the tables hold numbers, and it has levels only because an analysis uses it as a category.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HoldsNumbers { get; init; }
 }

@@ -1,0 +1,122 @@
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>The first round of a model: it counts rows and levels, finds unusable values and applies the disclosure rules.</summary>
+internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
+{
+    public static SumLayout Layout(ModelFrame frame) => ModelDisclosure.AddTo(new SumLayout(), frame)
+        .Count("rows").Count("levels", frame.Variables.Sum(variable => variable.Levels?.Count ?? 0))
+        .Fixed("unusable", ChecksOf(frame).Count).Exact("outcome").Exact("sums", frame.Variables.Count);
+
+    /// <exception cref="DisclosureException">The site's rows are too few for this model.</exception>
+    public static void Answer(ModelFrame frame, ISiteData data, SumWriter sum)
+    {
+        ModelDisclosure.RequireRows(data);
+        if (ChecksOf(frame).FindIndex(check => !check.Passes(data)) is >= 0 and var failed)
+        {
+            // A flag and no count, so that it says nothing about single rows.
+            sum.Integers("unusable")[failed] = 1;
+            return;
+        }
+
+        Span<long> counts = sum.Integers("levels");
+        foreach ((int index, Variable variable) in frame.Variables.Index())
+        {
+            if (variable.Levels is null)
+            {
+                sum.Values("sums")[index] = Sum(variable.Values(data));
+                continue;
+            }
+
+            foreach (double level in variable.Values(data))
+            {
+                counts[(int)level]++;
+            }
+
+            counts = counts[variable.Levels.Count..];
+        }
+
+        sum.Integers("rows")[0] = data.Rows;
+        sum.Values("outcome")[0] = Sum(frame.Outcome(data));
+        ModelDisclosure.CheckSite(frame, data, LevelsOf(frame, sum.Integers("levels").ToArray()), sum);
+    }
+
+    /// <exception cref="AnalysisException">The data do not allow the model.</exception>
+    public static Census Read(ModelFrame frame, SumReader total)
+    {
+        if (Array.FindIndex(total.Integers("unusable"), sites => sites != 0) is >= 0 and var failed)
+        {
+            throw ChecksOf(frame)[failed].Error();
+        }
+
+        long rows = total.Integers("rows")[0];
+        int[][] levels = LevelsOf(frame, total.Integers("levels"));
+        List<DesignColumn> columns = Design.ColumnsOf(frame, levels);
+        if (rows <= columns.Count)
+        {
+            throw new AnalysisException($"the model has {columns.Count} coefficients, but only {rows} complete rows. "
+                + "It needs more rows than coefficients: use fewer terms or levels.") { Setting = "formula" };
+        }
+
+        RequireLevels(frame, levels);
+        ModelDisclosure.CheckTotal(frame, rows, columns.Count, total);
+        double[] sums = total.Values("sums");
+        double CentreOf(DesignColumn column) =>
+            frame.HasIntercept && column.Factors is [{ Level: null } only] ? sums[only.Variable] / rows : 0;
+        return new Census(rows, total.Values("outcome")[0], new Coding(levels, [.. columns.Select(CentreOf)]));
+    }
+
+    private static void RequireLevels(ModelFrame frame, int[][] levels)
+    {
+        foreach ((Variable variable, int[] present) in frame.Variables.Zip(levels).Where(each => each.First.Levels is not null))
+        {
+            if (present.Length < 2)
+            {
+                throw variable.Node.Error($"{variable.Name} has the same level in all analysed rows. Remove it from the formula.");
+            }
+
+            if (variable.Reference is { } reference && present[0] != reference)
+            {
+                throw variable.Node.Error($"no analysed row has the reference level \"{variable.Levels![reference]}\". Choose another.");
+            }
+        }
+    }
+
+    private static int[][] LevelsOf(ModelFrame frame, long[] counts)
+    {
+        var levels = new int[frame.Variables.Count][];
+        for (int index = 0, start = 0; index < levels.Length; start += frame.Variables[index++].Levels?.Count ?? 0)
+        {
+            Variable variable = frame.Variables[index];
+            levels[index] = [.. Enumerable.Range(0, variable.Levels?.Count ?? 0)
+                .Where(level => counts[start + level] > 0).OrderBy(level => level != variable.Reference)];
+        }
+
+        return levels;
+    }
+
+    private static List<Check> ChecksOf(ModelFrame frame) =>
+    [
+        new(data => frame.Outcome(data).All(frame.Response.Allows), () => frame.Formula.Outcome.Error(frame.Response.Problem)),
+        .. frame.Variables.Concat(frame.Offsets).Append(frame.Time).OfType<Variable>().Select(variable => new Check(
+            data => AreUsable(variable.Values(data)), () => variable.Node.Error(ModelFrame.Undefined(variable)))),
+        new(data => frame.Time is null || frame.Times(data).All(time => time >= 0), () => frame.Time!.Node.Error(
+            $"{frame.Time.Name} has negative values. Follow-up times must be 0 or more: correct or leave out those rows.")),
+    ];
+
+    private static bool AreUsable(ReadOnlySpan<double> values) =>
+        values.IsEmpty || ModelFrame.IsUsable(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(values));
+
+    // Not vectorised: the bits must not depend on the processor.
+    private static double Sum(ReadOnlySpan<double> values)
+    {
+        double sum = 0;
+        foreach (double value in values)
+        {
+            sum += value;
+        }
+
+        return sum;
+    }
+
+    private sealed record Check(Func<ISiteData, bool> Passes, Func<AnalysisException> Error);
+}

@@ -1,0 +1,141 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>What the first round has found out about a model's variables.</summary>
+/// <param name="Levels">For each variable, the levels that have rows, with the reference first; empty for a number.</param>
+/// <param name="Centres">What is subtracted from each column of the design, so that sums of products keep their digits.</param>
+internal sealed record Coding(int[][] Levels, double[] Centres);
+
+/// <summary>A column of a design matrix: the product of its factors, and 1 if it has none.</summary>
+/// <param name="Name">As R names it.</param>
+internal sealed record DesignColumn(string Name, string Label, IReadOnlyList<DesignFactor> Factors);
+
+/// <summary>A variable's number, or the indicator of one of its levels.</summary>
+internal readonly record struct DesignFactor(int Variable, int? Level);
+
+/// <summary>A design matrix with treatment contrasts, as R's <c>model.matrix</c> makes it.</summary>
+internal sealed class Design(ModelFrame frame, Coding coding)
+{
+    public const int ColumnsMax = 300;
+
+    public ModelFrame Frame => frame;
+
+    public Coding Coding => coding;
+
+    public IReadOnlyList<DesignColumn> Columns { get; } = ColumnsOf(frame, coding.Levels);
+
+    /// <summary>The reference level of each category that has one, by column.</summary>
+    public IReadOnlyDictionary<string, string> References => frame.Variables.Index()
+        .Where(each => each.Item.Levels is not null && Columns.Any(column => column.Factors.Any(factor => factor.Variable == each.Index))
+            && !Columns.Any(column => column.Factors is [var only] && only == new DesignFactor(each.Index, coding.Levels[each.Index][0])))
+        .DistinctBy(each => each.Item.Column.Name)
+        .ToDictionary(each => each.Item.Column.Name, each => each.Item.Levels![coding.Levels[each.Index][0]]);
+
+    /// <exception cref="AnalysisException">There are too many.</exception>
+    public static List<DesignColumn> ColumnsOf(ModelFrame frame, int[][] levels)
+    {
+        List<DesignColumn> columns = frame is { HasIntercept: true, Time: null } ? [new("(Intercept)", "(Intercept)", [])] : [];
+        bool lacksConstant = !frame.HasIntercept;
+        foreach ((int index, int[] term) in frame.Terms.Index())
+        {
+            IEnumerable<DesignColumn> product = [new("", "", [])];
+            foreach (int variable in term)
+            {
+                // R omits the reference level if an earlier term contains the rest of this one.
+                bool hasContrasts = term.Length == 1
+                    || frame.Terms.Take(index).Any(earlier => term.All(each => each == variable || earlier.Contains(each)));
+                if (lacksConstant && frame.Variables[variable].Levels is not null)
+                {
+                    (hasContrasts, lacksConstant) = (false, false);
+                }
+
+                IEnumerable<DesignColumn> before = product;
+                product = PartsOf(frame.Variables[variable], variable, levels[variable], hasContrasts, term.Length == 1)
+                    .SelectMany(part => before.Select(column => column.Factors.Count == 0 ? part
+                        : new($"{column.Name}:{part.Name}", $"{column.Label} × {part.Label}", [.. column.Factors, .. part.Factors])));
+            }
+
+            columns.AddRange(product.Take(ColumnsMax + 1));
+            if (columns.Count > ColumnsMax)
+            {
+                throw frame.Variables[term[0]].Node.Error($"the model has more than {ColumnsMax} coefficients. Use fewer terms or levels.");
+            }
+        }
+
+        return columns;
+    }
+
+    /// <summary>The centred matrix, row by row.</summary>
+    public double[] Matrix(ISiteData data) => data.Cached((typeof(Design), frame.Formula.Text, KeyOf(coding)), () =>
+    {
+        double[] matrix = new double[checked(data.Rows * Columns.Count)], values = new double[data.Rows];
+        for (int column = 0; column < Columns.Count; column++)
+        {
+            Fill(data, column, 0, values);
+            for (int row = 0; row < values.Length; row++)
+            {
+                matrix[(row * Columns.Count) + column] = values[row];
+            }
+        }
+
+        return matrix;
+    });
+
+    /// <summary>The offset plus the centred columns times the coefficients; NaN for a row with a level that the fit had not.</summary>
+    public double[] LinearPredictor(ISiteData data, IReadOnlyList<double> coefficients)
+    {
+        double[] sum = [.. frame.Offset(data) ?? new double[data.Rows]], values = new double[data.Rows];
+        for (int column = 0; column < Columns.Count; column++)
+        {
+            Fill(data, column, 0, values);
+            TensorPrimitives.MultiplyAdd(values, coefficients[column], sum, sum);
+        }
+
+        foreach ((int index, Variable variable) in frame.Variables.Index().Where(each => each.Item.Levels is not null))
+        {
+            ReadOnlySpan<double> levels = variable.Values(data);
+            for (int row = 0; row < sum.Length; row++)
+            {
+                sum[row] = double.IsNaN(levels[row]) || !coding.Levels[index].Contains((int)levels[row]) ? double.NaN : sum[row];
+            }
+        }
+
+        return sum;
+    }
+
+    /// <summary>Writes consecutive rows of one centred column.</summary>
+    public void Fill(ISiteData data, int column, int firstRow, Span<double> destination)
+    {
+        IReadOnlyList<DesignFactor> factors = Columns[column].Factors;
+        if (factors is [{ Level: null } only])
+        {
+            ReadOnlySpan<double> values = frame.Variables[only.Variable].Values(data).Slice(firstRow, destination.Length);
+            TensorPrimitives.Subtract(values, coding.Centres[column], destination);
+            return;
+        }
+
+        destination.Fill(1);
+        foreach ((int variable, int? level) in factors)
+        {
+            ReadOnlySpan<double> values = frame.Variables[variable].Values(data).Slice(firstRow, destination.Length);
+            for (int row = 0; row < values.Length; row++)
+            {
+                destination[row] *= level is null ? values[row] : values[row] == level ? 1 : 0;
+            }
+        }
+
+        TensorPrimitives.Subtract(destination, coding.Centres[column], destination);
+    }
+
+    private static string KeyOf(Coding coding) =>
+        string.Join(';', coding.Levels.Select(levels => string.Join(',', levels)).Append(string.Join(',', coding.Centres)));
+
+    private static IEnumerable<DesignColumn> PartsOf(Variable variable, int index, int[] levels, bool hasContrasts, bool isAlone) =>
+        variable.Levels is not { } names ? [new(variable.Name, variable.Label, [new(index, null)])]
+        : levels.Skip(hasContrasts ? 1 : 0).Select(level => new DesignColumn(
+            variable.Name + names[level],
+            !isAlone ? $"{variable.Label} ({names[level]})"
+                : $"{variable.Label}: {names[level]}" + (hasContrasts ? $" vs {names[levels[0]]}" : ""),
+            [new(index, level)]));
+}

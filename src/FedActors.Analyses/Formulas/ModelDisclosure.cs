@@ -1,0 +1,72 @@
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>
+/// The disclosure rules of a model. No term and no outcome may set a few rows apart, because the sums would describe those rows.
+/// The rules apply at a site if its part of the sums can be told, and otherwise to the masked totals.
+/// </summary>
+internal static class ModelDisclosure
+{
+    /// <summary>DataSHIELD's limit: a model with more coefficients comes close to reproducing its rows.</summary>
+    private const int RowsPerCoefficientMin = 3;
+
+    public static SumLayout AddTo(SumLayout layout, ModelFrame frame) =>
+        layout.Fixed("cells", ChecksTotals(frame) ? TermCells.Of(frame).Sum(term => term.Length) : 0);
+
+    public static void RequireRows(ISiteData data)
+    {
+        if (data.Rows > 0 && data.Rows < data.CellMin)
+        {
+            throw new DisclosureException($"it has fewer complete rows than node.policy.cell-min = {data.CellMin}");
+        }
+    }
+
+    /// <param name="levels">The levels that have rows at this site.</param>
+    public static void CheckSite(ModelFrame frame, ISiteData data, int[][] levels, SumWriter sum)
+    {
+        if (data.CellMin > 1 && data.Rows > 0 && WhyAttributable(frame, data, levels) is { } reason)
+        {
+            string? problem = TermCells.Of(frame).Find(term => term.HasFew(term.Count(data), data.CellMin) || term.IsNearlyConstant(data))
+                is { } rare ? $"{rare.Name} sets fewer rows apart than node.policy.cell-min = {data.CellMin}"
+                : Design.ColumnsOf(frame, levels).Count * RowsPerCoefficientMin > data.Rows
+                ? $"it has fewer than {RowsPerCoefficientMin} rows for each coefficient" : null;
+            if (problem is not null)
+            {
+                throw new DisclosureException($"{problem}, and {reason}");
+            }
+        }
+
+        if (ChecksTotals(frame) && data.IsMasked)
+        {
+            TermCells.Of(frame).SelectMany(term => term.Count(data)).ToArray().CopyTo(sum.Integers("cells"));
+        }
+    }
+
+    public static void CheckTotal(ModelFrame frame, long rows, int coefficients, SumReader total)
+    {
+        if (frame.Study.CellMin > 1 && coefficients * RowsPerCoefficientMin > rows)
+        {
+            throw new AnalysisException($"the model has {coefficients} coefficients for {rows} rows, and the sites' disclosure rules "
+                + $"require {RowsPerCoefficientMin} rows for each. Use fewer terms or levels.") { Setting = "formula" };
+        }
+
+        ReadOnlySpan<long> counts = total.Integers("cells");
+        foreach (TermCells term in ChecksTotals(frame) ? TermCells.Of(frame) : [])
+        {
+            if (term.HasFew(counts[..term.Length], frame.Study.CellMin))
+            {
+                throw new AnalysisException($"over all sites, {term.Name} sets fewer rows apart than the sites' cell-min of "
+                    + $"{frame.Study.CellMin}. Merge rare values, remove the term, or add sites.") { Setting = "formula" };
+            }
+
+            counts = counts[term.Length..];
+        }
+    }
+
+    private static bool ChecksTotals(ModelFrame frame) => frame.Study is { IsMasked: true, CellMin: > 1 };
+
+    private static string? WhyAttributable(ModelFrame frame, ISiteData data, int[][] levels) =>
+        !data.IsMasked ? "the sums are not masked. Use masks with three sites or more, merge rare values, or use fewer terms"
+        : frame.Variables.Where((variable, index) => levels[index].Length == 1 || variable.Column == frame.Study.Find(Study.SiteColumn))
+            .FirstOrDefault() is { } own
+        ? $"the term {own.Name} can reveal this site's part of the masked sums. Remove that term, or merge rare values" : null;
+}

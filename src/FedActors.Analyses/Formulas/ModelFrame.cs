@@ -1,0 +1,75 @@
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>A formula applied to a study's columns.</summary>
+internal sealed class ModelFrame
+{
+    /// <exception cref="AnalysisException">The formula does not fit the columns.</exception>
+    public ModelFrame(Formula formula, Study study, OutcomeKind kind, string? eventLevel = null)
+    {
+        (Formula, Study, Response) = (formula, study, new Response(formula, study, kind, eventLevel));
+        Time = formula.Time is null ? null : NumberOf(formula.Time, "a time");
+        Offsets = [.. formula.Offsets.Select(offset => NumberOf(offset, "an offset"))];
+        Strata = [.. formula.Strata.Select(column => study.Column(column.Resolve(study).Text)).Distinct()];
+        string[] left = [.. formula.LeftColumns.Select(column => column.Resolve(study).Text)];
+        IEnumerable<string> others = study.Columns.Except(Strata)
+            .Where(column => !column.IsAuxiliary && column != study.Find(Study.SiteColumn)).Select(column => column.Name).Except(left);
+        var terms = new TermList(formula.Right.Resolve(study), [.. others], Time is not null);
+        List<FormulaNode> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
+        if (nodes.Find(node => left.Contains(node.Columns.First().Text)) is { } repeated)
+        {
+            throw repeated.Error($"{repeated} uses the outcome as a term. Remove it after ~.");
+        }
+
+        Variables = [.. nodes.Select(node => new Variable(node, study))];
+        Terms = [.. terms.Terms.Select(term => Array.ConvertAll(term, nodes.IndexOf))];
+        HasIntercept = terms.HasIntercept;
+    }
+
+    public Formula Formula { get; }
+
+    public Study Study { get; }
+
+    public Response Response { get; }
+
+    /// <summary>The follow-up time; null unless this is a survival model.</summary>
+    public Variable? Time { get; }
+
+    public IReadOnlyList<Variable> Variables { get; }
+
+    /// <summary>For each term, the positions of its variables.</summary>
+    public IReadOnlyList<int[]> Terms { get; }
+
+    /// <summary>Also true of a survival model, whose baseline hazard takes the intercept's place.</summary>
+    public bool HasIntercept { get; }
+
+    public IReadOnlyList<Variable> Offsets { get; }
+
+    public IReadOnlyList<StudyColumn> Strata { get; }
+
+    public string OutcomeLabel => Response.Label;
+
+    /// <summary>Whether sums of products of such values stay within what an answer can hold.</summary>
+    public static bool IsUsable(double value) => Math.Abs(value) < 1e30;
+
+    public static string Undefined(Variable variable) => $"{variable.Name} cannot be computed for every row: "
+        + $"{Transform.Requirement(variable.Node)}. Change the term, or correct or leave out those rows.";
+
+    public double[] Outcome(ISiteData data) => Response.Values(data);
+
+    public double[] Times(ISiteData data) => data.Cached((typeof(ModelFrame), Time!.Name), () => Time.Values(data).ToArray());
+
+    /// <summary>The sum of the offsets; null if there are none.</summary>
+    public double[]? Offset(ISiteData data) => Offsets.Count == 0 ? null : data.Cached((typeof(ModelFrame), Formula.Text, 0), () =>
+    {
+        var sum = new double[data.Rows];
+        foreach (Variable offset in Offsets)
+        {
+            System.Numerics.Tensors.TensorPrimitives.Add(sum, offset.Values(data), sum);
+        }
+
+        return sum;
+    });
+
+    private Variable NumberOf(FormulaNode node, string role) => new Variable(node, Study) is var variable && variable.Levels is null
+        ? variable : throw node.Error($"{role} must be a number, but {variable.Name} is a category ({variable.Examples}).");
+}

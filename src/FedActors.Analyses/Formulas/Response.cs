@@ -1,0 +1,86 @@
+namespace FedActors.Analyses.Formulas;
+
+internal enum OutcomeKind { Binary, Count, Number }
+
+/// <summary>A model's outcome as a number. An event is 1 and its absence 0.</summary>
+internal sealed class Response
+{
+    // The number or the level's position that is the event; null if the values are used as they are.
+    private readonly double? _event;
+
+    public Response(Formula formula, Study study, OutcomeKind kind, string? eventLevel)
+    {
+        (Variable, Kind) = (new Variable(formula.Outcome, study), kind);
+        Label = Variable.Label;
+        if (kind != OutcomeKind.Binary)
+        {
+            if (Variable.Levels is not null || formula.Event is not null)
+            {
+                throw formula.Outcome.Error($"the outcome must be a number, but {Label} is "
+                    + $"{(formula.Event is null ? $"a category ({Variable.Examples})" : "compared")}. For two classes, use family = binomial.");
+            }
+        }
+        else if (formula.Event is { } value)
+        {
+            Event = value.Text;
+            _event = Variable.Levels is not null ? Variable.LevelOf(Event, value.Error)
+                : Variable.NumberOf(Event) is var number && double.IsFinite(number) ? number
+                : throw value.Error($"\"{Variable.Column.Name}\" holds numbers, so it never equals \"{Event}\".");
+        }
+        else if (Variable.Levels is not null || eventLevel is not null)
+        {
+            int level = EventOf(eventLevel, isSurvival: formula.Time is not null);
+            Event = Variable.Column.Levels![level];
+            _event = Variable.Levels is null ? Variable.NumberOf(Event) : level;
+        }
+
+        Label += Event is null ? "" : $" = {Event}";
+    }
+
+    public Variable Variable { get; }
+
+    public OutcomeKind Kind { get; }
+
+    /// <summary>The name for readers, such as "status = dead".</summary>
+    public string Label { get; }
+
+    /// <summary>The value that counts as the event; null if the outcome is used as it is.</summary>
+    public string? Event { get; }
+
+    /// <summary>What is wrong if <see cref="Allows"/> fails for a row.</summary>
+    public string Problem => Kind switch
+    {
+        OutcomeKind.Binary => $"{Label} has values other than 0 and 1. If it has two codes, such as 1 and 2, state the event: "
+            + $"write {Variable.Name} == 2 in the formula.",
+        OutcomeKind.Count => $"{Label} has values that are negative or not whole, so it is not a count. For a rate, use the count as "
+            + "the outcome and add offset(log(time)).",
+        _ => ModelFrame.Undefined(Variable),
+    };
+
+    public bool Allows(double value) => Kind == OutcomeKind.Binary ? value is 0 or 1
+        : ModelFrame.IsUsable(value) && (Kind == OutcomeKind.Number || (value >= 0 && double.IsInteger(value)));
+
+    public double[] Values(ISiteData data) => data.Cached((typeof(Response), Variable.Name, _event), () => Array.ConvertAll(
+        Variable.Values(data).ToArray(), value => _event is null || double.IsNaN(value) ? value : value == _event ? 1 : 0));
+
+    private int EventOf(string? stated, bool isSurvival)
+    {
+        if (Variable.Column.Levels is not { Count: 2 } levels || (Variable.Levels is null && Variable.Node.Kind != NodeKind.Column))
+        {
+            throw Variable.Node.Error($"the outcome must be a column with two values, but {Label} is not"
+                + (Variable.Column.Levels is null ? "." : $": it has {Variable.Examples}.")
+                + $" To compare one value with all others, write {Variable.Column.Name} == \"value\".");
+        }
+
+        if (stated is not null)
+        {
+            return Variable.LevelOf(stated, problem => new AnalysisException(problem) { Setting = "event" });
+        }
+
+        return Variable.Reference is { } reference ? 1 - reference
+            : Wording.AreYesNo(levels) ? (Wording.YesOrNo(levels[0]) == true ? 0 : 1)
+            : !isSurvival && levels.All(level => double.IsNaN(Variable.NumberOf(level))) ? 1
+            : throw Variable.Node.Error(
+                $"{Label} has the values {Variable.Examples}. State which is the event: write {Variable.Column.Name} == \"{levels[1]}\".");
+    }
+}

@@ -1,0 +1,102 @@
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>The cross-table of a term's variables. A number counts as 0, 1 or other, because it may be an indicator.</summary>
+internal sealed class TermCells
+{
+    private const int NumberStates = 3, Other = 2, LengthMax = 100_000;
+
+    private readonly Axis[] _axes;
+
+    private TermCells(string name, params Axis[] axes)
+    {
+        (Name, _axes) = (name, axes);
+        Length = axes.Aggregate(1.0, (product, axis) => product * axis.States) is <= LengthMax and var length ? (int)length
+            : throw new AnalysisException($"{name} has too many combinations of levels. Use fewer.") { Setting = "formula" };
+    }
+
+    private delegate ReadOnlySpan<double> Reader(ISiteData data);
+
+    public string Name { get; }
+
+    public int Length { get; }
+
+    /// <summary>The tables of the outcome and of each term.</summary>
+    public static List<TermCells> Of(ModelFrame frame) =>
+    [
+        // Few censored rows disclose nothing, since a survival model has no sum over them alone.
+        new($"the outcome {frame.OutcomeLabel}", new Axis(data => frame.Outcome(data), null, IgnoresZero: frame.Time is not null)),
+        .. frame.Terms.Select(term => Array.ConvertAll(term, index => frame.Variables[index])).Select(variables => new TermCells(
+            $"the term {string.Join(':', variables.Select(variable => variable.Name))}",
+            [.. variables.Select(variable => new Axis(variable.Values, variable.Levels?.Count))])),
+    ];
+
+    public long[] Count(ISiteData data)
+    {
+        var cells = new int[data.Rows];
+        foreach (Axis axis in _axes)
+        {
+            ReadOnlySpan<double> values = axis.Read(data);
+            for (int row = 0; row < cells.Length; row++)
+            {
+                cells[row] = (cells[row] * axis.States) + (axis.Levels is not null || values[row] is 0 or 1 ? (int)values[row] : Other);
+            }
+        }
+
+        var counts = new long[Length];
+        Array.ForEach(cells, cell => counts[cell]++);
+        return counts;
+    }
+
+    /// <summary>Whether a cell has few rows. Of a number that is no indicator, only the rows where it is not 0 form a cell.</summary>
+    public bool HasFew(ReadOnlySpan<long> counts, int cellMin)
+    {
+        long[] cells = [.. counts];
+        if (_axes is [{ Levels: null, IgnoresZero: false }] && cells[0] + cells[Other] is > 0 and var notOne && notOne < cellMin)
+        {
+            return true;
+        }
+
+        int stride = Length;
+        foreach (Axis axis in _axes)
+        {
+            stride /= axis.States;
+            int[] zeros = [.. Enumerable.Range(0, Length).Where(cell => axis.Levels is null && cell / stride % NumberStates == 0)];
+            if (axis.IgnoresZero || zeros.Any(cell => cells[cell + (Other * stride)] > 0))
+            {
+                foreach (int cell in zeros)
+                {
+                    cells[cell + (Other * stride)] += cells[cell + stride];
+                    cells[cell] = cells[cell + stride] = 0;
+                }
+            }
+        }
+
+        return cells.AsSpan().ContainsAnyInRange(1, cellMin - 1);
+    }
+
+    /// <summary>Whether this is a single number that differs from one value in few rows.</summary>
+    public bool IsNearlyConstant(ISiteData data)
+    {
+        if (_axes is not [{ Levels: null, IgnoresZero: false } axis])
+        {
+            return false;
+        }
+
+        // If such a value exists, it is among the first rows.
+        ReadOnlySpan<double> values = axis.Read(data);
+        foreach (double candidate in values[..Math.Min(values.Length, data.CellMin)])
+        {
+            if (values.Length - values.Count(candidate) is > 0 and var others && others < data.CellMin)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
+
+    private sealed record Axis(Reader Read, int? Levels, bool IgnoresZero = false)
+    {
+        public int States => Levels ?? NumberStates;
+    }
+}

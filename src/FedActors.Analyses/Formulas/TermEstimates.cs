@@ -1,0 +1,35 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>Makes the rows of a table of coefficients.</summary>
+internal static class TermEstimates
+{
+    /// <summary>An estimate with its Wald interval and test.</summary>
+    /// <param name="degreesOfFreedom">For Student's t; null for the normal distribution.</param>
+    public static TermEstimate Wald(DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null)
+    {
+        double margin = error * (degreesOfFreedom is { } df ? Distributions.Student95(df) : Distributions.Normal95);
+        double? statistic = Finite(estimate / error);
+        return new TermEstimate(column.Name, estimate, Finite(error))
+        {
+            Label = column.Label,
+            Lower = Finite(estimate - margin),
+            Upper = Finite(estimate + margin),
+            Statistic = statistic,
+            PValue = statistic is not { } value ? null
+                : degreesOfFreedom is null ? Distributions.NormalTwoSided(value) : Distributions.StudentTwoSided(value, degreesOfFreedom.Value),
+            Ratio = hasRatio && Finite(Math.Exp(estimate)) is { } ratio
+                ? new Interval(ratio, Finite(Math.Exp(estimate - margin)), Finite(Math.Exp(estimate + margin))) : null,
+        };
+    }
+
+    /// <summary>A column that earlier columns explain.</summary>
+    public static TermEstimate Collinear(DesignColumn column) => new(column.Name, null, null) { Label = column.Label, Note = "collinear" };
+
+    /// <summary>A coefficient without a finite estimate. Its value is where the iterations stopped.</summary>
+    public static TermEstimate Separated(DesignColumn column, double estimate) =>
+        new(column.Name, estimate, null) { Label = column.Label, Note = "separation" };
+
+    private static double? Finite(double value) => double.IsFinite(value) ? value : null;
+}

@@ -1,0 +1,149 @@
+using System.Numerics;
+
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>Expands the right side of a formula into terms, in the order of R's <c>terms()</c>.</summary>
+internal sealed class TermList
+{
+    public const int TermsMax = 300;
+    private const int DegreeMax = 5;
+
+    private readonly List<FormulaNode> _variables = [], _offsets = [], _strata = [];
+    private readonly List<string> _names = [];
+    private readonly IReadOnlyList<string> _otherColumns;
+    private readonly bool _isSurvival;
+
+    /// <param name="otherColumns">What the dot stands for.</param>
+    public TermList(FormulaNode right, IReadOnlyList<string> otherColumns, bool isSurvival)
+    {
+        (_otherColumns, _isSurvival) = (otherColumns, isSurvival);
+        Terms = [.. Expand(right, Place.Added).Select(VariablesOf).OrderBy(term => term.Length)];
+        if (Terms.Any(term => term.Length > DegreeMax))
+        {
+            throw right.Error($"an interaction has more than {DegreeMax} variables. Use fewer.");
+        }
+    }
+
+    private enum Place { Added, Removed, Interaction }
+
+    /// <summary>The variables of each term.</summary>
+    public IReadOnlyList<FormulaNode[]> Terms { get; }
+
+    public bool HasIntercept { get; private set; } = true;
+
+    public IReadOnlyList<FormulaNode> Offsets => _offsets;
+
+    public IReadOnlyList<FormulaNode> Strata => _strata;
+
+    private FormulaNode[] VariablesOf(BigInteger term) => [.. _variables.Where((_, bit) => !(term >> bit).IsEven)];
+
+    // A term is a set of variables, with one bit for each.
+    private List<BigInteger> Expand(FormulaNode node, Place place)
+    {
+        List<BigInteger> terms = [.. (node.Kind switch
+        {
+            NodeKind.Parentheses => Expand(node.Parts[0], place),
+            NodeKind.Operator => Combine(node, place),
+            NodeKind.Dot => _otherColumns.Select(name => BitOf(new FormulaNode(NodeKind.Column, name, node.Position))),
+            NodeKind.Number => SetIntercept(node, place),
+            _ => node.IsCall("offset", "strata") ? AddSpecial(node, place) : [BitOf(node)],
+        }).Distinct().Take(TermsMax + 1)];
+        return terms.Count <= TermsMax ? terms : throw node.Error($"the formula has more than {TermsMax} terms. Use fewer.");
+    }
+
+    private IEnumerable<BigInteger> Combine(FormulaNode node, Place place)
+    {
+        if (node.Text is "+" or "-")
+        {
+            List<BigInteger> first = node.Parts.Count == 2 ? Expand(node.Parts[0], place) : [];
+            return node.Text == "+" ? first.Concat(Expand(node.Parts[^1], place)) : first.Except(Expand(
+                node.Parts[^1], place switch { Place.Added => Place.Removed, Place.Removed => Place.Added, _ => place }));
+        }
+
+        if (node.Text is not (":" or "*" or "^"))
+        {
+            throw node.Error($"the operator {node.Text} is not supported among terms. " + node.Text switch
+            {
+                "/" or "%in%" => "For nesting, write a + a:b; to divide, write I(x/10).",
+                "|" or "||" => "There are no random effects; add site as a term for an intercept for each site.",
+                _ => "Use +, -, : and *.",
+            });
+        }
+
+        List<BigInteger> left = Expand(node.Parts[0], Place.Interaction);
+        if (node.Text == "^")
+        {
+            return Power(node, left);
+        }
+
+        List<BigInteger> right = Expand(node.Parts[1], Place.Interaction);
+        return node.Text == ":" ? Cross(left, right) : left.Concat(right).Concat(Cross(left, right));
+    }
+
+    private static IEnumerable<BigInteger> Cross(List<BigInteger> left, IEnumerable<BigInteger> right) =>
+        left.SelectMany(one => right.Select(other => one | other));
+
+    private static List<BigInteger> Power(FormulaNode node, List<BigInteger> terms)
+    {
+        // R reads x^2 as x, which is never what its author meant.
+        if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot }, { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
+            || (terms.Count == 1 && !node.Descendants.Any(part => part.Kind == NodeKind.Dot)))
+        {
+            throw node.Error("among terms, ^ forms interactions, as in (a + b + c)^2. For a power, write I(x^2).");
+        }
+
+        List<BigInteger> product = terms;
+        for (int degree = 1; degree < node.Parts[1].Number; degree++)
+        {
+            product = [.. Cross(terms, product).Distinct().Take(TermsMax + 1)];
+        }
+
+        return product;
+    }
+
+    private BigInteger[] SetIntercept(FormulaNode node, Place place)
+    {
+        if (place == Place.Interaction || node.Number is not (0 or 1))
+        {
+            throw node.Error($"the number {node.Text} is not a term. Use + 0 or - 1 to remove the intercept, and I() for arithmetic.");
+        }
+
+        HasIntercept = (node.Number == 1) == (place == Place.Added);
+        return HasIntercept || !_isSurvival ? [] : throw node.Error("a survival model has no intercept to remove. Delete this part.");
+    }
+
+    private BigInteger[] AddSpecial(FormulaNode node, Place place)
+    {
+        if (place != Place.Added)
+        {
+            throw node.Error($"{node.Text}() can only be added with +, outside interactions.");
+        }
+
+        if (node.Text == "offset")
+        {
+            Transform.Validate(node.Parts is [{ ArgumentName: null } inner] ? inner : throw node.Error("offset() takes one argument."));
+            _offsets.AddRange(node.Parts.ExceptBy(_offsets.Select(offset => offset.ToString()), offset => offset.ToString()));
+        }
+        else
+        {
+            _strata.AddRange(!_isSurvival ? throw node.Error("strata() needs kind = cox. Add the column as a term instead.")
+                : node.Parts.All(part => part is { Kind: NodeKind.Column, ArgumentName: null }) ? node.Parts
+                : throw node.Error("strata() takes columns and nothing else."));
+        }
+
+        return [];
+    }
+
+    private BigInteger BitOf(FormulaNode variable)
+    {
+        Variable.Validate(variable);
+        string name = variable.ToString();
+        if (!_names.Contains(name))
+        {
+            _names.Add(name);
+            _variables.Add(variable);
+        }
+
+        return BigInteger.One << _names.IndexOf(name);
+    }
+}

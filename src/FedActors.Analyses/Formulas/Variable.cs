@@ -1,0 +1,91 @@
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>A column as a formula uses it: a category, or a number that may be transformed.</summary>
+internal sealed class Variable
+{
+    private readonly double[]? _numberOfLevel;
+
+    public Variable(FormulaNode node, Study study)
+    {
+        Node = node.Resolve(study);
+        (Name, Column) = (Node.ToString(), study.Column(Node.Columns.First().Text));
+        if (IsFactor(Node) || (Node.Kind == NodeKind.Column && Column is { Levels: not null, HoldsNumbers: false }))
+        {
+            Levels = Column.Levels ?? throw Node.Error($"\"{Column.Name}\" is not a category. Add it to data.csv.categorical.");
+            Reference = Node.IsCall("relevel") ? LevelOf(Node.Parts[1].Text, Node.Parts[1].Error) : null;
+        }
+        else if (Column.Levels is { } levels)
+        {
+            _numberOfLevel = [.. levels.Select(NumberOf)];
+            if (!Column.HoldsNumbers || _numberOfLevel.Any(double.IsNaN))
+            {
+                throw Node.Error($"{Name} needs numbers, but \"{Column.Name}\" is a category ({Examples}).");
+            }
+        }
+    }
+
+    public FormulaNode Node { get; }
+
+    /// <summary>As R names it.</summary>
+    public string Name { get; }
+
+    public StudyColumn Column { get; }
+
+    /// <summary>Null for a number.</summary>
+    public IReadOnlyList<string>? Levels { get; }
+
+    /// <summary>The position of the reference level, if the formula states one.</summary>
+    public int? Reference { get; }
+
+    /// <summary>The name for readers.</summary>
+    public string Label => Levels is not null ? Column.Name
+        : Node.Kind == NodeKind.Column ? Column.Name + (Column.Unit is { } unit ? $" ({unit})" : "")
+        : (Node.IsCall("I") ? Node.Parts[0].ToString() : Name).Replace("`", "");
+
+    /// <summary>Some of the column's levels, for messages.</summary>
+    public string Examples => string.Join(", ", Column.Levels!.Take(8)) + (Column.Levels!.Count > 8 ? ", ..." : "");
+
+    public static bool IsFactor(FormulaNode node) => node.IsCall("factor", "as.factor", "relevel");
+
+    /// <summary>NaN if the text is no number.</summary>
+    public static double NumberOf(string text) =>
+        double.TryParse(text, NumberStyles.Float, provider: null, out double number) ? number : double.NaN;
+
+    /// <exception cref="AnalysisException">The expression is not supported.</exception>
+    public static void Validate(FormulaNode node)
+    {
+        if (!IsFactor(node))
+        {
+            Transform.Validate(node);
+        }
+        else if (node.Text != "relevel" && node.Parts is not [{ Kind: NodeKind.Column, ArgumentName: null }])
+        {
+            throw node.Error($"{node.Text}() takes one column and nothing else. For a reference level, write relevel(x, ref = \"a\").");
+        }
+        else if (node.Text == "relevel")
+        {
+            // In R, a number without quotes is the position of a level, not its name.
+            Validate(node.Parts is [{ ArgumentName: null } inner, { Kind: NodeKind.Text, ArgumentName: null or "ref" }]
+                && (inner.Kind == NodeKind.Column || inner.IsCall("factor", "as.factor")) ? inner
+                : throw node.Error("expected a column and a level in quotes, as in relevel(x, ref = \"a\")."));
+        }
+    }
+
+    /// <summary>The position of a level of the column, in any spelling that tables may use.</summary>
+    public int LevelOf(string level, Func<string, AnalysisException> error)
+    {
+        List<string> levels = [.. Column.Levels!];
+        int found = levels.IndexOf(level) is >= 0 and var exact ? exact
+            : levels.FindIndex(each => Wording.Key(each) == Wording.Key(level) || NumberOf(each) == NumberOf(level));
+        return found >= 0 ? found : throw error($"\"{Column.Name}\" has no level \"{level}\". Its levels are {Examples}.");
+    }
+
+    /// <summary>For each row, the number or the position of the level.</summary>
+    public ReadOnlySpan<double> Values(ISiteData data) => Levels is not null || (Node.Kind == NodeKind.Column && _numberOfLevel is null)
+        ? data[Column.Name] : data.Cached((typeof(Variable), Name), () =>
+        {
+            Func<double, double> transform = Transform.Compile(Node);
+            return Array.ConvertAll(data[Column.Name].ToArray(), value =>
+                double.IsNaN(value) ? value : transform(_numberOfLevel is null ? value : _numberOfLevel[(int)value]));
+        });
+}
