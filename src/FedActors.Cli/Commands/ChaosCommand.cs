@@ -13,10 +13,12 @@ internal static class ChaosCommand
         Option<ulong?> seed = Options.Seed("The first world; alone, it replays that world and prints its options and faults.");
         Option<int?> runs = Options.Count(
             "--runs", $"How many runs each world has at once, 1 to {ConcurrentWorlds.RunsMax}; unless given, half of the worlds have more than one.");
+        Option<bool> analyses = Options.Flag(
+            "--analyses", "Every world runs the rounds of an analysis instead of training; without this and --runs, one in eight does.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
-            seeds, seed, runs, Options.Json,
+            seeds, seed, runs, analyses, Options.Json,
         }.Does(parsed =>
         {
             int count = parsed.GetValue(seeds) ?? (parsed.GetValue(seed) is null ? SeedsDefault : 1);
@@ -32,15 +34,20 @@ internal static class ChaosCommand
                 throw new UsageException($"--runs is {parsed.GetValue(runs)}; a world has 1 to {ConcurrentWorlds.RunsMax} runs.");
             }
 
-            return Run(first, count, parsed.GetValue(runs), parsed.WantsJson);
+            if (parsed.GetValue(analyses) && parsed.GetValue(runs) is not null)
+            {
+                throw new UsageException("--runs counts training runs, and a world of --analyses has none; remove one of the two.");
+            }
+
+            return Run(first, count, parsed.GetValue(runs), parsed.GetValue(analyses), parsed.WantsJson);
         });
     }
 
-    private static int Run(ulong first, int count, int? runs, bool wantsJson) => Session.Interruptible(stop =>
+    private static int Run(ulong first, int count, int? runs, bool computes, bool wantsJson) => Session.Interruptible(stop =>
     {
         Screen screen = Screen.For(wantsJson);
         int done = 0;
-        string[] sameRuns = runs is null ? [] : ["--runs", $"{runs}"];
+        string[] sameRuns = computes ? ["--analyses"] : runs is null ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
             $"stopped; {done} of {count} seeds were run. Go on: {Replay(first + (ulong)done, "--seeds", $"{count - done}")}");
@@ -57,7 +64,7 @@ internal static class ChaosCommand
         }
 
         Action<string>? describe = count == 1 && !wantsJson ? text => Console.Out.WriteLine(Screen.Printable(text)) : null;
-        ChaosSummary summary = ChaosRunner.Run(first, count, Progress, describe, Wall, stop.Token, runs: runs);
+        ChaosSummary summary = ChaosRunner.Run(first, count, Progress, describe, Wall, stop.Token, runs: runs, computes: computes);
         if (wantsJson)
         {
             Console.Out.WriteLine(JsonSerializer.Serialize(summary, ChaosJson.Default.ChaosSummary));

@@ -91,6 +91,16 @@ internal sealed class RegionBridge : ITrainingService
         }
     }
 
+    /// <summary>The computation above is over. Its result stays there.</summary>
+    public void EndQueries(string reason)
+    {
+        lock (_lock)
+        {
+            _question = null;
+            _aggregator?.Tell(new ParentTask(new RegionTask(default, default, 0, new LocalTraining(), Order: null) { End = reason }, null));
+        }
+    }
+
     // The region's aggregator answers.
 
     /// <summary>Says what the region's centres are.</summary>

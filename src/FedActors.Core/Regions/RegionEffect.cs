@@ -9,6 +9,9 @@ internal static class RegionEffect
     /// <summary>Tell the parent run that there will be no sum for that task.</summary>
     public sealed record DeclineTask(RegionTask Task, string Reason) : RoundEffect.Notice;
 
+    /// <summary>Send the sum of the round that was just committed to the parent run, as the answer to that task's query.</summary>
+    public sealed record AnswerQuery(RegionTask Task) : RoundEffect.Notice;
+
     /// <summary>Store the model that the parent run has sent; answered by <see cref="RoundInput.ModelTaken"/>.</summary>
     public sealed record TakeModel(Sha256Digest Digest, ModelVector Model) : RoundEffect.Job
     {

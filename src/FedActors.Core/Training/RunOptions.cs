@@ -111,7 +111,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
 
     internal override bool TakesRegionSums => Queries is null && RegionOptions.ValidateSums(this) is null;
 
-    internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this);
+    internal override RoundRules CreateRules() => Queries is null ? new TrainingRules(this) : new QueryRules(this, IsRegion);
 
     /// <remarks>
     /// All updates weigh the same with privacy, because the noise hides a site of weight 1, and with a robust rule, because
@@ -121,7 +121,7 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
         : base.WeightOf(weighting, Math.Min(examples, Encryption?.WeightMax ?? examples));
 
     Schedule? IScheduleFactory.CreateSchedule(RunMachine run) =>
-        Queries is { } queries ? new QuerySchedule(run, queries)
+        Queries is { } queries ? IsRegion ? new RegionQuerySchedule(run, queries) : new QuerySchedule(run, queries)
         : IsRegion ? new RegionSchedule(run, masksUpdates: HidesUpdates)
         : HidesUpdates && Versions is { } versions ? new MaskedBufferSchedule(run, versions)
         : null;

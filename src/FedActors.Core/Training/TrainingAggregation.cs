@@ -30,7 +30,8 @@ internal sealed class TrainingAggregation : IAggregation
 
     /// <summary>The aggregation of a run. A region takes no step of its own: its parent run makes the models.</summary>
     public static IAggregation For(RunOptions options, AggregatorPorts ports) =>
-        options.Queries is { } queries ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!)
+        options is { IsRegion: true, Queries.IsMasked: var isMasked } ? new RegionQueryAggregation(isMasked, ports.Above!, ports.Models)
+        : options.Queries is { } queries ? new QueryAggregation(options.RunId, queries, ports.Queries!, ports.Models, ports.ServerVectors!)
         : !options.IsRegion ? new TrainingAggregation(options, ports)
         : new RegionAggregation(
             options.RunId, options.Sum.CreateWork(ports.ForSums), ports.ModelAfter, ports.Above!, ports.Models,

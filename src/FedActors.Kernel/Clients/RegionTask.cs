@@ -23,9 +23,15 @@ internal sealed record RegionTask(RoundNumber Round, Sha256Digest Model, ulong R
     /// <summary>What secure aggregation asks of the region among regions; null where sums are sent in the clear.</summary>
     public MaskedTask? Masked { get; init; }
 
+    /// <summary>What is asked in a computation; null for training.</summary>
+    public QueryTask? Query { get; init; }
+
     /// <summary>The task as a region's client was given it.</summary>
     public static RegionTask Of(ClientMessage.TrainTask task) =>
-        new(task.TrainedFor, task.TrainedFrom, task.RunSeed, task.Local, task.Region) { TimeLeft = task.TimeLeft, LastCounted = task.LastCounted, Masked = task.Masked };
+        new(task.TrainedFor, task.TrainedFrom, task.RunSeed, task.Local, task.Region)
+        {
+            TimeLeft = task.TimeLeft, LastCounted = task.LastCounted, Masked = task.Masked, Query = task.Query,
+        };
 
     /// <summary>Whether the same sum answers both.</summary>
     public bool AsksTheSameAs(RegionTask other) =>

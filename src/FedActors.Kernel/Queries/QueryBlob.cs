@@ -14,6 +14,9 @@ internal static class QueryBlob
     /// <summary>What the records of a computation have in place of a strategy's name.</summary>
     public const string RecordKind = "query";
 
+    /// <summary>The same in a region, whose records name the parent's queries and neither a state nor a result.</summary>
+    public const string RegionRecordKind = "region-query";
+
     /// <summary>Whether this is the last record of a computation. Its next model is then the result.</summary>
     public static bool IsResult(RoundRecord record) => record is { Strategy: RecordKind, ServerVectors: null };
 

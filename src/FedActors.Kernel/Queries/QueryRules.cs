@@ -1,11 +1,11 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>A computation ends with the record that names its result.</summary>
-internal sealed class QueryRules(RoundOptions options) : RoundRules(options)
+internal sealed class QueryRules(RoundOptions options, bool isRegion) : RoundRules(options)
 {
     public override RoundRecord Describe(
         RoundRecord record, RoundPlan plan, RoundSetting setting, IReadOnlyList<UpdateNote> notes, CloseResult result) =>
-        record with { Strategy = QueryBlob.RecordKind, ScaleExponent = 0 };
+        record with { Strategy = isRegion ? QueryBlob.RegionRecordKind : QueryBlob.RecordKind, ScaleExponent = 0 };
 
     public override (RunEndReason Reason, string Detail)? EndAfter(RoundRecord record) => QueryBlob.IsResult(record)
         ? (RunEndReason.TargetReached, $"the computation has finished in round {record.Round}")

@@ -8,6 +8,9 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 {
     private const string PolicyRefusal = "policy: ";
 
+    // A site gives this reason to a leader that has been replaced without knowing it. Such a leader must not end the run.
+    private const string ChainRefusal = "policy: chain";
+
     private ClientId[] _reported = [];
     private int _failures;
     private string? _closeFailure;
@@ -33,7 +36,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 
     public override void StartRound(Instant now)
     {
-        ClientId[] missing = [.. queries.Cohort.Where(client => !Run.Roster.IsPresent(client))];
+        ClientId[] missing = Missing();
         ReportMissing(missing);
         if (missing.Length > 0)
         {
@@ -42,9 +45,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 
         PlannedSlot[] slots = [.. queries.Cohort.Select(client => RoundPlanner.SlotOf(Run.Roster, client))];
         Sha256Digest? keys = _keyed?.Slots.SequenceEqual(slots) == true ? _keyed.Keys : null;
-        RoundPlan plan = RoundPlanner.Plan(
-            Run.Setting, slots, Run.Members.CapabilitiesOf, Run.NextAttempt(), Run.Model, now, Run.Options.Deadline);
-        Run.Begin(plan with { Query = Query! with { Keys = keys }, Keys = keys }, now);
+        Run.Begin(Plan(slots, now) with { Query = Query! with { Keys = keys }, Keys = keys }, now);
     }
 
     public override bool TryHandle(Instant now, RunInput input)
@@ -90,6 +91,12 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 
     protected virtual void Fail(string reason) => Run.Stop(RunEndReason.Failed, reason);
 
+    protected RoundPlan Plan(PlannedSlot[] slots, Instant now) =>
+        RoundPlanner.Plan(Run.Setting, slots, Run.Members.CapabilitiesOf, Run.NextAttempt(), Run.Model, now, Run.Options.Deadline)
+            with { Query = Query };
+
+    protected ClientId[] Missing() => [.. queries.Cohort.Where(client => !Run.Roster.IsPresent(client))];
+
     private string? RefusalsOf(RoundMachine failed)
     {
         string[] refusals = [.. failed.Slots.Where(outcome => outcome == SlotOutcome.Declined)
@@ -102,7 +109,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
 
     private static string? RefusalOf(string reason) =>
         reason.StartsWith(QueryWork.Refused, StringComparison.Ordinal) ? reason[QueryWork.Refused.Length..]
-        : reason.StartsWith(PolicyRefusal, StringComparison.Ordinal) ? reason
+        : reason.StartsWith(PolicyRefusal, StringComparison.Ordinal) && reason != ChainRefusal ? reason
         : null;
 
     /// <summary>The deadline only names the sites that have not answered.</summary>
@@ -116,7 +123,7 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         }
     }
 
-    private void ReportMissing(ClientId[] missing)
+    protected void ReportMissing(ClientId[] missing)
     {
         if (missing.Length > 0 && !missing.SequenceEqual(_reported))
         {

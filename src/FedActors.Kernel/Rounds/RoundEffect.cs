@@ -19,10 +19,15 @@ public abstract record RoundEffect
         RoundNumber Round, int Attempt, FixedPointScale Scale, RoundPrivacy? Privacy = null, MaskedTask? Masked = null,
         IReadOnlyList<int>? Centres = null) : RoundEffect
     {
+        internal QueryTask? Query { get; private init; }
+
         internal static OpenSum For(RoundPlan plan) => new(
             plan.Round, plan.Attempt, plan.Scale, plan.Privacy, plan.Masked,
             plan.Masked is not null && plan.Slots.Any(slot => slot.Region is not null)
-                ? [.. plan.Slots.Select(slot => slot.Region?.Centres ?? 1)] : null);
+                ? [.. plan.Slots.Select(slot => slot.Region?.Centres ?? 1)] : null)
+        {
+            Query = plan.Query,
+        };
     }
 
     /// <summary>Check the update and add it; answered by <see cref="RoundInput.Folded"/>.</summary>

@@ -22,8 +22,9 @@ internal sealed class ChaosRun
     /// <param name="narrate">Receives what happens, a line at a time; null for silence.</param>
     public static ChaosVerdict Of(ChaosWorld world, Action<string>? narrate = null)
     {
-        using var cluster =
-            new SimulatedCluster(ChaosTask.Create(world.Centres, world.Strategy), world.Cluster, world.Concurrent);
+        ClusterTask task = world.Computation is { } computation
+            ? computation.ToTask() with { IsSynthetic = true } : ChaosTask.Create(world.Centres, world.Strategy);
+        using var cluster = new SimulatedCluster(task, world.Cluster, world.Concurrent);
         return new ChaosRun(world, cluster, narrate).Run();
     }
 

@@ -16,10 +16,11 @@ internal static class ChaosRunner
     /// <param name="narrate">Told each world's options, faults and events as text; may be null.</param>
     /// <param name="wallSeconds">Real seconds since some fixed moment.</param>
     /// <param name="threads">How many worlds run at a time, which changes no result; 0 for one a core. Told worlds run one after the other.</param>
-    /// <param name="runs">How many runs each world has; null lets its seed decide.</param>
+    /// <param name="runs">How many runs each world has; null lets its seed decide, also whether it trains or computes.</param>
+    /// <param name="computes">Whether every world has a computation as its one run.</param>
     public static ChaosSummary Run(
         ulong firstSeed, int seeds, Action<int, int>? progress, Action<string>? narrate, Func<double> wallSeconds,
-        CancellationToken stop, int threads = 0, int? runs = null)
+        CancellationToken stop, int threads = 0, int? runs = null, bool computes = false)
     {
         double begin = wallSeconds();
         var failures = new List<ChaosFailure>();
@@ -37,7 +38,7 @@ internal static class ChaosRunner
             for (; begun < seeds && ahead.Count < AheadPerThread * width; begun++)
             {
                 ulong seed = firstSeed + (ulong)begun;
-                ahead.Enqueue(jobs.Start(_ => Of(ConcurrentWorlds.Draw(seed, runs), narrate)));
+                ahead.Enqueue(jobs.Start(_ => Of(Draw(seed, runs, computes), narrate)));
             }
 
             (ChaosVerdict verdict, bool isRepeated, ChaosFailure? failure) = ahead.Dequeue().Wait();
@@ -55,6 +56,9 @@ internal static class ChaosRunner
 
         return new ChaosSummary(firstSeed, done, repeated, events, rounds, virtualSeconds, wallSeconds() - begin, faultCounts, failures);
     }
+
+    private static ChaosWorld Draw(ulong seed, int? runs, bool computes) =>
+        computes ? ComputingWorlds.Draw(seed) : runs is null ? ComputingWorlds.DrawAny(seed) : ConcurrentWorlds.Draw(seed, runs);
 
     private static Outcome Of(ChaosWorld world, Action<string>? narrate)
     {

@@ -7,7 +7,9 @@ internal static class ChaosText
     {
         ClusterOptions cluster = world.Cluster;
         string title = $"seed {world.Seed}: {world.Centres} centres, {world.Seeds} seeds";
-        IEnumerable<string> runs = world.Concurrent.Count == 0
+        IEnumerable<string> runs = world.Computation is { } computation
+            ? [$"{title}, a computation of {world.RoundsAfterHealing} rounds, {(computation.IsMasked ? "masked" : "not masked")}"]
+            : world.Concurrent.Count == 0
             ? [$"{title}, {Rounds(cluster.Run)}", $"  {Learning(cluster.Run, world.Strategy)}"]
             :
             [
@@ -69,6 +71,7 @@ internal static class ChaosText
         RunEvent.SlotEnded ended => $"slot {ended.Key.Slot} ({ended.Client}): {ended.Outcome} {ended.Detail}",
         RunEvent.MemberJoined joined => $"{joined.Client} {joined.Incarnation} joined; {joined.Members} members",
         RunEvent.MemberLeft left => $"{left.Client} {left.Incarnation} left: {left.Reason}; {left.Members} members",
+        RunEvent.WaitingForMembers { Missing: { } missing } => $"waiting for {string.Join(", ", missing)}",
         RunEvent.WaitingForMembers waiting => $"waiting: {waiting.Members} members free, {waiting.Needed} needed",
         RunEvent.ClientsInvited invited => $"version {invited.Plan.Round} has asked {invited.Plan.Slots.Count} sites",
         RunEvent.UpdateLate late => $"late update of {late.Client} for {late.Key}: {(late.Counted ? "counted" : "refused")}",

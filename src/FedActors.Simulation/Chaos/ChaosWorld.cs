@@ -28,6 +28,9 @@ internal sealed record ChaosWorld
     /// <summary>The runs beside the first; see <see cref="ConcurrentWorlds"/>.</summary>
     public IReadOnlyList<RunSetup> Concurrent { get; init; } = [];
 
+    /// <summary>What the one run computes instead of training; see <see cref="ComputingWorlds"/>.</summary>
+    public SimulatedComputation? Computation { get; init; }
+
     // An attempt takes two pairs of a centre. Each world with fresh ones costs as much as ten others.
     private const int KeysPerCentre = 8, FreshKeysEvery = 8;
 

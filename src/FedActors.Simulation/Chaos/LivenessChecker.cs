@@ -44,7 +44,7 @@ internal sealed class LivenessChecker : WorldChecker
     /// </summary>
     public bool CanAdvance => Run is { DesiredState: not RunWish.Pause, IsTrainerBroken: false, WaitsFor: null };
 
-    public bool IsSatisfied => Committed >= _goal || Run.IsClosed;
+    public bool IsSatisfied => Options.Queries is not null ? Run.End is not null : Committed >= _goal || Run.IsClosed;
 
     public void Expect(int rounds) => (_from, _goal, _hasDiverged) = (Committed, Committed + rounds, false);
 

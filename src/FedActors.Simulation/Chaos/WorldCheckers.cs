@@ -35,7 +35,11 @@ internal abstract class WorldChecker(SimulatedRun run, Action<Violation> report)
         return holds;
     }
 
-    private static WorldChecker[] OfRun(SimulatedRun run, Action<Violation> report) =>
+    private static WorldChecker[] OfRun(SimulatedRun run, Action<Violation> report) => run.Task.Computation?.Source is ChaosComputation computation ?
+    [
+        new CommitChecker(run, report), new LeaderChecker(run, report), new ResultChecker(run, computation, report),
+        new ModelChecker(run, report), new BoundsChecker(run, report),
+    ] :
     [
         new CommitChecker(run, report), new LeaderChecker(run, report), new CountingChecker(run, report), new SumChecker(run, report),
         new ModelChecker(run, report), new BoundsChecker(run, report), new ChargeChecker(run, report), new LateUpdateChecker(run, report),

@@ -129,6 +129,7 @@ internal sealed class AggregatorProcess : IClientLinks
             OpenBook = _cluster.Sites.OpenBook,
             UpdateStore = UpdateStore,
             Links = this,
+            Queries = Run.Task.Computation?.Source,
             Above = Bridge,
             Closed = store,
             Strategy = Run.Task.Strategy,

@@ -48,6 +48,9 @@ internal static class RegionSplit
     /// <summary>Where the part of that number ends when so many are dealt out evenly.</summary>
     public static int End(int total, int part, int parts) => (int)((long)total * (part + 1) / parts);
 
+    /// <summary>The number of the region that has that site.</summary>
+    public static int RegionOf(int site, int sites, int regions) => Enumerable.Range(0, regions).First(part => site < End(sites, part, regions));
+
     private static int Share(int of, int part, int whole) => Math.Max(1, (int)Math.Ceiling((double)of * part / whole));
 }
 

@@ -391,8 +391,15 @@ internal sealed class SimulatedCluster : IDisposable
         IReadOnlyList<RoundRecord> records = Regions.Count == 0 ? [] : run.Journal.ReadDisk();
         foreach (SimulatedCluster region in Regions)
         {
+            RegionBridge? bridge = region.LeadingSeed?.LaneOf(region.FirstRun).Aggregator?.Bridge;
+            if (run.Options.Queries is not null)
+            {
+                bridge?.EndQueries(end.Detail);
+                continue;
+            }
+
             RoundRecord? counted = records.LastOrDefault(record => record.Accepted.Any(update => update.Client == region.Place!.Client));
-            region.LeadingSeed?.LaneOf(region.FirstRun).Aggregator?.Bridge!.End(
+            bridge?.End(
                 new RoundNumber(end.CommittedRounds), end.Model, run.Models.Find(end.Model)!, counted?.Round ?? RoundNumber.Initial, end.Detail);
         }
     }

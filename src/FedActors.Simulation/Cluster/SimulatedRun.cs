@@ -19,7 +19,8 @@ internal sealed class SimulatedRun
         (Cluster, Index, Task, Client) = (cluster, index, setup.Task, setup.Client);
         (StartsAt, ModelsKept) = (setup.StartsAt, setup.ModelsKept);
         // Signatures differ each time, and a simulation must repeat bit for bit.
-        Options = setup.Run.ForModel(Task.InitialModel.Dimension) with { Receipts = ReceiptDemand.Off };
+        Options = (Task.Computation is { } computation ? setup.Run.ForQueries(QueriesOf(computation))
+            : setup.Run.ForModel(Task.InitialModel.Dimension)) with { Receipts = ReceiptDemand.Off };
         Journal = cluster.Store.AddJournal(Options.Seed, cluster.Options.Journal);
         Models = new MemoryModelStore(ModelsKept * Task.BlobsPerRound);
         AttackOptions attack = cluster.Options.Attack;
@@ -159,5 +160,14 @@ internal sealed class SimulatedRun
         End = end;
         Ended?.Invoke(end);
         Cluster.OnRunEnded(this, end);
+    }
+
+    private QueryOptions QueriesOf(SimulatedComputation computation)
+    {
+        (int first, int end) = Cluster.Place is { } region ? (region.First, region.End) : (0, Task.Centres);
+        return new QueryOptions([.. Enumerable.Range(first, end - first).Select(site => new ClientId(site))], computation.IsMasked)
+        {
+            Names = Cluster.Place is null ? computation.Names : null,
+        };
     }
 }

@@ -24,9 +24,10 @@ internal sealed class SiteClient : IClientPort, ITrainingService
             Secrets = new SimulatedKeys(run.Options.Seed, process.Stream, client.Value, cluster.Agreements),
             Trust = cluster.Sites.Of(client),
             Memory = cluster.Options.OnDemand ? null : run.DiskOf(client).Seen,
+            Queries = run.Options.Queries is { } queries ? new QuerySite(queries.IsMasked, run.Task.Configuration) : null,
         }.CreateClient(client, run.Task.ExamplesOf(client), run.Client, Claims(run), isRegion: Region is not null);
-        // What a region had finished, its centres still have.
-        IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null ? null : run.DiskOf(client);
+        // What a region had finished, its centres still have. The answer to a query is computed again.
+        IFinishedUpdates? disk = cluster.Options.OnDemand || Region is not null || run.Options.Queries is not null ? null : run.DiskOf(client);
         _process = new SimulatedProcess<ClientInput>(cluster.Loop.Time, new ClientExecutor(_machine, this, Region?.Bridge ?? (ITrainingService)this, Observe, disk).Take, cluster.Fail);
         if (!cluster.Options.OnDemand)
         {

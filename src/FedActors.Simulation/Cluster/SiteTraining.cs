@@ -150,6 +150,12 @@ internal sealed class SiteTraining(
 
     private Func<CancellationToken, LocalUpdate> WorkOf(TrainingTask asked)
     {
+        if (Run.Task.Computation is { } computation)
+        {
+            var work = new QueryWork(computation.AnswererOf(client.Client));
+            return cancellation => work.Run(asked, model, cancellation);
+        }
+
         var local = new LocalCentre(Run.Task.TrainerOf(client.Client)) { Strategies = Run.Task.Strategies };
         if (client.KeepsState)
         {

@@ -27,6 +27,9 @@ internal sealed record ClusterTask
     /// <summary>Whether training costs nothing in reality, so that it is done on the loop's own thread.</summary>
     public bool IsSynthetic { get; init; }
 
+    /// <summary>What the run computes instead of training; null for training.</summary>
+    public SimulatedComputation? Computation { get; init; }
+
     public Sha256Digest Configuration { get; init; }
 
     internal TaskDemand Demand => new(TrainerKind, InitialModel.Dimension);
@@ -34,7 +37,7 @@ internal sealed record ClusterTask
     internal const string TrainerKind = "simulated";
 
     /// <summary>What a strategy's server keeps lies among the models of the virtual store.</summary>
-    internal int BlobsPerRound => Strategy.ServerVectors.Count > 0 ? 2 : 1;
+    internal int BlobsPerRound => Strategy.ServerVectors.Count > 0 || Computation is not null ? 2 : 1;
 
     public long ModelBytes => 4L * InitialModel.Dimension;
 }

@@ -1,0 +1,50 @@
+namespace FedActors.Core.Regions;
+
+/// <summary>A region's work in a computation: it stores the parent's queries and adds its sites' answers. It has no state.</summary>
+internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent, IModelStore queries) : IAggregation
+{
+    private readonly QuerySum _sum = new(isMasked);
+
+    // The query that was stored last.
+    private Sha256Digest _given;
+
+    public ISumWork Sum => _sum;
+
+    /// <remarks>The length of the last sum; it only decides on which thread an answer is added.</remarks>
+    public int Dimension => _sum.Dimension;
+
+    public void Open(RoundRecord? last) => _given = last?.NextModel ?? default;
+
+    public Sha256Digest StoreModel() => _given;
+
+    public void OpenSum(RoundEffect.OpenSum attempt) => _sum.Open(attempt, attempt.Query!.SumLength, []);
+
+    public RoundInput Perform(RoundEffect.Job job, Func<IClosedSum> total)
+    {
+        var take = job as RegionEffect.TakeModel ?? throw IAggregation.Unknown(job);
+        _given = queries.Put(take.Model);
+        return new RoundInput.ModelTaken(take.Digest, null);
+    }
+
+    public CloseResult Close(RoundPlan plan, Func<IClosedSum> total) => plan.Slots.Count == 0
+        ? new CloseResult(_given, SumDigest: default, UpdateNorm: 0, Evaluation: null)
+        : new CloseResult(plan.Model, total().Digest(), UpdateNorm: 0, Evaluation: null);
+
+    public void Keep(RoundRecord committed) => queries.Keep(committed.NextModel);
+
+    public void Advance(RoundRecord committed)
+    {
+        // The sum stays until the next attempt opens another.
+    }
+
+    public void Notify(RoundEffect.Notice notice)
+    {
+        switch (notice)
+        {
+            case RegionEffect.Announce announce: parent.Announce(announce.Examples, announce.Size); break;
+            case RegionEffect.DeclineTask decline: parent.Decline(decline.Task, decline.Reason); break;
+            case RegionEffect.AnswerQuery answer: parent.Answer(answer.Task, QueryWork.UpdateOf(_sum.Values.Span)); break;
+            default: throw IAggregation.Unknown(notice);
+        }
+    }
+}

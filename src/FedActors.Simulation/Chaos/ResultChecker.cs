@@ -1,0 +1,46 @@
+namespace FedActors.Simulation.Chaos;
+
+/// <summary>
+/// A computation commits the queries and the result that it would have without faults, bit for bit. If it is masked, no answer reaches
+/// an aggregator in the clear, and no site uses a mask for two queries.
+/// </summary>
+internal sealed class ResultChecker : WorldChecker
+{
+    private const string SameResult = "same-result";
+
+    private readonly List<byte[]> _expected;
+    private readonly Dictionary<long, int> _roundOfMask = [];
+
+    public ResultChecker(SimulatedRun run, ChaosComputation computation, Action<Violation> report)
+        : base(run, report)
+    {
+        _expected = computation.Expected(run.Task.Centres);
+        run.Folded += Options.Queries!.IsMasked ? (_, order, body) => RequireMask(order, body) : null;
+        run.Ended += end => Require(
+            SameResult, QueryOutcome.Of(end, run.Models).Result?.SequenceEqual(_expected[^1]) == true,
+            $"the run ended without the result that it has without faults: {end.Detail}");
+    }
+
+    public override void Finish()
+    {
+        foreach (RoundRecord record in Run.Journal.ReadDisk())
+        {
+            Sha256Digest? expected = _expected.ElementAtOrDefault(record.Round.Value) is { } blob ? ModelFile.Digest(QueryBlob.Pack(blob)) : null;
+            Require(
+                SameResult, record.NextModel == expected,
+                $"round {record.Round} leads to {record.NextModel.Short}; without faults it leads to {expected?.Short ?? "nothing"}");
+        }
+    }
+
+    private void RequireMask(FoldOrder order, IUpdateSource body)
+    {
+        int round = order.Into.Value;
+        Span<long> first = stackalloc long[1];
+        body.Read(0, MemoryMarshal.Cast<long, float>(first));
+        long mask = unchecked(first[0] - ChaosComputation.AnswerOf(order.Client, _expected[round - 1])[0]);
+        Require("answers-are-masked", mask != 0, $"the answer of {order.Client} in round {round} arrived in the clear");
+        Require(
+            "answers-are-masked", _roundOfMask.TryAdd(mask, round) || _roundOfMask[mask] == round,
+            $"{order.Client} used the mask of round {_roundOfMask[mask]} again in round {round}");
+    }
+}

@@ -1,0 +1,67 @@
+namespace FedActors.Simulation.Scenarios;
+
+/// <summary>Runs a computation in a simulated world.</summary>
+internal static class SimulatedQueries
+{
+    // A computation waits for a missing site without a limit, but a simulation has to end.
+    private static readonly TimeSpan StallMax = TimeSpan.FromHours(48);
+
+    /// <summary>Runs until the computation ends, is stuck or is asked to stop.</summary>
+    /// <exception cref="MalformedInputException">The world has a setting that a computation cannot run under.</exception>
+    public static SimulatedOutcome Run(
+        ClusterOptions world, SimulatedComputation computation, Action<Instant, RunEvent>? observe, CancellationToken stop)
+    {
+        if (Validate(world, computation) is var (setting, error))
+        {
+            throw new MalformedInputException(setting, error);
+        }
+
+        using var cluster = new SimulatedCluster(computation.ToTask(), world);
+        SimulatedRun run = cluster.FirstRun;
+        long progressAt = 0;
+        IReadOnlyList<ClientId> missing = [];
+        run.Observed = (_, now, happened) =>
+        {
+            progressAt = happened is RunEvent.RoundCommitted ? cluster.Loop.Microseconds : progressAt;
+            missing = happened is RunEvent.RoundCommitted ? [] : (happened as RunEvent.WaitingForMembers)?.Missing ?? missing;
+            observe?.Invoke(now, happened);
+        };
+        cluster.Start();
+        cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > StallMax.TotalMicroseconds);
+        if (cluster.Failure is { } failure)
+        {
+            throw failure as MalformedInputException ?? (Exception)new InvariantBrokenException($"The simulated run failed: {failure.Message}");
+        }
+
+        RunEnd end = run.End ?? EndEarly(run, missing, stop.IsCancellationRequested);
+        SimulatedRun[] levels = [run, .. cluster.Regions.Select(region => region.FirstRun)];
+        return new SimulatedOutcome(
+            QueryOutcome.Of(end, run.Models), TimeSpan.FromMicroseconds(run.End is null ? cluster.Loop.Microseconds : progressAt),
+            cluster.Loop.Events, levels.Sum(level => level.UploadedBytes), levels.Sum(level => level.DownloadedBytes));
+    }
+
+    private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>
+        world.OnDemand ? ("membership.on-demand", "an analysis needs the same sites in every round; remove the setting.")
+        : world.Attack.Kind != AttackKind.None ? ("faults.attack", "attacks change model updates, and an analysis has none; remove the setting.")
+        : world.Faults.Any(fault => fault.Kind == FaultKind.CentrePoison) || world.Script.Any(fault => fault.Kind == FaultKind.CentrePoison)
+            ? ("faults.script", "centre-poison changes a model update, and an analysis has none; remove that fault.")
+        : world.Regions > computation.Sites ? ("cluster.regions", $"found {world.Regions}, but there are only {computation.Sites} sites.")
+        : computation.IsMasked && world.Regions > 0 && Math.Min(world.Regions, computation.Sites / world.Regions) < SecAggSetting.CohortMin
+            ? ("cluster.regions", $"masks need {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more sites each, and "
+                + $"there are {computation.Sites} sites in {world.Regions} regions. Change either number, or set aggregation.encryption = none.")
+        : null;
+
+    private static RunEnd EndEarly(SimulatedRun run, IReadOnlyList<ClientId> missing, bool isInterrupted)
+    {
+        int rounds = run.Journal.LastRound;
+        string cause = run.DesiredState == RunWish.Pause ? "it is still paused"
+            : missing.Count == 0 ? "sites keep vanishing before all have answered"
+            : $"it waits for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
+        return isInterrupted ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
+            : new RunEnd(RunEndReason.Failed, rounds, default, $"stuck in round {rounds + 1} for {StallMax.TotalHours:0} simulated hours; {cause}");
+    }
+}
+
+/// <summary>How a simulated computation ended.</summary>
+/// <param name="Elapsed">Virtual time until its last commit, or until the simulation gave up.</param>
+internal sealed record SimulatedOutcome(QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes);

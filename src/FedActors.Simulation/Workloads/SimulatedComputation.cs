@@ -1,0 +1,29 @@
+namespace FedActors.Simulation.Workloads;
+
+/// <summary>A computation and its sites, which are numbered from 0.</summary>
+internal sealed record SimulatedComputation(IQuerySource Source, int Sites, Func<ClientId, IQueryAnswerer> AnswererOf, bool IsMasked)
+{
+    /// <summary>The names of those that the run itself asks: the sites or, if there are any, the regions. Null for their numbers.</summary>
+    public IReadOnlyList<string>? Names { get; init; }
+
+    /// <summary>The rows of a site, which decide how long its answers take in virtual time.</summary>
+    public Func<ClientId, long> RowsOf { get; init; } = _ => 1;
+
+    public Sha256Digest Configuration { get; init; }
+
+    public ClusterTask ToTask()
+    {
+        IQueryAnswerer[] answerers = [.. Enumerable.Range(0, Sites).Select(site => AnswererOf(new ClientId(site)))];
+        return new ClusterTask
+        {
+            Computation = this with { AnswererOf = site => answerers[site.Value] },
+            Centres = Sites,
+            ExamplesOf = _ => 1,
+            ExpectedExamplesOf = RowsOf,
+            TrainerOf = _ => throw new InvariantBrokenException("A computation trains nothing."),
+            InitialModel = QueryBlob.Pack([]),
+            Strategy = new FedAvg(),
+            Configuration = Configuration,
+        };
+    }
+}
