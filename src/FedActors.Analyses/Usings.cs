@@ -3,3 +3,4 @@ global using FedActors.Analyses.Catalogue;
 global using FedActors.Analyses.Methods;
 global using FedActors.Analyses.Primitive;
 global using FedActors.Analyses.Results;
+global using FedActors.Analyses.Studies;

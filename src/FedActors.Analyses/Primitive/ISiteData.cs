@@ -47,4 +47,10 @@ public enum SitePermissions
 
     /// <summary>Sums over all sites but one, which reveal that site's part despite masks.</summary>
     LeaveOneSiteOut = 2,
+
+    /// <summary>Publishing the site's own counts and scores under its name. No analysis requires it.</summary>
+    FiguresBySite = 4,
+
+    /// <summary>Scores of predictions for the site's rows. No analysis requires it.</summary>
+    TestScores = 8,
 }

@@ -8,6 +8,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>The column that holds each row's site, unless the tables have a column of that name.</summary>
     public const string SiteColumn = "site";
 
+    /// <summary>The column of each site's data that numbers the groups of <c>data.csv.group</c>, or the rows if there are none.</summary>
+    internal const string GroupColumn = "(group)";
+
     /// <summary>The highest disclosure threshold of the sites, which applies to totals.</summary>
     public int CellMin { get; init; } = 1;
 
@@ -16,6 +19,9 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
 
     /// <summary>The run's random seed.</summary>
     public ulong Seed { get; init; }
+
+    /// <summary>What a reader should know about how the sites' columns were combined; null for nothing.</summary>
+    public IReadOnlyList<string>? Notes { get; init; }
 
     /// <summary>A column by its name, in any of the spellings that tables may use.</summary>
     /// <exception cref="AnalysisException">There is none.</exception>
@@ -32,6 +38,10 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
 {
     /// <summary>The unit of its numbers; null if the tables state none.</summary>
     public string? Unit { get; init; }
+
+    /// <summary>Whether its numbers are dates, as days since 1970-01-01.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDate { get; init; }
 
     /// <summary>Whether it only organises the rows, as folds and groups do. The dot of a formula skips it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

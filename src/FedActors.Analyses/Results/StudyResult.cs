@@ -14,4 +14,9 @@ internal sealed record Participants(long Analysed, long? Incomplete)
     public IReadOnlyDictionary<string, long?> Missing { get; init; } = new Dictionary<string, long?>();
 }
 
-internal sealed record SiteParticipants(string Site, long? Analysed, long? Incomplete);
+internal sealed record SiteParticipants(string Site, long? Analysed, long? Incomplete)
+{
+    /// <summary>Whether the site leaves out some complete rows, so that this study and an earlier one do not differ by a few.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool HoldsBack { get; init; }
+}

@@ -75,6 +75,16 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
         return Draft(columns, label, ignored);
     }
 
+    /// <summary>The columns that all sites describe, without the selection and the scales that training needs.</summary>
+    /// <param name="notes">Receives what a reader should know about them.</param>
+    /// <exception cref="AgreementException">The sites disagree on the kind or the unit of one.</exception>
+    public IReadOnlyList<SchemaColumn> Columns(List<string> notes)
+    {
+        SchemaColumn[] columns = [.. Groups().Where(group => group.Found.Count == sites.Count).Select(Column)];
+        notes.AddRange(_notes);
+        return columns;
+    }
+
     /// <summary>Pictures have no columns: sites agree on classes, and have pictures of one size.</summary>
     private SchemaDraft Pictures()
     {
@@ -333,7 +343,7 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
             : Distinct(all);
     }
 
-    private static IReadOnlyList<string> Distinct(string[] words) =>
+    internal static IReadOnlyList<string> Distinct(string[] words) =>
         [.. words.GroupBy(CategoryKey.Of, StringComparer.Ordinal).Select(same => MostUsual(same)).Order(StringComparer.Ordinal)];
 
     private static string MostUsual(IEnumerable<string> spellings) => spellings.GroupBy(Wording.Key, StringComparer.Ordinal).OrderByDescending(same => same.Count()).First()
@@ -341,13 +351,13 @@ internal sealed class SchemaMerge(IReadOnlyList<(string Site, SiteTable Table)> 
 
     private static string Names(IEnumerable<(string Site, SiteTable Table)> some) => Names(some.Select(each => each.Site));
 
-    private static string Names(IEnumerable<string> names)
+    internal static string Names(IEnumerable<string> names)
     {
         string[] all = [.. names];
         return all.Length <= 4 ? string.Join(" and ", all) : $"{string.Join(", ", all.Take(3))} and {all.Length - 3} more";
     }
 
-    private static string Have(IEnumerable<string> names) => $"{Names(names)} {(names.Skip(1).Any() ? "have" : "has")}";
+    internal static string Have(IEnumerable<string> names) => $"{Names(names)} {(names.Skip(1).Any() ? "have" : "has")}";
 
     private static IReadOnlyList<string> One(string site) => [site];
 

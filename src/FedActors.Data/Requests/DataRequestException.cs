@@ -7,6 +7,9 @@ internal sealed class DataRequestException(string source, string message, string
     /// <summary>A sentence that may leave the site: it has words of the request only, and no value, count, path or other column.</summary>
     public string ForOperator { get; } = forOperator;
 
+    /// <summary>The column that a study names and the table does not offer; null for other problems.</summary>
+    public string? Column { get; init; }
+
     /// <summary>Whether the request is valid and its filter selects no row.</summary>
     public bool SelectsNoRow { get; init; }
 }

@@ -29,11 +29,7 @@ internal sealed class SiteRows : IDisposable
     /// <exception cref="MalformedInputException">The source is missing or damaged.</exception>
     public static SiteRows Open(DataOptions source, DataRequest request)
     {
-        if (request.Validate() is var (setting, problem))
-        {
-            throw new DataRequestException($"data.{setting}", problem, $"data.{setting}: {problem}");
-        }
-
+        RequireValid(request);
         return Select(SourceRows.Snapshot(source, TakesAll(source.Request) && TakesAll(request)), source, request);
     }
 
@@ -41,6 +37,24 @@ internal sealed class SiteRows : IDisposable
     /// <param name="directory">Where the file is, whatever the configuration says; null to obey it.</param>
     public static SiteRows OpenLocal(DataOptions source, string? directory) =>
         Select(SourceRows.ForTraining(source, directory, TakesAll(source.Request)), source, DataRequest.None);
+
+    /// <summary>The rows for a study, which has no label: the table's own label is a column like any other.</summary>
+    /// <param name="columns">The columns that the study names.</param>
+    /// <inheritdoc cref="Open"/>
+    public static SiteRows OpenForStudy(DataOptions source, DataRequest request, IReadOnlyList<string> columns)
+    {
+        RequireValid(request);
+        source = WithoutLabel(source, columns);
+        return Select(SourceRows.Snapshot(source, isReadNext: false), source, request with { Label = null, Regression = null }, false);
+    }
+
+    /// <summary>The same for a process that analyses its own table at once.</summary>
+    /// <inheritdoc cref="OpenLocal"/>
+    public static SiteRows OpenLocalForStudy(DataOptions source, string? directory, IReadOnlyList<string> columns)
+    {
+        source = WithoutLabel(source, columns);
+        return Select(SourceRows.ForTraining(source, directory, isReadNext: false), source, DataRequest.None, isForTraining: false);
+    }
 
     /// <summary>Those of these rows that have one of the fingerprints. The result is valid until this is disposed.</summary>
     /// <exception cref="DataRequestException">No row is left.</exception>
@@ -82,14 +96,35 @@ internal sealed class SiteRows : IDisposable
     /// <summary>Whether the values of the first scan are likely to be those that are trained on, so that keeping them saves a pass.</summary>
     private static bool TakesAll(DataRequest request) => request is { Where: null, Columns: [], Ignored: [] };
 
-    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request)
+    private static void RequireValid(DataRequest request)
+    {
+        if (request.Validate() is var (setting, problem))
+        {
+            throw new DataRequestException($"data.{setting}", problem, $"data.{setting}: {problem}");
+        }
+    }
+
+    private static DataOptions WithoutLabel(DataOptions source, IReadOnlyList<string> analysed) => source with
+    {
+        Schema = null,
+        AgreedSchema = null,
+        Csv = source.Csv with { Table = source.Csv.Table with { Label = null, IsRegression = false, Analysed = analysed } },
+        Request = source.Request with
+        {
+            Label = null,
+            Regression = null,
+            Columns = source is { Request.Columns: [_, ..] offered, Label: { } label } ? [.. offered, label] : source.Request.Columns,
+        },
+    };
+
+    private static SiteRows Select(SourceRows source, DataOptions data, DataRequest request, bool isForTraining = true)
     {
         try
         {
             List<string> notes = [];
-            Table table = Narrow(source.Table, data.Request, isOfRun: false, notes);
-            table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, notes);
-            if (table.Options.Label is null)
+            Table table = Narrow(source.Table, data.Request, isOfRun: false, isForTraining, notes);
+            table = ReferenceEquals(request, data.Request) ? table : Narrow(table, request, isOfRun: true, isForTraining, notes);
+            if (isForTraining && table.Options.Label is null)
             {
                 const string Problem = "neither the run nor the data set names the column to predict. Set data.label in the run's file.";
                 throw new DataRequestException(table.Profile.Source, Problem, Problem);
@@ -105,7 +140,7 @@ internal sealed class SiteRows : IDisposable
         }
     }
 
-    private static Table Narrow(Table table, DataRequest request, bool isOfRun, List<string> notes)
+    private static Table Narrow(Table table, DataRequest request, bool isOfRun, bool isReadNext, List<string> notes)
     {
         var columns = new RequestedColumns(table, request, isOfRun);
         TableOptions options = columns.Options();
@@ -131,7 +166,7 @@ internal sealed class SiteRows : IDisposable
             }
         }
 
-        Table narrowed = ReferenceEquals(options, table.Options) && lines.Length == table.Lines.Length ? table : table.Select(options, lines, isReadNext: true);
+        Table narrowed = ReferenceEquals(options, table.Options) && lines.Length == table.Lines.Length ? table : table.Select(options, lines, isReadNext);
         if (options.Label is not null && (request.Label is not null || request.Regression is not null))
         {
             RequestedColumns.RequireLabelFits(narrowed, request);

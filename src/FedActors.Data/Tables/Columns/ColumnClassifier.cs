@@ -14,7 +14,7 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
         OpenDecimal = DecimalOf(column) ?? column.Reading.OpenDecimal,
         OpenDates = OrderOf(column) ?? column.Reading.OpenDates,
         Unit = column.Reading.Unit ?? (column.Words is { } words && !column.IsCategory ? UnitText.Of(words.Values, column.Reading.OpenDecimal) : null),
-        AreCodes = column.Reading.AreCodes || ((column.Codes.AreCodes || ArePairs(column)) && MayMeasureNothing(column)),
+        AreCodes = column.Reading.AreCodes || (((column.Codes.AreCodes && !IsAnalysed(column)) || ArePairs(column)) && MayMeasureNothing(column)),
         AreDates = column.Reading.AreDates || (column.Codes.AreDates && MayMeasureNothing(column)),
         AreTicks = column.Reading.AreTicks || (column.Words is { } ticks && options.MissingWords?.Contains("") != true && Ticks.AreAll([.. ticks.Values], IsLabel(column) && Wording.YesOrNo(options.SpelledValue("", column.Name)) != false)),
         IsNumeric = column.Words is null || (column.Words.Values.All(word => word.Kind != WordKind.Word) && column.Numbers.Count + column.Dates.Count > 0),
@@ -46,6 +46,8 @@ internal sealed class ColumnClassifier(TableOptions options, char delimiter, Num
 
     /// <summary>Whether nobody has said what the column is.</summary>
     private bool MayMeasureNothing(ColumnScan column) => !column.IsCategory && !options.Numeric.Any(name => Wording.Key(name) == Wording.Key(column.Name)) && !(options.IsRegression && IsLabel(column));
+
+    private bool IsAnalysed(ColumnScan column) => options.Analysed.Any(name => Wording.Key(name) == Wording.Key(column.Name));
 
     private bool IsLabel(ColumnScan column) => options.Label is { } label && Wording.Key(label) == Wording.Key(column.Name);
 

@@ -75,7 +75,7 @@ internal sealed class ExcelSheets(string source, TableBytes bytes, TableOptions 
     {
         string first = reader.Name;
         var sheets = new List<(string Name, bool IsVisible, bool HasLabel, int Wanted, bool HasTable)>();
-        HashSet<string> wanted = [.. options.Categorical.Concat(options.Numeric).Select(Wording.Key)];
+        HashSet<string> wanted = [.. options.Categorical.Concat(options.Numeric).Concat(options.Analysed).Select(Wording.Key)];
         for (bool isOpen = reader.ResultsCount > 1; isOpen; isOpen = reader.NextResult())
         {
             (HashSet<string> words, int tableRows) = Top(reader);

@@ -87,7 +87,8 @@ internal sealed class LayoutFinder(string source, TableOptions options, char del
     /// <summary>Whether a row holds names and no values: each column has a say by what stands below.</summary>
     private bool NamesColumns(SampledRow row, IReadOnlyList<SampledRow> below)
     {
-        string[] wanted = [.. new[] { options.Label, options.Key, options.Group }.OfType<string>().Concat(options.Ignored).Concat(options.Categorical).Concat(options.Categories.Keys).Select(Wording.Key)];
+        string[] wanted = [.. new[] { options.Label, options.Key, options.Group }.OfType<string>().Concat(options.Ignored).Concat(options.Categorical).Concat(options.Categories.Keys)
+            .Concat(options.Analysed).Select(Wording.Key)];
         if (below.Count == 0 || CountsUp(row) || row.Cells.Any(cell => cell.Length > 0 && wanted.Contains(Wording.Key(options.SpelledColumn(cell)))))
         {
             return true;

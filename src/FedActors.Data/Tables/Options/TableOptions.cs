@@ -24,6 +24,12 @@ internal sealed record TableOptions
     /// <summary>Columns that are numbers, although their values look like codes.</summary>
     public IReadOnlyList<string> Numeric { get; init; } = [];
 
+    /// <summary>
+    /// The columns that a study names. They identify the sheet and the header line, and their numbers stay numbers even if they look
+    /// like codes. It is no setting.
+    /// </summary>
+    public IReadOnlyList<string> Analysed { get; init; } = [];
+
     /// <summary>The values of categories or of the label where they are declared, by column; of the others, those of the table.</summary>
     public IReadOnlyDictionary<string, IReadOnlyList<string>> Categories { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
 

@@ -1,0 +1,84 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>A site's table with the kinds and levels that the sites have agreed on.</summary>
+internal sealed class CodedRows
+{
+    /// <exception cref="DisclosureException">The study has a column that the site's plan does not read.</exception>
+    public CodedRows(StudyTable table, Study study, StudySite site)
+    {
+        int position = study.Sites.ToList().IndexOf(site.Name), count = study.Columns.Count;
+        var coded = new double[count][];
+        List<double[]> required = [.. table.Columns.Where((_, i) => table.IsRequired[i]).Select(column => column.Values)];
+        (Missing, IsUnlisted) = (new long[count], new bool[count]);
+        foreach ((int i, StudyColumn column) in study.Columns.Index())
+        {
+            int own = table.Columns.ToList().FindIndex(each => Wording.Key(each.Name) == Wording.Key(column.Name));
+            coded[i] = own >= 0 ? Code(table.Columns[own], column, table.CompleteRows, out IsUnlisted[i])
+                : SiteValues(column, site.Name, table.AllRows);
+            if (own >= 0 && table.IsRequired[own])
+            {
+                Missing[i] = coded[i].Count(double.IsNaN);
+                required.Add(coded[i]);
+            }
+        }
+
+        int[] rows = StudyTable.CompleteAmong(required.Distinct(), table.AllRows);
+        Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
+            each => each.Item.Name, each => rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));
+        columns[Study.GroupColumn] = GroupsOf(table.Groups, rows);
+        (Incomplete, HoldsBack) = (table.AllRows - rows.Length, table.HoldsBack);
+        Data = new SiteData(rows.Length, columns)
+        {
+            Site = position, CellMin = site.CellMin, IsMasked = site.IsMasked, Permissions = site.Permissions, Keep = site.Keep,
+        };
+    }
+
+    /// <summary>The complete rows.</summary>
+    public SiteData Data { get; }
+
+    public long Incomplete { get; }
+
+    public bool HoldsBack { get; }
+
+    /// <summary>For each column of the study, how many rows are incomplete because they lack it.</summary>
+    public long[] Missing { get; }
+
+    /// <summary>For each column of the study, whether a complete row has a value that is none of its levels, or no number.</summary>
+    public bool[] IsUnlisted { get; }
+
+    private static double[] SiteValues(StudyColumn column, string site, int rows) =>
+        StudyNeeds.IsSite(column.Name) && column.Levels?.ToList().IndexOf(site) is >= 0 and var level
+            ? [.. Enumerable.Repeat((double)level, rows)]
+            : throw new DisclosureException($"the query names the column \"{column.Name}\", which the run's description does not");
+
+    private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
+    {
+        if (agreed.Levels is null && own.Words is null)
+        {
+            isUnlisted = agreed.IsDate != (own.Profile.Kind == ColumnKind.Date) && complete.Any(row => !double.IsNaN(own.Values[row]));
+            return agreed.Unit == SchemaColumn.Percent && own.Profile.IsPercent ? Array.ConvertAll(own.Values, share => 100 * share) : own.Values;
+        }
+
+        // Among numbers, words such as "not measured" are missing values.
+        own = own.AsCategory();
+        double[] levels = agreed.Levels is null ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
+            : LevelsOf(own, agreed.Levels);
+        double[] values = Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
+        isUnlisted = levels.Contains(-1) && complete.Any(row => values[row] == -1);
+        return values;
+    }
+
+    /// <summary>The level of each word; -1 for none. Only a yes-or-no column may give its answers in other words.</summary>
+    private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
+    {
+        var index = new CategoryIndex(levels);
+        bool IsSame(string word, int level) => own.Profile.Kind != ColumnKind.Category || CategoryKey.Of(levels[level]) == CategoryKey.Of(word);
+        return [.. own.Words!.Select(word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : -1)];
+    }
+
+    private static double[] GroupsOf(int[]? groups, int[] rows)
+    {
+        var numbers = new Dictionary<int, int>();
+        return [.. rows.Select((row, i) => groups is null ? i : numbers.TryAdd(groups[row], numbers.Count) ? numbers.Count - 1 : numbers[groups[row]])];
+    }
+}

@@ -1,0 +1,51 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>Finds the columns of a site's table that a study reads.</summary>
+internal sealed class ColumnChoice(Table table, AnalysisNeeds needs)
+{
+    private readonly ColumnProfile[] _offered =
+        [.. table.Profile.Columns.Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))];
+
+    /// <summary>The columns in the table's order, and whether a row needs a value in each.</summary>
+    /// <exception cref="DataRequestException">The table does not offer a column that the study names.</exception>
+    public (ColumnProfile Column, bool IsRequired)[] Run()
+    {
+        string[] named = [.. needs.Columns, .. needs.OptionalColumns], offered = [.. _offered.Select(column => column.Name)];
+        if (named.FirstOrDefault(name => !StudyNeeds.IsSite(name) && !DataRequest.Names(offered, name)) is { } absent)
+        {
+            throw NotOffered(absent, offered);
+        }
+
+        ColumnProfile[] rest = [.. _offered.Where(column => !DataRequest.Names(named, column.Name) && !StudyNeeds.IsSite(column.Name))];
+        if (needs.UsesAllColumns && rest.FirstOrDefault(column => column.PassedOver is not null) is { } identifier)
+        {
+            const string Fix = "Add it to data.ignored, or name it in the formula if it is a covariate.";
+            throw new DataRequestException(
+                table.Profile.Source, $"\".\" in the formula would use the column \"{identifier.Name}\", but {identifier.PassedOver}. {Fix}",
+                $"\".\" in the formula would use a column that looks like an identifier. The site's log names it. {Fix}");
+        }
+
+        bool IsTaken(ColumnProfile column) => needs.UsesAllColumns || (needs.FollowsOtherAnalyses && column.PassedOver is null);
+        return
+        [
+            .. _offered.Where(column => DataRequest.Names(named, column.Name) || (rest.Contains(column) && IsTaken(column)))
+                .Select(column => (column, DataRequest.Names(needs.Columns, column.Name) || (needs.UsesAllColumns && !StudyNeeds.IsSite(column.Name)))),
+        ];
+    }
+
+    /// <summary>The operator does not learn whether the column is absent or excluded.</summary>
+    private DataRequestException NotOffered(string name, string[] offered)
+    {
+        string near = Wording.Nearest(name, offered) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        string problem = table.Options.Key is { } key && DataRequest.Names([key], name)
+                ? $"which divides the rows among the sites (data.csv.key). Write \"{Study.SiteColumn}\" for a row's site."
+            : table.Profile.Find(name) is not null ? "which the settings of data exclude (ignored, columns or group). Remove it there."
+            : $"and there is no such column.{near} The table has {Cells.List(offered)}.";
+        return new DataRequestException(
+            table.Profile.Source, $"the analysis names \"{name}\", {problem}",
+            $"the analysis names \"{name}\", and the site offers no such column.{near} Correct the name, or ask the site.")
+        {
+            Column = name,
+        };
+    }
+}

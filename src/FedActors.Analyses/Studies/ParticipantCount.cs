@@ -1,0 +1,107 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>
+/// The first round of a study: how many rows are analysed, and why the others are not. Under masks the totals are exact and the seed
+/// applies the threshold. A count that is one site's own is checked at that site.
+/// </summary>
+internal static class ParticipantCount
+{
+    // What a site sends in its own slot for a count that it withholds.
+    private const long Withheld = -1;
+
+    public static SumLayout Layout(Study study) => new SumLayout()
+        .Fixed(StudyComputations.SitesField)
+        .Count("analysed")
+        .Fixed("incomplete").Fixed("incomplete withheld")
+        .Fixed("missing", study.Columns.Count).Fixed("missing withheld", study.Columns.Count)
+        .Fixed("unlisted", study.Columns.Count)
+        .Fixed("analysed by site", study.Sites.Count).Fixed("incomplete by site", study.Sites.Count)
+        .Fixed("holds back", study.Sites.Count);
+
+    public static void Answer(CodedRows rows, SumWriter sum)
+    {
+        SiteData data = rows.Data;
+        bool isShown = data.Permits(SitePermissions.FiguresBySite);
+        sum.Integers("analysed")[0] = data.Rows;
+        sum.Integers("analysed by site")[data.Site] = isShown ? data.Rows : Withheld;
+        sum.Integers("incomplete by site")[data.Site] = isShown && !IsSmall(rows.Incomplete, data.CellMin) ? rows.Incomplete : Withheld;
+        sum.Integers("holds back")[data.Site] = rows.HoldsBack ? 1 : 0;
+
+        int cellMin = data.IsMasked ? 1 : data.CellMin;
+        long? incomplete = Shown(rows.Incomplete, cellMin);
+        (sum.Integers("incomplete")[0], sum.Integers("incomplete withheld")[0]) = (incomplete ?? 0, incomplete is null ? 1 : 0);
+        foreach ((int i, long? missing) in ShownOfOverlapping(rows.Missing.Select(count => (long?)count), incomplete, cellMin).Index())
+        {
+            (sum.Integers("missing")[i], sum.Integers("missing withheld")[i]) = (missing ?? 0, missing is null ? 1 : 0);
+            sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? 1 : 0;
+        }
+    }
+
+    /// <exception cref="MalformedInputException">No row is complete, or a site has a value that the study does not list.</exception>
+    public static Participants Read(Study study, SumReader total)
+    {
+        RequireListed(study, total.Integers("unlisted"));
+        long?[] Totals(string name) => [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
+        long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count == Withheld ? (long?)null : count)];
+
+        long analysed = total.Integers("analysed")[0];
+        long? incomplete = Shown(Totals("incomplete")[0], study.CellMin);
+        long?[] missing = ShownOfOverlapping(Totals("missing"), incomplete, study.CellMin);
+        long?[] analysedBySite = ShownOfParts(BySite("analysed"), analysed, study.CellMin);
+        long?[] incompleteBySite = ShownOfParts(BySite("incomplete"), incomplete, study.CellMin);
+        long[] holdsBack = total.Integers("holds back");
+        var participants = new Participants(analysed, incomplete)
+        {
+            Sites = [.. study.Sites.Select((site, i) => new SiteParticipants(site, analysedBySite[i], incompleteBySite[i])
+            {
+                HoldsBack = holdsBack[i] > 0,
+            })],
+            Missing = study.Columns.Zip(missing).Where(each => each.Second != 0).ToDictionary(each => each.First.Name, each => each.Second),
+        };
+        return analysed > 0 ? participants : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
+            + $"need. Rows lack {string.Join(", ", participants.Missing.OrderByDescending(each => each.Value).Take(8).Select(each =>
+                $"\"{each.Key}\" ({each.Value?.ToString(CultureInfo.InvariantCulture) ?? "withheld"})"))}. Leave out the columns that are mostly empty.");
+    }
+
+    /// <summary>
+    /// Counts that add up to a published total. Further ones are withheld until the total minus those shown is neither one site's
+    /// count nor small.
+    /// </summary>
+    internal static long?[] ShownOfParts(long?[] counts, long? total, int cellMin) => Withhold(
+        counts, shown => total - shown.Sum() is { } rest && (IsSmall(rest, cellMin) || (rest > 0 && shown.Count(count => count is null) == 1)));
+
+    /// <summary>Counts of rows that may overlap. The total minus those shown is a lower bound for the withheld ones.</summary>
+    internal static long?[] ShownOfOverlapping(IEnumerable<long?> counts, long? total, int cellMin) => Withhold(
+        [.. counts.Select(count => Shown(count, cellMin))], shown => total - shown.Sum() is { } rest && IsSmall(rest, cellMin));
+
+    /// <summary>Withholds the smallest positive count, and then the zeros, while a withheld count can be recovered.</summary>
+    private static long?[] Withhold(long?[] counts, Func<long?[], bool> reveals)
+    {
+        long?[] shown = [.. counts];
+        while (shown.Contains(null) && shown.Any(count => count is not null) && reveals(shown))
+        {
+            shown[Array.IndexOf(shown, shown.Where(count => count > 0).Min() ?? 0)] = null;
+        }
+
+        return shown;
+    }
+
+    private static bool IsSmall(long count, int cellMin) => count > 0 && count < cellMin;
+
+    private static long? Shown(long? count, int cellMin) => count is { } known && IsSmall(known, cellMin) ? null : count;
+
+    private static void RequireListed(Study study, long[] unlisted)
+    {
+        if (study.Columns.Where((_, i) => unlisted[i] > 0).FirstOrDefault() is not { } column)
+        {
+            return;
+        }
+
+        throw new MalformedInputException("study", column.Levels is { } levels
+            ? $"the column \"{column.Name}\" has a level that no site may name, because none has {study.CellMin} complete rows of it "
+                + $"(node.policy.cell-min). The named levels are {(levels.Count == 0 ? "none" : Cells.List(levels))}. Declare all levels in the run's file, as in "
+                + $"analysis.levels {{ \"{column.Name}\" = [...] }}, or select the rows with data.where."
+            : $"the column \"{column.Name}\" holds {(column.IsDate ? "dates" : "numbers")}, but a site has a few values of another kind in it. "
+                + "`fedactors data show FILE` shows each site how it is read.");
+    }
+}

@@ -1,0 +1,100 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>A site's half of a study. It computes only what its own copy of the plan describes, under its own rules.</summary>
+internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, StudyTable table, StudySite site) : IQueryAnswerer
+{
+    private readonly Lock _gate = new();
+    private Prepared? _prepared;
+
+    public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
+    {
+        lock (_gate)
+        {
+            try
+            {
+                StudyQuery asked = JsonSerializer.Deserialize(query.Span, StudyMessages.Default.StudyQuery) ?? throw new JsonException();
+                Prepared study = _prepared = _prepared?.Text == asked.Study.GetRawText() ? _prepared! : Prepare(asked.Study);
+                bool isCount = asked.Analyses.Count == 0;
+                site.Admit?.Invoke(study.Study, isCount ? null : asked.Analysed ?? throw new JsonException(), asked.Incomplete);
+                (SumLayout layout, SumWriter sum) = isCount ? Count(study) : Compute(study, asked.Analyses, cancellation);
+                sum.Integers(StudyComputations.SitesField)[0] = 1;
+                long[] answer = sum.Encode(study.Rows.Data);
+                site.Answered?.Invoke(layout, answer);
+                return answer;
+            }
+            catch (Exception error) when (error is DisclosureException or AnalysisException)
+            {
+                throw new QueryRefusedException(error.Message);
+            }
+            catch (JsonException)
+            {
+                throw new QueryRefusedException("the query is not one of a study");
+            }
+        }
+    }
+
+    private static (SumLayout, SumWriter) Count(Prepared study)
+    {
+        SumLayout layout = ParticipantCount.Layout(study.Study);
+        var sum = new SumWriter(layout);
+        ParticipantCount.Answer(study.Rows, sum);
+        return (layout, sum);
+    }
+
+    private (SumLayout, SumWriter) Compute(Prepared study, IReadOnlyList<JsonElement?> queries, CancellationToken cancellation)
+    {
+        if (queries.Count != plan.Analyses.Count || study.Rows.IsUnlisted.Contains(true))
+        {
+            throw new QueryRefusedException("the query does not fit the approved analyses and the site's columns");
+        }
+
+        SumLayout layout = StudyComputations.Layout(plan, i => queries[i] is { } query ? Guard(i, () => study.Computations[i].Layout(query)) : null);
+        var sum = new SumWriter(layout);
+        foreach ((int i, JsonElement? query) in queries.Index().Where(each => each.Item is not null))
+        {
+            cancellation.ThrowIfCancellationRequested();
+            Guard(i, () =>
+            {
+                study.Computations[i].Answer(query!.Value, study.Rows.Data, sum.Part(plan.Analyses[i].Name));
+                return true;
+            });
+        }
+
+        return (layout, sum);
+    }
+
+    private Prepared Prepare(JsonElement json)
+    {
+        Study study = json.Deserialize(ResultJson.Default.Study) is { Columns: not null, Sites: not null } read
+            && read.Columns.All(column => column?.Name is not null && column.Levels?.Contains(null!) != true)
+            && read.Columns.DistinctBy(column => column.Name).Count() == read.Columns.Count ? read : throw new JsonException();
+        string? flaw = !study.Sites.Contains(site.Name) ? "the query's study does not list this site"
+            : study.IsMasked != site.IsMasked ? $"the query's study is {(study.IsMasked ? "" : "not ")}masked, unlike the run that the site accepted"
+            : study.CellMin < site.CellMin ? $"the query's threshold for totals is below node.policy.cell-min = {site.CellMin}"
+            : null;
+        var rows = new CodedRows(table, flaw is null ? study : throw new QueryRefusedException(flaw), site);
+        if (rows.Data.Rows > 0 && rows.Data.Rows < site.CellMin)
+        {
+            throw new QueryRefusedException($"the site has fewer complete rows than node.policy.cell-min = {site.CellMin}. "
+                + "Leave out columns that it lacks, or run without it");
+        }
+
+        Computation[] computations = [.. plan.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
+        return new Prepared(json.GetRawText(), study, rows, computations);
+    }
+
+    private T Guard<T>(int analysis, Func<T> call)
+    {
+        try
+        {
+            return call();
+        }
+        catch (Exception error) when (error is not (OutOfMemoryException or OperationCanceledException))
+        {
+            throw new QueryRefusedException($"analysis \"{plan.Analyses[analysis].Name}\": " + (error is DisclosureException or AnalysisException
+                ? error.Message : $"the method \"{plan.Analyses[analysis].Kind}\" failed at the site: {site.Explain(error)}"));
+        }
+    }
+
+    private sealed record Prepared(string Text, Study Study, CodedRows Rows, Computation[] Computations);
+}

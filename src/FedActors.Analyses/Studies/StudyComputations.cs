@@ -1,0 +1,30 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>Builds the computations of a plan. The seed and every site build the same ones.</summary>
+internal static class StudyComputations
+{
+    /// <summary>Each site adds 1 here, so that the seed can tell that a total is complete.</summary>
+    public const string SitesField = "sites";
+
+    /// <exception cref="AnalysisException">The settings do not fit the study's columns.</exception>
+    public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study)
+    {
+        IAnalysisMethod method = StudyNeeds.MethodOf(analysis, methods);
+        var settings = new AnalysisSettings(analysis.Settings);
+        _ = plan;
+        return method.Create(settings, study);
+    }
+
+    /// <summary>The fields of a round in which the unfinished analyses run side by side.</summary>
+    /// <param name="layoutOf">The layout of the analysis at that position in the plan; null if it has finished.</param>
+    public static SumLayout Layout(StudyPlan plan, Func<int, SumLayout?> layoutOf)
+    {
+        SumLayout layout = new SumLayout().Fixed(SitesField);
+        foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
+        {
+            layout = layoutOf(i) is { } part ? layout.Part(analysis.Name, part) : layout;
+        }
+
+        return layout;
+    }
+}

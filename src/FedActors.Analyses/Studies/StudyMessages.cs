@@ -1,0 +1,18 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>What the seed stores between rounds.</summary>
+/// <param name="Participants">Null before the first round.</param>
+/// <param name="Analyses">The state of each analysis of the plan; empty before the first round.</param>
+internal sealed record StudyState(int Rounds, Participants? Participants, IReadOnlyList<JsonElement> Analyses);
+
+/// <summary>What a round asks of the sites.</summary>
+/// <param name="Analyses">The query of each analysis, null if it has finished; empty if the round counts the participants.</param>
+/// <param name="Analysed">The complete rows of all sites; null until they are counted.</param>
+/// <param name="Incomplete">The other rows; null also if that count is withheld.</param>
+internal sealed record StudyQuery(JsonElement Study, IReadOnlyList<JsonElement?> Analyses, long? Analysed, long? Incomplete);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+[JsonSerializable(typeof(StudyState))]
+[JsonSerializable(typeof(StudyQuery))]
+internal sealed partial class StudyMessages : JsonSerializerContext;

@@ -1,0 +1,47 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>Combines what the analyses of a plan ask of the sites.</summary>
+internal static class StudyNeeds
+{
+    /// <returns>
+    /// The needs of all analyses. <see cref="AnalysisNeeds.FollowsOtherAnalyses"/> holds only if no analysis names columns to follow,
+    /// so that every column is read.
+    /// </returns>
+    /// <exception cref="AnalysisException">A method is not installed, or a setting is wrong.</exception>
+    public static AnalysisNeeds Of(StudyPlan plan, MethodCatalogue methods)
+    {
+        AnalysisNeeds[] all = [.. plan.Analyses.Select(analysis => Of(analysis, methods))];
+        string[] fold = plan.Validation?.FoldColumn is { } column ? [column] : [];
+        string[] required = Distinct(all.SelectMany(needs => needs.Columns).Concat(fold));
+        string[] categorical = Distinct(all.SelectMany(needs => needs.Categorical));
+        return new AnalysisNeeds(string.Join("; ", all.Select(needs => needs.Summary)), required)
+        {
+            OptionalColumns = [.. Distinct(all.SelectMany(needs => needs.OptionalColumns).Concat(categorical))
+                .Where(name => !DataRequest.Names(required, name))],
+            Categorical = categorical,
+            UsesAllColumns = all.Any(needs => needs.UsesAllColumns),
+            FollowsOtherAnalyses = all.Any(needs => needs.FollowsOtherAnalyses)
+                && all.All(needs => needs.FollowsOtherAnalyses || needs is { Columns: [], UsesAllColumns: false }),
+            Outcome = all.Select(needs => needs.Outcome).OfType<string>().FirstOrDefault(),
+            Permissions = all.Aggregate(
+                plan.Validation is { LeaveOneSiteOut: true } ? SitePermissions.LeaveOneSiteOut : SitePermissions.None,
+                (permissions, needs) => permissions | needs.Permissions),
+        };
+    }
+
+    /// <inheritdoc cref="Of(StudyPlan, MethodCatalogue)"/>
+    public static AnalysisNeeds Of(AnalysisSpec analysis, MethodCatalogue methods) =>
+        MethodOf(analysis, methods).Needs(new AnalysisSettings(analysis.Settings));
+
+    /// <exception cref="AnalysisException">It is not installed.</exception>
+    public static IAnalysisMethod MethodOf(AnalysisSpec analysis, MethodCatalogue methods) => methods.Find(analysis.Kind)
+        ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed here.") { Setting = "kind" };
+
+    /// <summary>The entry for a column in any spelling; null if there is none.</summary>
+    public static T? For<T>(IReadOnlyDictionary<string, T>? byColumn, string column)
+        where T : class => byColumn?.FirstOrDefault(entry => Wording.Key(entry.Key) == Wording.Key(column)).Value;
+
+    public static bool IsSite(string column) => Wording.Key(column) == Study.SiteColumn;
+
+    private static string[] Distinct(IEnumerable<string> names) => [.. names.DistinctBy(Wording.Key)];
+}

@@ -1,0 +1,108 @@
+namespace FedActors.Analyses.Studies;
+
+/// <summary>A site's columns for a study, before the sites have agreed on kinds and levels. It includes the incomplete rows.</summary>
+internal sealed class StudyTable
+{
+    private readonly long[] _lines;
+    private readonly Lazy<ulong[]> _fingerprints;
+
+    private StudyTable(ValueColumn[] columns, bool[] isRequired, long[] lines, int[]? groups, Lazy<ulong[]> fingerprints)
+    {
+        (Columns, IsRequired, _lines, Groups, _fingerprints) = (columns, isRequired, lines, groups, fingerprints);
+        CompleteRows = CompleteAmong(columns.Where((_, i) => isRequired[i]).Select(column => column.Values), lines.Length);
+    }
+
+    public IReadOnlyList<ValueColumn> Columns { get; }
+
+    /// <summary>For each column, whether a row without a value in it is incomplete.</summary>
+    public IReadOnlyList<bool> IsRequired { get; }
+
+    /// <summary>The group of each row by <c>data.csv.group</c>; null if the table has none.</summary>
+    public int[]? Groups { get; }
+
+    /// <summary>The positions of the complete rows.</summary>
+    public int[] CompleteRows { get; }
+
+    public int AllRows => _lines.Length;
+
+    /// <summary>How many rows are complete.</summary>
+    public int Rows => CompleteRows.Length;
+
+    public int Incomplete => AllRows - Rows;
+
+    /// <summary>The lines of the complete rows.</summary>
+    public long[] Lines => field ??= Array.ConvertAll(CompleteRows, row => _lines[row]);
+
+    /// <summary>The fingerprints of the complete rows. The first use needs the <see cref="SiteRows"/> to be open.</summary>
+    public ulong[] Fingerprints => field ??= Array.ConvertAll(CompleteRows, row => _fingerprints.Value[row]);
+
+    /// <summary>Whether <see cref="Only"/> has left out rows.</summary>
+    public bool HoldsBack { get; private set; }
+
+    /// <summary>The table's own settings.</summary>
+    public required TableOptions Options { get; init; }
+
+    /// <param name="visit">Sees each row, for what else the caller needs of it.</param>
+    /// <exception cref="DataRequestException">A column is not offered, or cannot be read.</exception>
+    public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, Action<CellRows>? visit = null)
+    {
+        Table table = rows.Table;
+        (ColumnProfile Column, bool IsRequired)[] chosen = new ColumnChoice(table, needs).Run();
+        GroupColumn? groups = table.Options.Group is not { } group ? null
+            : new(table.PlaceOf(SchemaFit.Require(table.Profile, group).Name)!.Value, new Cells(table.Options.MissingWords));
+        var reader = new ValueReader(table, [.. chosen.Select(each => (each.Column, StudyNeeds.For(plan.Levels, each.Column.Name)))]);
+        bool IsCategory(string name) =>
+            StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name) || StudyNeeds.For(plan.References, name) is not null;
+        ValueColumn[] columns = [.. reader.Run(groups is null ? visit : visit + groups.Add)
+            .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
+        return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(), new(() => rows.Fingerprints))
+        {
+            Options = table.Options,
+        };
+    }
+
+    /// <summary>The rows in which none of the columns is missing.</summary>
+    public static int[] CompleteAmong(IEnumerable<double[]> columns, int rows)
+    {
+        var lacks = new bool[rows];
+        foreach (double[] values in columns)
+        {
+            for (int row = 0; row < lacks.Length; row++)
+            {
+                lacks[row] |= double.IsNaN(values[row]);
+            }
+        }
+
+        return [.. Enumerable.Range(0, rows).Where(row => !lacks[row])];
+    }
+
+    /// <summary>The table without the complete rows that have none of these fingerprints.</summary>
+    public StudyTable Only(IReadOnlySet<ulong> fingerprints)
+    {
+        HashSet<int> dropped = [.. CompleteRows.Where((_, i) => !fingerprints.Contains(Fingerprints[i]))];
+        if (dropped.Count == 0)
+        {
+            return this;
+        }
+
+        StudyTable rest = Subset([.. Enumerable.Range(0, AllRows).Where(row => !dropped.Contains(row))]);
+        rest.HoldsBack = true;
+        return rest;
+    }
+
+    /// <param name="rows">Positions among all rows, ascending.</param>
+    public StudyTable Subset(int[] rows) => new(
+        [.. Columns.Select(column => column.Subset(rows))], [.. IsRequired], Array.ConvertAll(rows, row => _lines[row]),
+        Groups is { } groups ? Array.ConvertAll(rows, row => groups[row]) : null,
+        new(() => Array.ConvertAll(rows, row => _fingerprints.Value[row])))
+    {
+        Options = Options,
+    };
+
+    private static ValueColumn FewLevels(ValueColumn column, string source)
+    {
+        string problem = $"the analysis uses \"{column.Name}\" as a category, but it has more than {ColumnScan.WordsMax} different values. "
+            + "Use it as a number, or group its values.";
+        return column.Words!.Count <= ColumnScan.WordsMax ? column : throw new DataRequestException(source, problem, problem);
+    }
+}

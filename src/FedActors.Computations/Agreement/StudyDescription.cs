@@ -1,0 +1,37 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>What a site says about the columns of a study before it computes: kinds, units and the levels of its complete rows.</summary>
+internal static class StudyDescription
+{
+    /// <summary>Numbers that the study uses as a category keep their kind, and have words as well.</summary>
+    public static SiteTable Of(StudyTable table, int cellMin) => new("", [.. table.Columns.Select(column => Describe(table, column, cellMin))])
+    {
+        CellMin = cellMin,
+        GivesSums = false,
+        MissingWords = table.Options.MissingWords,
+    };
+
+    private static SiteColumn Describe(StudyTable table, ValueColumn column, int cellMin)
+    {
+        var counts = new long[column.Words?.Count ?? 1];
+        foreach (int row in table.CompleteRows.AsSpan())
+        {
+            if (!double.IsNaN(column.Values[row]))
+            {
+                counts[column.Words is null ? 0 : (int)column.Values[row]]++;
+            }
+        }
+
+        IReadOnlyList<string>? declared = SchemaFit.ValuesOf(table.Options, column.Name);
+        ColumnProfile profile = column.Profile with { PassedOver = null };
+        if (column.Words is null)
+        {
+            return SiteColumn.Of(counts[0] < cellMin ? profile with { Present = 0 } : profile, cellMin);
+        }
+
+        CategoryCount[] levels = [.. column.Words.Zip(counts, (word, count) => new CategoryCount(word, count))
+            .Where(level => level.Count > 0).OrderBy(level => level.Value, StringComparer.Ordinal)];
+        SiteColumn described = SiteColumn.Of(profile with { Kind = ColumnKind.Category, Present = counts.Sum(), Categories = levels }, cellMin, declared);
+        return described.IsEmpty ? described with { HasOther = counts.Sum() >= cellMin } : described with { Kind = profile.Kind };
+    }
+}

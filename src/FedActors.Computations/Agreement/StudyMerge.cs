@@ -1,0 +1,105 @@
+namespace FedActors.Computations.Agreement;
+
+/// <summary>Makes the columns of a study from the sites' descriptions. Unlike training, it drops no column and merges no rare level.</summary>
+internal sealed class StudyMerge
+{
+    private readonly StudyPlan _plan;
+    private readonly AnalysisNeeds _needs;
+    private readonly (string Site, SiteTable Table)[] _sites;
+    private readonly List<string> _notes = [];
+
+    private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites) =>
+        (_plan, _needs, _sites) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
+
+    /// <param name="sites">What <see cref="StudyDescription"/> gave at each site; one or more.</param>
+    /// <exception cref="AgreementException">The tables do not go together, or do not fit the plan.</exception>
+    public static Study Run(StudyPlan plan, AnalysisNeeds needs, IReadOnlyList<(string Site, SiteTable Table)> sites) =>
+        new StudyMerge(plan, needs, sites).Run();
+
+    private Study Run()
+    {
+        RequireEverywhere();
+        var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
+        var notes = new List<string>();
+        List<StudyColumn> columns = [.. merge.Columns(notes).Select(ColumnOf)];
+
+        // Sites differ in their site column, and numbers may well differ from site to site.
+        _notes.AddRange(notes.Where(note => !columns.Any(column =>
+            (StudyNeeds.IsSite(column.Name) || StudyLevels.AreNumbers(column.Levels) || StudyNeeds.For(_plan.Levels, column.Name) is not null)
+            && note.StartsWith($"column \"{column.Name}\":", StringComparison.Ordinal))));
+        string[] names = [.. _sites.Select(each => each.Site)];
+        if (Named.FirstOrDefault(StudyNeeds.IsSite) is { } site && !columns.Exists(column => StudyNeeds.IsSite(column.Name)))
+        {
+            columns.Add(new StudyColumn(site, StudyLevels.Arrange(_plan, site, names)) { IsAuxiliary = true });
+        }
+
+        RequireUsed(columns, "reference", _plan.References?.Keys);
+        RequireUsed(columns, "levels", _plan.Levels?.Keys);
+        NoteMissingWords();
+        return new Study(columns, names) { CellMin = merge.CellMin, Notes = _notes.Count > 0 ? _notes : null };
+    }
+
+    private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);
+
+    private static void RequireUsed(List<StudyColumn> columns, string setting, IEnumerable<string>? stated)
+    {
+        string[] names = [.. columns.Select(column => column.Name)];
+        if (stated?.FirstOrDefault(name => !DataRequest.Names(names, name)) is { } unused)
+        {
+            throw new AgreementException($"analysis.{setting} names the column \"{unused}\", which no analysis uses."
+                + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.");
+        }
+    }
+
+    private (string Site, SiteColumn Column)[] Found(string name) =>
+        [.. _sites.SelectMany(each => each.Table.Columns.Where(column => DataRequest.Names([column.Name], name)).Select(column => (each.Site, column)))];
+
+    private SiteColumn ForMerge(SiteColumn column)
+    {
+        // "not measured" in all rows of a site says nothing against the numbers of other sites.
+        bool isBlank = column.Words?.All(word => Cells.Usual.IsMissingNumber(word)) == true && Found(column.Name).Any(found => found.Column.Words is null);
+        return column.Words is null ? column : column with { Kind = ColumnKind.Category, HasOther = false, Words = isBlank ? [] : column.Words };
+    }
+
+    private void RequireEverywhere()
+    {
+        IEnumerable<string> described = _needs.UsesAllColumns ? _sites.SelectMany(each => each.Table.Columns).Select(column => column.Name) : [];
+        foreach (string name in Named.Concat(described).DistinctBy(Wording.Key))
+        {
+            string[] without = [.. _sites.Select(each => each.Site).Except(Found(name).Select(found => found.Site))];
+            if (without.Length > 0 && !(without.Length == _sites.Length && StudyNeeds.IsSite(name)))
+            {
+                throw new AgreementException($"{SchemaMerge.Have(without)} no column \"{name}\". If it has another name there, map that with "
+                    + $"data.csv.spellings at the site. Otherwise add \"{name}\" to data.ignored"
+                    + $"{(DataRequest.Names(Named, name) && !StudyNeeds.IsSite(name) ? " and remove it from the analysis" : "")}.");
+            }
+        }
+    }
+
+    private StudyColumn ColumnOf(SchemaColumn merged)
+    {
+        // Terms are named as the formula spells the column.
+        string name = Named.FirstOrDefault(named => DataRequest.Names([merged.Name], named)) ?? merged.Name;
+        (string Site, SiteColumn Column)[] found = Found(name);
+        bool isStated = StudyNeeds.For(_plan.Levels, name) is not null || StudyNeeds.For(_plan.References, name) is not null || StudyNeeds.IsSite(name);
+        bool isBlank = found.All(each => each.Column is { IsEmpty: true, HasOther: false }) && !isStated && !DataRequest.Names(_needs.Categorical, name);
+        var column = new StudyColumn(name) { IsAuxiliary = _plan.Validation?.FoldColumn is { } fold && DataRequest.Names([fold], name) };
+        return !merged.HasCategories || isBlank ? column with { Unit = merged.Unit, IsDate = merged.Kind == ColumnKind.Date } : column with
+        {
+            Levels = StudyLevels.Of(_plan, name, merged, found, _notes),
+            HoldsNumbers = !isStated && found.All(each => each.Column.IsEmpty || each.Column is { Kind: ColumnKind.Number, Words: not null }),
+        };
+    }
+
+    private void NoteMissingWords()
+    {
+        foreach (string word in _sites.SelectMany(each => each.Table.MissingWords ?? []).Where(word => word.Length > 0).Distinct())
+        {
+            if (_sites.Where(each => each.Table.MissingWords?.Contains(word) != true).Select(each => each.Site).ToArray() is [_, ..] others)
+            {
+                _notes.Add($"\"{word}\" is a missing value at some sites, but not at {SchemaMerge.Names(others)}. "
+                    + "If it is one there too, add it to data.csv.missing there");
+            }
+        }
+    }
+}

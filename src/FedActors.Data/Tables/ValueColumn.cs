@@ -1,0 +1,28 @@
+namespace FedActors.Data.Tables;
+
+/// <summary>A table's column as float64: numbers as written, days since 1970 for dates, and NaN for a missing value.</summary>
+/// <param name="Profile">What the scan of the table found in it.</param>
+/// <param name="Words">The words of a category, whose values are positions in this list; null for numbers and dates.</param>
+internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IReadOnlyList<string>? Words)
+{
+    public string Name => Profile.Name;
+
+    public ValueColumn Subset(int[] rows) => this with { Values = Array.ConvertAll(rows, row => Values[row]) };
+
+    /// <summary>The column as a category: each different number becomes a word, as R's <c>factor</c> writes it.</summary>
+    public ValueColumn AsCategory()
+    {
+        if (Words is not null)
+        {
+            return this;
+        }
+
+        var positions = new OrderedDictionary<double, int>();
+        double PositionOf(double value) => positions.TryAdd(value, positions.Count) ? positions.Count - 1 : positions[value];
+        double[] values = Array.ConvertAll(Values, value => double.IsNaN(value) ? value : PositionOf(value + 0.0));
+        return this with { Values = values, Words = [.. positions.Keys.Select(WordFor)] };
+    }
+
+    private string WordFor(double value) => Profile.Kind != ColumnKind.Date ? value.ToString("R", CultureInfo.InvariantCulture)
+        : DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,122 @@
+namespace FedActors.Data.Tables;
+
+/// <summary>Reads columns of a table in one pass, as float64. Nothing is scaled, clipped or filled in.</summary>
+internal sealed class ValueReader
+{
+    private readonly Table _table;
+    private readonly Cells _cells;
+    private readonly ColumnEncoder[] _encoders;
+
+    /// <param name="columns">Each column, with its levels if they are declared.</param>
+    /// <exception cref="DataRequestException">A column can be read in two ways, or has too many different words.</exception>
+    public ValueReader(Table table, IReadOnlyList<(ColumnProfile Column, IReadOnlyList<string>? Levels)> columns)
+    {
+        (_table, _cells) = (table, new Cells(table.Options.MissingWords));
+        _encoders = [.. columns.Select(each => EncoderOf(each.Column, each.Levels))];
+    }
+
+    /// <param name="visit">Sees each row, for what else the caller needs of it.</param>
+    /// <exception cref="MalformedInputException">A value is none of its column's, or the file has changed.</exception>
+    public ValueColumn[] Run(Action<CellRows>? visit = null)
+    {
+        int count = _table.Lines.Length, row = 0;
+        double[][] values = [.. _encoders.Select(_ => GC.AllocateUninitializedArray<double>(count))];
+        int[] numeric = [.. Enumerable.Range(0, _encoders.Length).Where(i => _encoders[i].Column.Kind == ColumnKind.Number)];
+        int[] others = [.. Enumerable.Range(0, _encoders.Length).Except(numeric)], places = [.. numeric.Select(i => _encoders[i].Place)];
+        (double[] plain, NumberSigns[] signs) = (new double[numeric.Length], new NumberSigns[numeric.Length]);
+        NumberSigns[] thousands = [.. places.Select(place =>
+            _table.Readings[place].OpenDecimal == '.' ? NumberSigns.CommaIsOpen : NumberSigns.PointIsOpen)];
+        foreach (CellRows cells in _table.EachRow())
+        {
+            RequireUnchanged(row < count);
+            cells.ReadPlain(places, plain, signs);
+            if (_cells.HaveNumbers)
+            {
+                _cells.Mark(plain);
+            }
+
+            for (int i = 0; i < numeric.Length; i++)
+            {
+                values[numeric[i]][row] = double.IsNaN(plain[i]) || signs[i] == thousands[i] ? Read(_encoders[numeric[i]], cells) : plain[i];
+            }
+
+            foreach (int column in others)
+            {
+                values[column][row] = Read(_encoders[column], cells);
+            }
+
+            visit?.Invoke(cells);
+            row++;
+        }
+
+        RequireUnchanged(row == count);
+        return [.. _encoders.Select((encoder, i) =>
+            new ValueColumn(encoder.Profile!, values[i], encoder.Column.HasCategories ? encoder.Column.Categories : null))];
+    }
+
+    private void RequireUnchanged(bool holds)
+    {
+        if (!holds)
+        {
+            throw new MalformedInputException(
+                _table.Profile.Source, "the file has changed while it was read. Start again when it is complete.");
+        }
+    }
+
+    private double Read(ColumnEncoder encoder, CellRows cells)
+    {
+        int found = encoder.Decode(cells[encoder.Place], out double number);
+        return found == ColumnEncoder.Missing ? double.NaN
+            : found == ColumnEncoder.Unknown ? throw Unknown(encoder.Column, cells[encoder.Place].ToString(), cells.Line)
+            : encoder.Column.HasCategories ? found : number;
+    }
+
+    private DataRequestException Unknown(SchemaColumn column, string text, long line)
+    {
+        string near = Wording.Nearest(text, column.Categories) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        return Refusal(column.Name, $"line {line}: \"{Cells.Shorten(text)}\" " + (column.HasCategories
+            ? $"is none of its declared levels {Cells.List(column.Categories)}.{near} Declare it too, map it with data.csv.spellings, "
+            : $"is no {(column.Kind == ColumnKind.Date ? "date" : "number")}. Correct it, ")
+            + "or name it in data.csv.missing.",
+            column.HasCategories ? "has a value that is none of its declared levels" : "has a value that cannot be read");
+    }
+
+    private DataRequestException Refusal(string column, string problem, string forOperator) => new(
+        _table.Profile.Source, $"column \"{column}\": {problem}", $"the column \"{column}\" {forOperator}. The site's log has the details.");
+
+    private ColumnEncoder EncoderOf(ColumnProfile column, IReadOnlyList<string>? levels)
+    {
+        int place = _table.PlaceOf(column.Name)!.Value;
+        if (levels is not null)
+        {
+            column = column with { Kind = Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category };
+        }
+        else if (column.Doubt is { } doubt)
+        {
+            throw Refusal(column.Name, doubt, "has a value that cannot be read without a setting at the site");
+        }
+        else if (column is { Kind: ColumnKind.Category, Present: > 0, Categories: [] })
+        {
+            throw Refusal(column.Name, $"it has more than {ColumnScan.WordsMax} different words, which is too many for a category. "
+                + "If it holds numbers, correct the values that are none.", "has too many different words for a category");
+        }
+        else if (column.Present == 0 && WordsOfEmpty(place) is [_, ..] words)
+        {
+            (column, levels) = (column with { Kind = ColumnKind.Category }, words);
+        }
+
+        var schema = new SchemaColumn(column.Name, column.Kind)
+        {
+            Categories = levels ?? [.. column.Categories.Select(category => category.Value)], Unit = column.Unit,
+        };
+        return new ColumnEncoder(place, schema, _table.Readings[place], _cells, _table.Options) { Profile = column };
+    }
+
+    /// <summary>The scan takes a column that only says "none" for empty numbers, but other sites may show that it is a level.</summary>
+    private string[] WordsOfEmpty(int place)
+    {
+        NumberSigns signs = NumberSigns.None;
+        return [.. _table.EachRow().Select(row => _cells.IsMissing(row[place]) || Cells.IsStrokes(row[place]) ? "" : row[place].ToString())
+            .Distinct().Where(word => word.Length > 0 && !NumberText.TryRead(word, '.', out _, ref signs)).DistinctBy(CategoryKey.Of)];
+    }
+}

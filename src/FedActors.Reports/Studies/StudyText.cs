@@ -1,0 +1,81 @@
+namespace FedActors.Reports.Studies;
+
+/// <summary>A study's result as plain text. It quotes the sites' data, so a terminal needs control characters replaced.</summary>
+internal static class StudyText
+{
+    private const int Width = 110, SitesShownMax = 40;
+
+    public static IEnumerable<string> Lines(StudyResult result) =>
+        [.. Lines(result.Participants, result.Study), .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
+
+    public static IEnumerable<string> Lines(AnalysisResult analysis)
+    {
+        string statistics = string.Join("; ", (analysis.Statistics ?? new Dictionary<string, double>())
+            .Select(each => $"{StudyNumbers.StatisticName(each.Key)} {StudyNumbers.Statistic(each.Key, each.Value)}"));
+        string references = string.Join("; ", analysis.References?.Select(each => $"{each.Key} = {each.Value}") ?? []);
+        return
+        [
+            analysis.Name is { } name && name != analysis.Kind ? $"{analysis.Title} ({name})" : analysis.Title,
+            .. Paragraph(analysis.Formula),
+            .. Paragraph(analysis.Method),
+            .. analysis.Terms is { Count: > 0 } terms ? Table(TermsOf(terms, analysis.RatioName)).Prepend("").Append("") : [],
+            .. Paragraph(references.Length > 0 ? $"Reference levels: {references}" : null),
+            .. Paragraph(statistics),
+            .. (analysis.Tables ?? []).SelectMany(table => Lines(table, analysis.Title)),
+            .. (analysis.Warnings ?? []).SelectMany(warning => Paragraph($"warning: {warning}")),
+        ];
+    }
+
+    /// <summary>Aligns cells in columns: the first to the left, the others to the right.</summary>
+    public static IEnumerable<string> Table(IReadOnlyList<IReadOnlyList<string>> rows)
+    {
+        int[] widths = [.. Enumerable.Range(0, rows.Max(row => row.Count)).Select(i => rows.Max(row => i < row.Count ? row[i].Length : 0))];
+        return rows.Select(row =>
+            $"  {string.Join("  ", row.Select((cell, i) => i == 0 ? cell.PadRight(widths[i]) : cell.PadLeft(widths[i])))}".TrimEnd());
+    }
+
+    private static IEnumerable<string> Lines(ResultTable table, string heading) =>
+        ["", .. Paragraph(table.Title == heading ? null : table.Title), .. Table([table.Header, .. table.Rows]), .. Paragraph(table.Note)];
+
+    private static IEnumerable<string> Lines(Participants participants, Study study)
+    {
+        static string Shown(long? count) => count is { } known ? StudyNumbers.Count(known) : "withheld";
+        IReadOnlyList<SiteParticipants> sites = participants.Sites.Count is > 1 and <= SitesShownMax ? participants.Sites : [];
+        string missing = string.Join(", ", participants.Missing.Select(each => $"{each.Key} {Shown(each.Value)}"));
+        bool withholds = participants.Incomplete is null || participants.Missing.Values.Contains(null)
+            || sites.Any(site => site.Analysed is null || site.Incomplete is null);
+        return
+        [
+            $"Participants at {study.Sites.Count} site{(study.Sites.Count == 1 ? "" : "s")} ({(study.IsMasked ? "masked sums" : "no masks")})",
+            .. Table(
+            [
+                ["site", "analysed", "incomplete"],
+                .. sites.Select(site => new[] { site.Site, Shown(site.Analysed), Shown(site.Incomplete) }),
+                ["all", Shown(participants.Analysed), Shown(participants.Incomplete)],
+            ]),
+            .. Paragraph(missing.Length > 0 ? $"Missing values: {missing}" : null),
+            .. Paragraph(withholds ? $"A count is withheld by a site's policy, or if it is or would reveal one below {study.CellMin}." : null),
+            .. StudyWarnings.Of(study, participants).SelectMany(warning => Paragraph($"warning: {warning}")),
+        ];
+    }
+
+    private static string[][] TermsOf(IReadOnlyList<TermEstimate> terms, string? ratioName)
+    {
+        static string Figure(double? value) => value is { } known ? $"{known:G5}".Replace('E', 'e') : "-";
+        string IntervalOf(TermEstimate term) => term.Note is { } note ? note
+            : ratioName is not null ? term is { Name: not "(Intercept)", Ratio: { } ratio } ? StudyNumbers.WithInterval(ratio, isRatio: true) : ""
+            : term.Lower is null ? "-" : $"{Figure(term.Lower)} to {Figure(term.Upper)}";
+        return
+        [
+            ["term", "estimate", "std. error", ratioName is null ? "95% CI" : $"{ratioName} (95% CI)", "p"],
+            .. terms.Select(term => new[]
+            {
+                term.Name, Figure(term.Estimate), Figure(term.StandardError), IntervalOf(term),
+                term.PValue is { } p ? StudyNumbers.PValue(p) : "-",
+            }),
+        ];
+    }
+
+    private static IEnumerable<string> Paragraph(string? text) =>
+        string.IsNullOrEmpty(text) ? [] : SettingFile.Lines(text, Width).Select(line => $"  {line}");
+}
