@@ -21,6 +21,9 @@ internal enum PredictionKind
 
     /// <summary>A log hazard ratio; the outcome is the event, 1 or 0.</summary>
     Risk,
+
+    /// <summary>A probability for each level of the outcome, row by row; the outcome is the position of its level.</summary>
+    Classes,
 }
 
 /// <summary>A prediction and the observed outcome for each row.</summary>

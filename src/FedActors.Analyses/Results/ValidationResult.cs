@@ -11,6 +11,9 @@ internal sealed record ValidationResult(string Scheme, HeldOutScores All)
 
     public IReadOnlyList<CalibrationPoint>? Calibration { get; init; }
 
+    /// <summary>How far the AUC of all rows can be from its exact value, because it is computed from bins; null if unknown.</summary>
+    public double? AucErrorMax { get; init; }
+
     public IReadOnlyList<string>? Notes { get; init; }
 }
 

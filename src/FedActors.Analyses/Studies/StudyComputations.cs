@@ -7,13 +7,8 @@ internal static class StudyComputations
     public const string SitesField = "sites";
 
     /// <exception cref="AnalysisException">The settings do not fit the study's columns.</exception>
-    public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study)
-    {
-        IAnalysisMethod method = StudyNeeds.MethodOf(analysis, methods);
-        var settings = new AnalysisSettings(analysis.Settings);
-        _ = plan;
-        return method.Create(settings, study);
-    }
+    public static Computation Create(AnalysisSpec analysis, StudyPlan plan, MethodCatalogue methods, Study study) =>
+        Validated.Wrap(StudyNeeds.MethodOf(analysis, methods), analysis, study, plan.Validation);
 
     /// <summary>The fields of a round in which the unfinished analyses run side by side.</summary>
     /// <param name="layoutOf">The layout of the analysis at that position in the plan; null if it has finished.</param>

@@ -13,7 +13,7 @@ internal static class StudyNeeds
         AnalysisNeeds[] all = [.. plan.Analyses.Select(analysis => Of(analysis, methods))];
         string[] fold = plan.Validation?.FoldColumn is { } column ? [column] : [];
         string[] required = Distinct(all.SelectMany(needs => needs.Columns).Concat(fold));
-        string[] categorical = Distinct(all.SelectMany(needs => needs.Categorical));
+        string[] categorical = Distinct(all.SelectMany(needs => needs.Categorical).Concat(fold));
         return new AnalysisNeeds(string.Join("; ", all.Select(needs => needs.Summary)), required)
         {
             OptionalColumns = [.. Distinct(all.SelectMany(needs => needs.OptionalColumns).Concat(categorical))

@@ -22,6 +22,7 @@ internal static class StudyText
             .. Paragraph(references.Length > 0 ? $"Reference levels: {references}" : null),
             .. Paragraph(statistics),
             .. (analysis.Tables ?? []).SelectMany(table => Lines(table, analysis.Title)),
+            .. ValidationText.Lines(analysis.Validation ?? []),
             .. (analysis.Warnings ?? []).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }
@@ -76,6 +77,6 @@ internal static class StudyText
         ];
     }
 
-    private static IEnumerable<string> Paragraph(string? text) =>
+    public static IEnumerable<string> Paragraph(string? text) =>
         string.IsNullOrEmpty(text) ? [] : SettingFile.Lines(text, Width).Select(line => $"  {line}");
 }

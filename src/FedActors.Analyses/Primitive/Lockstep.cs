@@ -1,0 +1,36 @@
+namespace FedActors.Analyses.Primitive;
+
+/// <summary>Runs computations in the same rounds until the last has finished. A finished one has null in the query.</summary>
+/// <param name="combine">Makes one result of theirs.</param>
+internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisResult[], AnalysisResult> combine)
+    : IComputation<JsonElement[], JsonElement?[]>
+{
+    public JsonElement[] Start() => [.. parts.Select(part => part.Start())];
+
+    public JsonElement?[]? Ask(JsonElement[] state)
+    {
+        JsonElement?[] queries = [.. parts.Select((part, at) => part.Ask(state[at]))];
+        return queries.Any(query => query is not null) ? queries : null;
+    }
+
+    public SumLayout Layout(JsonElement?[] query) =>
+        Asked(query).Aggregate(new SumLayout(), (layout, each) => layout.Part($"{each.At}", parts[each.At].Layout(each.Query)));
+
+    public void Answer(JsonElement?[] query, ISiteData data, SumWriter sum)
+    {
+        foreach ((int at, JsonElement own) in Asked(query))
+        {
+            parts[at].Answer(own, data, sum.Part($"{at}"));
+        }
+    }
+
+    public JsonElement[] Update(JsonElement[] state, SumReader total) =>
+        [.. parts.Select((part, at) => part.Ask(state[at]) is null ? state[at] : part.Update(state[at], total.Part($"{at}")))];
+
+    public AnalysisResult Finish(JsonElement[] state) => combine(Results(state));
+
+    public AnalysisResult[] Results(JsonElement[] state) => [.. parts.Select((part, at) => part.Finish(state[at]))];
+
+    private static IEnumerable<(int At, JsonElement Query)> Asked(JsonElement?[] query) =>
+        query.Index().Where(each => each.Item is not null).Select(each => (each.Index, each.Item!.Value));
+}

@@ -1,0 +1,115 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Scores;
+
+/// <summary>What a model predicts.</summary>
+/// <param name="Classes">The number of classes for <see cref="PredictionKind.Classes"/>; otherwise 0.</param>
+internal sealed record PredictionTarget(PredictionKind Kind, int Classes = 0)
+{
+    /// <summary>How many values a prediction has.</summary>
+    public int Width => Math.Max(1, Classes);
+}
+
+/// <summary>A site's predictions for rows that the predicting model was not fitted to.</summary>
+/// <param name="Values"><see cref="PredictionTarget.Width"/> values for each row.</param>
+/// <param name="Times">The follow-up times of a survival model; otherwise empty.</param>
+/// <param name="Folds">Which model has predicted each row.</param>
+internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[] Outcomes, double[] Times, int[] Folds)
+{
+    // The spacing of float64 at 1, at which R also clips probabilities.
+    private const double ProbabilityMin = 2.220446049250313e-16;
+
+    public int Rows => Outcomes.Length;
+
+    /// <summary>Whether all values are numbers whose fourth powers a sum can hold.</summary>
+    public bool IsUsable => Values.Concat(Outcomes).All(value => Math.Abs(value) < 1e16);
+
+    /// <summary>The fewest rows that a cell of an answer may rest on; 1 if masks hide the site's part.</summary>
+    public int CellMin { get; init; } = 1;
+
+    /// <summary>The rows of each class, or the events; empty for numbers.</summary>
+    public IEnumerable<int> ClassSizes => Target.Kind switch
+    {
+        PredictionKind.Mean => [],
+        PredictionKind.Risk => [Outcomes.Count(outcome => outcome != 0)],
+        _ => Outcomes.CountBy(outcome => outcome).Select(each => each.Value),
+    };
+
+    public static HeldOut None(PredictionTarget target) => new(target, [], [], [], []);
+
+    /// <summary>Joins the predictions of all folds.</summary>
+    public static HeldOut Of(PredictionTarget target, IReadOnlyList<Predicted> folds) => new(
+        target, [.. folds.SelectMany(fold => fold.Values)], [.. folds.SelectMany(fold => fold.Outcomes)],
+        [.. folds.SelectMany(fold => fold.Times ?? [])],
+        [.. folds.SelectMany((fold, at) => Enumerable.Repeat(at, fold.Outcomes.Length))]);
+
+    /// <summary>The predicted probability of a class.</summary>
+    public double Probability(int row, int label) =>
+        Target.Classes > 0 ? Values[(row * Target.Classes) + label] : label == 1 ? Values[row] : 1 - Values[row];
+
+    public double Logit(int row, int label) =>
+        Math.Clamp(Probability(row, label), ProbabilityMin, 1 - ProbabilityMin) is var p ? Math.Log(p / (1 - p)) : 0;
+
+    public double LogLoss(int row) => -Math.Log(Math.Max(ProbabilityMin, Probability(row, (int)Outcomes[row])));
+
+    /// <summary>The row's part of the Brier score or the mean squared error. With several classes it is summed over them.</summary>
+    public double SquaredError(int row)
+    {
+        double sum = 0;
+        for (int at = 0; at < Target.Width; at++)
+        {
+            double error = Values[(row * Target.Width) + at] - (Target.Classes == 0 ? Outcomes[row] : Outcomes[row] == at ? 1 : 0);
+            sum += error * error;
+        }
+
+        return sum;
+    }
+
+    /// <summary>1 if the most probable class is the row's own, else 0.</summary>
+    public double Correct(int row)
+    {
+        int best = 0;
+        for (int label = 1; label < Math.Max(2, Target.Classes); label++)
+        {
+            best = Probability(row, label) > Probability(row, best) ? label : best;
+        }
+
+        return best == Outcomes[row] ? 1 : 0;
+    }
+
+    /// <summary>Pairs are formed within folds, because the risks of different fits have no common origin.</summary>
+    public PairCounts Pairs()
+    {
+        var all = new PairCounts(new double[Rows], new double[Rows]);
+        for (int start = 0, end = 0; start < Rows; start = end)
+        {
+            end = Folds.AsSpan().LastIndexOf(Folds[start]) + 1;
+            var own = PairCounts.Of(Times.AsSpan(start..end), Outcomes.AsSpan(start..end), Values.AsSpan(start..end));
+            own.Concordant.CopyTo(all.Concordant, start);
+            own.Comparable.CopyTo(all.Comparable, start);
+        }
+
+        return all;
+    }
+
+    /// <summary>Replaces each value by the mean of at least <see cref="CellMin"/> neighbours, so that no bin has fewer.</summary>
+    public double[] Coarsened(double[] values)
+    {
+        if (CellMin == 1)
+        {
+            return values;
+        }
+
+        int[] order = [.. Enumerable.Range(0, values.Length).OrderBy(row => values[row])];
+        var means = new double[values.Length];
+        long groups = Math.Max(1, values.Length / CellMin);
+        for (long group = 0; group < groups && values.Length > 0; group++)
+        {
+            int[] rows = order[(int)(group * values.Length / groups)..(int)((group + 1) * values.Length / groups)];
+            double mean = rows.Average(row => values[row]);
+            Array.ForEach(rows, row => means[row] = mean);
+        }
+
+        return means;
+    }
+}

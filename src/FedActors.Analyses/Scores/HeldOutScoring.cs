@@ -1,0 +1,138 @@
+namespace FedActors.Analyses.Scores;
+
+/// <param name="Scoring">How many sites score their rows.</param>
+/// <param name="Absent">How many have held-out rows that count in no score.</param>
+/// <param name="Unlisted">How many of the scoring sites withhold their own scores.</param>
+/// <param name="Coarse">How many of them replace predictions by the means of small groups.</param>
+internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, long Coarse, HeldOutScores[] Own);
+
+/// <param name="Sites">Null before the first round.</param>
+internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled);
+
+/// <param name="Pooled">Null in the first round.</param>
+/// <param name="IsExposed">Whether so few sites score that masks do not hide their parts.</param>
+internal sealed record HeldOutQuery(JsonElement? Pooled, bool IsExposed);
+
+/// <summary>
+/// Scores held-out predictions of any model. The first round asks which sites take part, and for their own scores; the others
+/// score the rows of all sites together.
+/// </summary>
+/// <param name="heldOut">A site's predictions. It is called only at sites, once for each query or more.</param>
+internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<ISiteData, HeldOut> heldOut)
+    : IComputation<HeldOutState, HeldOutQuery>
+{
+    private const int MaskedSitesMin = 3;
+    private const double ErrorWorthANote = 5e-5;
+
+    public static HeldOutScores TooFew { get; } = new(null, null) { Note = "There are too few held-out rows." };
+
+    public static HeldOutScores Diverged { get; } = new(null, null) { Note = "The predictions are not finite." };
+
+    /// <summary>The result of a computation that only scores.</summary>
+    public static AnalysisResult Result(ValidationResult result) => new("Validation") { Validation = [result] };
+
+    public static AnalysisResult Result(HeldOutScores scores) => Result(new ValidationResult("", scores));
+
+    public HeldOutState Start() => new(null, Pooled().Start());
+
+    public HeldOutQuery? Ask(HeldOutState state) => state.Sites is null ? new(null, false)
+        : Pooled().Ask(state.Pooled) is { } query ? new(query, IsExposed(state.Sites)) : null;
+
+    public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? Pooled().Layout(pooled)
+        : new SumLayout().Fixed("sites", 4).Fixed("own scores", study.Sites.Count * ScoresBySite.SlotLength);
+
+    public void Answer(HeldOutQuery query, ISiteData data, SumWriter sum)
+    {
+        HeldOut all = heldOut(data), offered = Offered(all, data, query.IsExposed);
+        if (query.Pooled is { } pooled)
+        {
+            Scorer(study.CellMin, _ => offered).Answer(pooled, data, sum);
+            return;
+        }
+
+        bool isListed = data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite);
+        ReadOnlySpan<bool> facts = offered.Rows > 0 ? [true, false, !isListed, offered.CellMin > 1] : [false, all.Rows > 0];
+        for (int at = 0; at < facts.Length; at++)
+        {
+            sum.Integers("sites")[at] = facts[at] ? 1 : 0;
+        }
+
+        if (isListed)
+        {
+            ScoresBySite.Write(OwnScores(all, data.CellMin), sum.Integers("own scores")[(data.Site * ScoresBySite.SlotLength)..]);
+        }
+    }
+
+    public HeldOutState Update(HeldOutState state, SumReader total)
+    {
+        if (state.Sites is not null)
+        {
+            return state with { Pooled = Pooled().Update(state.Pooled, total) };
+        }
+
+        long[] sites = total.Integers("sites");
+        HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), ScoresBySite.Read)];
+        return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], own) };
+    }
+
+    public AnalysisResult Finish(HeldOutState state)
+    {
+        ValidationResult result = Pooled().Finish(state.Pooled).Validation![0];
+        ScoringSites sites = state.Sites!;
+        bool isCoarse = sites.Coarse > 0 || (IsExposed(sites) && study.CellMin > 1);
+        List<string> notes = [.. result.Notes ?? []];
+        if (sites.Absent > 0)
+        {
+            notes.Add($"The rows of {sites.Absent} of {study.Sites.Count} sites are not scored: node.policy.metrics lacks "
+                + "test-scores or adds noise, the site has fewer rows of a class than node.policy.cell-min, or the model has diverged.");
+        }
+
+        if (result.AucErrorMax is { } error && (isCoarse || error > ErrorWorthANote))
+        {
+            notes.Add(isCoarse
+                ? "The AUC and the curves are approximate: without masks, a site reports the mean of each cell-min predictions."
+                : $"The AUC is computed from bins, and is within {ScoreIntervals.Text(error)} of its exact value.");
+        }
+
+        return Result(result with
+        {
+            Sites = ScoresBySite.Protected(sites.Own, result.All, sites.Unlisted, study.CellMin),
+            AucErrorMax = isCoarse ? null : result.AucErrorMax,
+            Notes = notes.Count == 0 ? null : notes,
+        });
+    }
+
+    /// <summary>The predictions that a site adds to the scores of all sites.</summary>
+    private HeldOut Offered(HeldOut all, ISiteData data, bool isExposed)
+    {
+        int cellMin = data.IsMasked && !isExposed ? 1 : data.CellMin;
+        bool isAllowed = data.Permits(SitePermissions.TestScores) && all.Rows >= data.CellMin && all.IsUsable
+            && (cellMin == 1 || !all.ClassSizes.Any(size => ScoreIntervals.IsFew(size, cellMin)));
+        return isAllowed ? all with { CellMin = cellMin } : HeldOut.None(target);
+    }
+
+    /// <summary>The bins stay at the site, so they need no threshold; the figures do.</summary>
+    private HeldOutScores OwnScores(HeldOut rows, int cellMin)
+    {
+        var local = new SiteData(0, new Dictionary<string, double[]>());
+        return rows.IsUsable ? LocalComputation.Run(Scorer(cellMin, _ => rows), local).Validation![0].All : Diverged;
+    }
+
+    private bool IsExposed(ScoringSites sites) => study.IsMasked && sites.Scoring < MaskedSitesMin;
+
+    private Computation Pooled() => Scorer(study.CellMin, heldOut);
+
+    private Computation Scorer(int cellMin, Func<ISiteData, HeldOut> rows) => target.Kind switch
+    {
+        PredictionKind.Mean => Computation.Of(new MeanScoring(cellMin, rows), ScoresJson.Default),
+        PredictionKind.Risk => Computation.Of(new RiskScoring(cellMin, rows), ScoresJson.Default),
+        _ => Computation.Of(new ClassScoring(target, cellMin, rows), ScoresJson.Default),
+    };
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(ClassScoringState))]
+[JsonSerializable(typeof(ClassScoringQuery))]
+[JsonSerializable(typeof(MeanScoringState))]
+[JsonSerializable(typeof(RiskScoringState))]
+internal sealed partial class ScoresJson : JsonSerializerContext;

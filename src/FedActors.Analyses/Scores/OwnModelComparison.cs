@@ -1,0 +1,136 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Scores;
+
+/// <summary>
+/// Tells a site whether the federated model predicts its rows better than a model fitted to them alone. Both predict the same
+/// held-out rows, so the intervals are those of paired differences. The result never leaves the site.
+/// </summary>
+internal static class OwnModelComparison
+{
+    private const string Title = "The federated model against this site's own";
+
+    /// <summary>Computes the comparison and keeps it at the site. Nothing here may fail, because a failure would be seen.</summary>
+    /// <param name="groups">The group of each held-out row; rows of a group count as one unit in the intervals.</param>
+    /// <param name="own">Fits the site's own model to each training fold and predicts the same rows. It may add warnings.</param>
+    public static void Keep(ISiteData data, string name, HeldOut federated, int[] groups, Func<List<string>, HeldOut> own)
+    {
+        AnalysisResult result;
+        try
+        {
+            List<string> warnings = [];
+            result = federated.Rows < 2 ? Without("This site has too few held-out rows for a comparison.")
+                : Of(federated, own(warnings), groups) with { Warnings = warnings.Count == 0 ? null : [.. warnings.Distinct()] };
+        }
+        catch (Exception error) when (error is not OperationCanceledException)
+        {
+            result = Without($"A model cannot be fitted to this site's rows alone: {error.Message.TrimEnd('.')}. "
+                + "Only the federated model is available for them.");
+        }
+
+        try
+        {
+            data.KeepPrivately(result with { Name = $"{name}-comparison", Kind = "comparison" });
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            // The site's disk is its own matter; the answer must be the same either way.
+        }
+    }
+
+    public static AnalysisResult Of(HeldOut federated, HeldOut own, int[] groups)
+    {
+        if (!own.IsUsable || !federated.IsUsable)
+        {
+            return Without($"There is no comparison, because {(own.IsUsable ? "the federated" : "the site's own")} model has diverged.");
+        }
+
+        var statistics = new Dictionary<string, double> { ["rows"] = federated.Rows };
+        List<IReadOnlyList<string>> rows = [];
+        List<int> signs = [];
+        foreach ((Measure first, Measure second) in Measure.All(federated).Zip(Measure.All(own)))
+        {
+            double variance = groups.Index()
+                .AggregateBy(row => row.Item, 0.0, (sum, row) => sum + first.Influence[row.Index] - second.Influence[row.Index])
+                .Sum(group => group.Value * group.Value);
+            Interval difference = ScoreIntervals.Normal(first.Value - second.Value, variance);
+            int sign = first.Direction * (difference.Lower > 0 ? 1 : difference.Upper < 0 ? -1 : 0);
+            signs.Add(sign);
+            rows.Add([first.Label, ScoreIntervals.Text(first.Value), ScoreIntervals.Text(second.Value),
+                ScoreIntervals.Text(difference), sign > 0 ? "federated" : sign < 0 ? "own" : "unclear"]);
+            (statistics[$"{first.Key}Federated"], statistics[$"{first.Key}Own"]) = (first.Value, second.Value);
+            statistics[$"{first.Key}Difference"] = difference.Estimate;
+            statistics[$"{first.Key}DifferenceLower"] = difference.Lower ?? difference.Estimate;
+            statistics[$"{first.Key}DifferenceUpper"] = difference.Upper ?? difference.Estimate;
+        }
+
+        string[] header = ["Score", "Federated", "Own", "Difference (95 % CI)", "Better"];
+        return rows.Count == 0 ? Without("This site has too few events for a comparison.") : new AnalysisResult(Title)
+        {
+            Method = Verdict(signs), Statistics = statistics, Tables = [new($"On {federated.Rows} held-out rows", header, rows)],
+        };
+    }
+
+    private static string Verdict(List<int> signs) => (signs.Contains(1), signs.Contains(-1)) switch
+    {
+        (true, false) => "The federated model predicts this site's rows better than a model of its own.",
+        (false, true) => "This site's own model predicts its rows better than the federated model.",
+        (true, true) => "Each model is better by one score and worse by another.",
+        _ => "Neither model is clearly better on this site's rows.",
+    };
+
+    private static AnalysisResult Without(string reason) => new(Title) { Method = reason };
+
+    /// <param name="Direction">1 if more is better, else -1.</param>
+    /// <param name="Influence">Each row's part of the error, scaled so that the squares add up to the variance.</param>
+    private sealed record Measure(string Key, string Label, int Direction, double Value, double[] Influence)
+    {
+        public static IEnumerable<Measure> All(HeldOut rows) => (rows.Target.Kind switch
+        {
+            PredictionKind.Probability => [Auc(rows), Mean("brier", "Brier score", -1, rows, rows.SquaredError)],
+            PredictionKind.Classes =>
+                [Mean("accuracy", "Accuracy", 1, rows, rows.Correct), Mean("brier", "Brier score", -1, rows, rows.SquaredError)],
+            PredictionKind.Mean => [Mean("squaredError", "Mean squared error", -1, rows, rows.SquaredError)],
+            _ => (Measure?[])[Concordance(rows.Pairs())],
+        }).OfType<Measure>();
+
+        private static Measure Mean(string key, string label, int direction, HeldOut rows, Func<int, double> ofRow)
+        {
+            double[] values = [.. Enumerable.Range(0, rows.Rows).Select(ofRow)];
+            double mean = values.Average(), scale = Math.Sqrt(values.Length * (values.Length - 1.0));
+            return new(key, label, direction, mean, [.. values.Select(value => (value - mean) / scale)]);
+        }
+
+        /// <summary>DeLong's placements: the share of the other class that a row is ranked correctly against.</summary>
+        private static Measure? Auc(HeldOut rows)
+        {
+            double cases = rows.Outcomes.Sum(), others = rows.Rows - cases;
+            if (cases < 2 || others < 2)
+            {
+                return null;
+            }
+
+            var placements = new double[rows.Rows];
+            double casesAbove = cases, othersBelow = 0;
+            foreach (int[] tied in Enumerable.Range(0, rows.Rows).OrderBy(row => rows.Values[row]).GroupBy(row => rows.Values[row])
+                .Select(group => group.ToArray()))
+            {
+                double tiedCases = tied.Sum(row => rows.Outcomes[row]), tiedOthers = tied.Length - tiedCases;
+                double ofCase = (othersBelow + (tiedOthers / 2)) / others, ofOther = (casesAbove - (tiedCases / 2)) / cases;
+                Array.ForEach(tied, row => placements[row] = rows.Outcomes[row] == 1 ? ofCase : ofOther);
+                (casesAbove, othersBelow) = (casesAbove - tiedCases, othersBelow + tiedOthers);
+            }
+
+            double auc = placements.Where((_, row) => rows.Outcomes[row] == 1).Average();
+            double Scale(int row) => Math.Sqrt(rows.Outcomes[row] == 1 ? cases * (cases - 1) : others * (others - 1));
+            return new("auc", "AUC", 1, auc, [.. placements.Select((placement, row) => (placement - auc) / Scale(row))]);
+        }
+
+        private static Measure? Concordance(PairCounts pairs)
+        {
+            double all = pairs.Comparable.Sum(), index = pairs.Concordant.Sum() / all;
+            return all == 0 ? null : new("concordance", "Concordance", 1, index,
+                [.. pairs.Concordant.Zip(pairs.Comparable, (concordant, comparable) => 2 * (concordant - (index * comparable)) / all)]);
+        }
+    }
+}

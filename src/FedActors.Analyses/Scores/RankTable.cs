@@ -1,0 +1,101 @@
+namespace FedActors.Analyses.Scores;
+
+/// <summary>Which bins a round splits. They all have the width 2^<paramref name="Shift"/>, and get 2^Bits parts each.</summary>
+internal sealed record RankQuery(long[] Starts, int Shift, int Bits)
+{
+    public int Length => 2 * (Starts.Length << Bits);
+}
+
+/// <summary>
+/// The cases and non-cases of all sites by bins of the predicted probability; only occupied bins, ascending. Pairs within a bin
+/// count half, so bins that hold both are split in further rounds.
+/// </summary>
+/// <param name="Shifts">The width of each bin as a power of 2.</param>
+/// <param name="Next">Null if the table is final.</param>
+internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long[] Others, RankQuery? Next)
+{
+    private const int KeyBits = 32, FirstBits = 14;
+    private const double ErrorWanted = 1e-6;
+
+    // Half of all bins lie within this distance of the logit 0.
+    private const double LogitScale = 4;
+
+    /// <param name="tables">How many tables share an answer.</param>
+    public static RankTable Start(int tables) =>
+        new([], [], [], [], new RankQuery([0], KeyBits, Math.Max(8, FirstBits - int.Log2(tables))));
+
+    /// <summary>Counts a site's rows: for each part of a bin, its non-cases and then its cases.</summary>
+    public static void Answer(RankQuery query, HeldOut rows, int label, Span<long> counts)
+    {
+        foreach (IGrouping<bool, int> side in Enumerable.Range(0, rows.Rows).GroupBy(row => rows.Outcomes[row] == label))
+        {
+            foreach (double logit in rows.Coarsened([.. side.Select(row => rows.Logit(row, label))]))
+            {
+                long key = (long)Math.ScaleB(1 + (logit / (LogitScale + Math.Abs(logit))), KeyBits - 1);
+                if (Array.BinarySearch(query.Starts, key >> query.Shift << query.Shift) is >= 0 and var bin)
+                {
+                    int part = (int)((key - query.Starts[bin]) >> (query.Shift - query.Bits));
+                    counts[(2 * ((bin << query.Bits) + part)) + (side.Key ? 1 : 0)]++;
+                }
+            }
+        }
+    }
+
+    /// <param name="cellMin">A bin with fewer rows is not split, because the query would tell the sites where those rows lie.</param>
+    public RankTable Update(long[] counts, int cellMin)
+    {
+        RankQuery asked = Next!;
+        int shift = asked.Shift - asked.Bits;
+        var parts = Enumerable.Range(0, counts.Length / 2).Where(at => counts[2 * at] + counts[(2 * at) + 1] > 0).Select(at => (
+            Start: asked.Starts[at >> asked.Bits] + ((long)(at & ((1 << asked.Bits) - 1)) << shift), Shift: shift,
+            Cases: counts[(2 * at) + 1], Others: counts[2 * at])).ToList();
+        var bins = Enumerable.Range(0, Starts.Length).Where(at => Array.BinarySearch(asked.Starts, Starts[at]) < 0)
+            .Select(at => (Start: Starts[at], Shift: Shifts[at], Cases: Cases[at], Others: Others[at]))
+            .Concat(parts).OrderBy(bin => bin.Start).ToList();
+        var table = new RankTable(
+            [.. bins.Select(bin => bin.Start)], [.. bins.Select(bin => bin.Shift)], [.. bins.Select(bin => bin.Cases)],
+            [.. bins.Select(bin => bin.Others)], null);
+        long[] mixed =
+            [.. parts.Where(bin => bin is { Cases: > 0, Others: > 0 } && bin.Cases + bin.Others >= cellMin).Select(bin => bin.Start)];
+        int bits = mixed.Length == 0 ? 0 : Math.Min(shift, FirstBits - 1 - int.Log2(mixed.Length));
+        return bits >= 2 && table.ErrorMax() > ErrorWanted ? table with { Next = new RankQuery(mixed, shift, bits) } : table;
+    }
+
+    /// <summary>How far the AUC can be from that of the exact probabilities. Rows in the finest bins count as ties.</summary>
+    public double ErrorMax() =>
+        Enumerable.Range(0, Starts.Length).Sum(at => Shifts[at] > 1 ? (double)Cases[at] * Others[at] : 0)
+        / 2 / Math.Max(1, Cases.Sum()) / Math.Max(1, Others.Sum());
+
+    /// <summary>The AUC with the interval of DeLong et al. (Biometrics 1988); null if a class is absent.</summary>
+    public Interval? Auc()
+    {
+        double cases = Cases.Sum(), others = Others.Sum(), casesAbove = cases, othersBelow = 0;
+        double sum = 0, squaresOfCases = 0, squaresOfOthers = 0;
+        if (cases == 0 || others == 0)
+        {
+            return null;
+        }
+
+        for (int at = 0; at < Starts.Length; at++)
+        {
+            casesAbove -= Cases[at];
+            double ofCase = (othersBelow + (Others[at] / 2.0)) / others, ofOther = (casesAbove + (Cases[at] / 2.0)) / cases;
+            sum += Cases[at] * (othersBelow + (Others[at] / 2.0));
+            squaresOfCases += Cases[at] * ofCase * ofCase;
+            squaresOfOthers += Others[at] * ofOther * ofOther;
+            othersBelow += Others[at];
+        }
+
+        double auc = sum / cases / others;
+        double variance = (((squaresOfCases / cases) - (auc * auc)) / (cases - 1))
+            + (((squaresOfOthers / others) - (auc * auc)) / (others - 1));
+        return ScoreIntervals.Normal(auc, cases < 2 || others < 2 ? double.NaN : variance, 0, 1);
+    }
+
+    /// <summary>The probability in the middle of a bin.</summary>
+    public double Probability(int bin)
+    {
+        double squashed = Math.ScaleB(Starts[bin] + Math.ScaleB(0.5, Shifts[bin]), 1 - KeyBits) - 1;
+        return 1 / (1 + Math.Exp(-LogitScale * squashed / (1 - Math.Abs(squashed))));
+    }
+}

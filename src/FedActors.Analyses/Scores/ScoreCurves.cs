@@ -1,0 +1,74 @@
+namespace FedActors.Analyses.Scores;
+
+/// <summary>Rows with neighbouring predictions.</summary>
+/// <param name="Cases">Those with the outcome; 0 for numbers.</param>
+/// <param name="Predicted">The sum of their predictions.</param>
+internal readonly record struct ScoreBand(long Rows, long Cases, double Predicted)
+{
+    /// <summary>For numbers: the sum of the outcomes less their overall mean, and of the squares of that.</summary>
+    public (double Sum, double Squares) Observed { get; init; }
+
+    public static ScoreBand operator +(ScoreBand left, ScoreBand right) =>
+        new(left.Rows + right.Rows, left.Cases + right.Cases, left.Predicted + right.Predicted)
+        {
+            Observed = (left.Observed.Sum + right.Observed.Sum, left.Observed.Squares + right.Observed.Squares),
+        };
+}
+
+/// <summary>ROC and calibration curves in which no step rests on fewer cases or non-cases than the threshold.</summary>
+internal static class ScoreCurves
+{
+    public const int CalibrationGroups = 10;
+    private const int RocPointsMax = 200;
+
+    /// <summary>Both curves are made of the same bands, so that comparing them shows no smaller group.</summary>
+    public static (RocPoint[] Roc, CalibrationPoint[] Calibration) Of(RankTable table, int cellMin)
+    {
+        double cases = table.Cases.Sum(), others = table.Others.Sum();
+        List<ScoreBand> bands = Merged(
+            table.Cases.Select((own, at) => new ScoreBand(own + table.Others[at], own, (own + table.Others[at]) * table.Probability(at))),
+            (band, _) => (band.Cases / cases) + ((band.Rows - band.Cases) / others) >= 2.0 / RocPointsMax, cellMin);
+        List<RocPoint> roc = [new(0, 0)];
+        ScoreBand above = default;
+        foreach (ScoreBand band in Enumerable.Reverse(bands))
+        {
+            above += band;
+            roc.Add(new RocPoint((above.Rows - above.Cases) / others, above.Cases / cases));
+        }
+
+        return ([.. roc], [.. Deciles(bands, cellMin).Select(group =>
+            new CalibrationPoint(group.Rows, group.Predicted / group.Rows, ScoreIntervals.Share(group.Cases, group.Rows)))]);
+    }
+
+    /// <summary>Joins bands into ten groups of similar size, or fewer.</summary>
+    public static List<ScoreBand> Deciles(IReadOnlyList<ScoreBand> bands, int cellMin)
+    {
+        long rows = bands.Sum(band => band.Rows);
+        return Merged(bands, (band, before) => (before + band.Rows) * CalibrationGroups / rows > before * CalibrationGroups / rows, cellMin);
+    }
+
+    /// <param name="isFull">Whether a band may end, given the rows before it.</param>
+    private static List<ScoreBand> Merged(IEnumerable<ScoreBand> bands, Func<ScoreBand, long, bool> isFull, int cellMin)
+    {
+        bool HasFew(ScoreBand band) => ScoreIntervals.IsFew(band.Cases, cellMin) || ScoreIntervals.IsFew(band.Rows - band.Cases, cellMin);
+        List<ScoreBand> merged = [];
+        (ScoreBand open, long before) = (default, 0);
+        foreach (ScoreBand band in bands)
+        {
+            open += band;
+            if (isFull(open, before) && !HasFew(open))
+            {
+                merged.Add(open);
+                (open, before) = (default, before + open.Rows);
+            }
+        }
+
+        while (HasFew(open) && merged.Count > 0)
+        {
+            open += merged[^1];
+            merged.RemoveAt(merged.Count - 1);
+        }
+
+        return open.Rows > 0 ? [.. merged, open] : merged;
+    }
+}

@@ -1,0 +1,79 @@
+namespace FedActors.Analyses.Scores;
+
+/// <summary>
+/// Carries each site's own scores in a sum: a site writes the bits of its figures into a slot that all others leave at zero.
+/// </summary>
+internal static class ScoresBySite
+{
+    /// <summary>The note, rows and events, and three values for each score.</summary>
+    public const int SlotLength = 3 + (9 * 3);
+
+    // A site that sends nothing has the first.
+    private static readonly string?[] Notes =
+    [
+        "The site's policy withholds its scores.", null, HeldOutScoring.TooFew.Note, ClassScoring.FewOfAClass,
+        RiskScoring.FewEvents, HeldOutScoring.Diverged.Note,
+    ];
+
+    public static void Write(HeldOutScores own, Span<long> slot)
+    {
+        Interval?[] scores =
+        [
+            own.Auc, own.Brier, own.CalibrationSlope, own.CalibrationIntercept, own.LogLoss, own.Accuracy, own.Rmse, own.R2,
+            own.Concordance,
+        ];
+        (slot[0], slot[1], slot[2]) = (Math.Max(1, Array.IndexOf(Notes, own.Note)), own.Rows ?? -1, own.Events ?? -1);
+        foreach ((int at, double? value) in scores.SelectMany(score => new[] { score?.Estimate, score?.Lower, score?.Upper }).Index())
+        {
+            slot[3 + at] = BitConverter.DoubleToInt64Bits(value ?? double.NaN);
+        }
+    }
+
+    public static HeldOutScores Read(string site, long[] slot)
+    {
+        double? Value(int at) => BitConverter.Int64BitsToDouble(slot[3 + at]) is var value && double.IsFinite(value) ? value : null;
+        Interval? Score(int at) => Value(3 * at) is { } estimate ? new(estimate, Value((3 * at) + 1), Value((3 * at) + 2)) : null;
+        return slot[0] <= 0 || slot[0] >= Notes.Length ? new HeldOutScores(site, null) { Note = Notes[0] }
+            : new HeldOutScores(site, slot[1] < 0 ? null : slot[1])
+            {
+                Note = Notes[slot[0]], Events = slot[2] < 0 ? null : slot[2], Auc = Score(0), Brier = Score(1),
+                CalibrationSlope = Score(2), CalibrationIntercept = Score(3), LogLoss = Score(4), Accuracy = Score(5),
+                Rmse = Score(6), R2 = Score(7), Concordance = Score(8),
+            };
+    }
+
+    /// <summary>Withholds more, if the total less the published sites would give away what the others have withheld.</summary>
+    /// <param name="unlisted">How many sites count in the total although their policy withholds their own scores.</param>
+    public static HeldOutScores[] Protected(HeldOutScores[] sites, HeldOutScores all, long unlisted, int cellMin)
+    {
+        HeldOutScores[] shown = [.. sites];
+        int[] smallestFirst = [.. Enumerable.Range(0, sites.Length).Where(at => sites[at].Rows > 0).OrderBy(at => sites[at].Rows)];
+        long Rest(long? total, Func<HeldOutScores, long?> count) => total - shown.Sum(count) ?? 0;
+        foreach (int at in smallestFirst)
+        {
+            if (unlisted++ == 1 || ScoreIntervals.IsFew(Rest(all.Rows, site => site.Rows), cellMin))
+            {
+                shown[at] = new HeldOutScores(sites[at].Site, null) { Note = "Withheld, because the total would reveal another site's scores." };
+                continue;
+            }
+
+            break;
+        }
+
+        foreach (int at in smallestFirst.Where(at => shown[at].Events is not null))
+        {
+            if (ScoreIntervals.IsFew(Rest(all.Events, site => site.Events), cellMin)
+                || ScoreIntervals.IsFew(Rest(all.Rows - all.Events, site => site.Rows - site.Events), cellMin))
+            {
+                // The digits of an exact AUC show the numbers of cases and non-cases.
+                shown[at] = shown[at] with { Events = null, Auc = Rounded(shown[at].Auc) };
+            }
+        }
+
+        return shown;
+    }
+
+    private static Interval? Rounded(Interval? score) => score is null ? null : new(
+        Math.Round(score.Estimate, 4), score.Lower is { } lower ? Math.Round(lower, 4) : null,
+        score.Upper is { } upper ? Math.Round(upper, 4) : null);
+}

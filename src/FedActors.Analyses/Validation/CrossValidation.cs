@@ -1,0 +1,99 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>The stages follow each other: the check, the fits, and the scores of their models.</summary>
+internal sealed record CrossValidationState(FoldCheck? Check, JsonElement[]? Fits, FoldScoring? Scoring);
+
+/// <param name="Models">Null for a fold whose fit has failed.</param>
+/// <param name="Notes">What is degenerate in the fits.</param>
+internal sealed record FoldScoring(JsonElement?[] Models, string[] Notes, HeldOutState Scores);
+
+/// <summary>The check, if all are null.</summary>
+internal sealed record CrossValidationQuery(JsonElement?[]? Fits, JsonElement?[]? Models, HeldOutQuery? Scores);
+
+/// <summary>Fits a model without each fold, all in the same rounds, and scores the predictions of the held-out rows.</summary>
+internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme) : IComputation<CrossValidationState, CrossValidationQuery>
+{
+    private readonly Lockstep _fits = new(
+        [.. scheme.Folds.Select((_, fold) => Computation.Of(new FoldFit(model.Fit(), scheme, fold), ValidationJson.Default))],
+        results => results[0]);
+
+    public CrossValidationState Start() => new(null, null, null);
+
+    public CrossValidationQuery? Ask(CrossValidationState state) => state switch
+    {
+        { Check: null } => new(null, null, null),
+        { Fits: { } fits } => new(_fits.Ask(fits), null, null),
+        { Scoring: { } scoring } when Scorer([]).Ask(scoring.Scores) is { } query => new(null, scoring.Models, query),
+        _ => null,
+    };
+
+    public SumLayout Layout(CrossValidationQuery query) => query.Fits is { } fits ? _fits.Layout(fits)
+        : query.Scores is { } scores ? Scorer([]).Layout(scores) : FoldCheck.Layout(scheme);
+
+    public void Answer(CrossValidationQuery query, ISiteData data, SumWriter sum)
+    {
+        if (query is { Fits: null, Scores: null })
+        {
+            FoldCheck.Answer(scheme, model.Study, model.Needs, data, sum);
+        }
+        else if (data.Cached((scheme.Assign, "check"), () => FoldCheck.Objection(scheme, model.Study, model.Needs, data)) != "")
+        {
+            throw new DisclosureException("the site's threshold or policy does not allow these folds");
+        }
+        else if (query.Fits is { } fits)
+        {
+            _fits.Answer(fits, data, sum);
+        }
+        else
+        {
+            Scorer(query.Models!).Answer(query.Scores!, data, sum);
+        }
+    }
+
+    public CrossValidationState Update(CrossValidationState state, SumReader total)
+    {
+        if (state.Scoring is { } scoring)
+        {
+            return state with { Scoring = scoring with { Scores = Scorer([]).Update(scoring.Scores, total) } };
+        }
+
+        FoldCheck check = state.Check ?? FoldCheck.Read(model.Study, total);
+        JsonElement[]? fits = check.Obstacle is not null ? null : state.Fits is null ? _fits.Start() : _fits.Update(state.Fits, total);
+        if (fits is null || _fits.Ask(fits) is not null)
+        {
+            return new(check, fits, null);
+        }
+
+        AnalysisResult[] results = _fits.Results(fits);
+        return new(check, null, new FoldScoring([.. results.Select(fit => fit.Model)], [.. NotesOf(results)], Scorer([]).Start()));
+    }
+
+    public AnalysisResult Finish(CrossValidationState state)
+    {
+        if (state.Scoring is not { } scoring)
+        {
+            return new AnalysisResult("Validation") { Warnings = [$"There is no {scheme.Name}: {state.Check!.Obstacle}."] };
+        }
+
+        ValidationResult result = Scorer([]).Finish(scoring.Scores).Validation![0];
+        List<string> notes = [.. scoring.Notes, .. result.Notes ?? []];
+        if (state.Check!.SplitsGroups)
+        {
+            notes.Add("The given folds divide rows of the same data.csv.group, so the scores may be too optimistic.");
+        }
+
+        return HeldOutScoring.Result(result with { Scheme = scheme.Name, Notes = notes.Count == 0 ? null : notes });
+    }
+
+    private HeldOutScoring Scorer(JsonElement?[] models)
+    {
+        string key = string.Join('\n', models.Select(each => each?.GetRawText()));
+        return new(model.Target, model.Study, data => data.Cached((scheme.Assign, key), () => model.Predict(scheme, models, data)));
+    }
+
+    private IEnumerable<string> NotesOf(AnalysisResult[] fits) => fits
+        .Select(fit => fit.Model is null ? $"Not scored, because the fit has failed ({fit.Warnings?[0].TrimEnd('.')})"
+            : FoldFit.Defects(fit) is { } defects ? $"Scored despite {defects}" : null)
+        .Zip(scheme.Folds).Where(fold => fold.First is not null).GroupBy(fold => fold.First, fold => fold.Second)
+        .Select(folds => $"{folds.Key}: {(folds.Count() == fits.Length ? "every fold" : string.Join(", ", folds))}.");
+}

@@ -1,0 +1,64 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>
+/// The round before any fold is fitted. The sums over all rows less those over a training fold are the sums over the held-out
+/// rows, so these must be no smaller a group than the threshold allows.
+/// </summary>
+/// <param name="Obstacle">Why the model cannot be validated; null if it can.</param>
+/// <param name="SplitsGroups">Whether given folds divide the rows of a group.</param>
+internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
+{
+    private const string SmallCells = "small cells", SingleFold = "single fold";
+
+    public static SumLayout Layout(FoldScheme scheme) => new SumLayout().Fixed(SmallCells).Fixed(SingleFold).Fixed("split groups")
+        .Fixed("rows", scheme.Folds.Count).Fixed("sites", scheme.Folds.Count);
+
+    /// <summary>Why a site answers for no fold; empty if it does.</summary>
+    public static string Objection(FoldScheme scheme, Study study, AnalysisNeeds needs, ISiteData data)
+    {
+        int[] folds = scheme.FoldsOf(data), sizes = [.. folds.CountBy(fold => fold).Select(fold => fold.Value)];
+        bool hasOwnSums = !data.IsMasked || needs.Columns.Contains(Study.SiteColumn);
+        return (hasOwnSums && sizes.Any(size => size < data.CellMin))
+            || (!data.IsMasked && data.CellMin > 1 && !scheme.IsBySite && HasSmallCell(folds, study, needs, data)) ? SmallCells
+            : data.IsMasked && sizes.Length == 1 && !data.Permits(SitePermissions.LeaveOneSiteOut) ? SingleFold : "";
+    }
+
+    public static void Answer(FoldScheme scheme, Study study, AnalysisNeeds needs, ISiteData data, SumWriter sum)
+    {
+        if (Objection(scheme, study, needs, data) is not "" and var objection)
+        {
+            sum.Integers(objection)[0] = 1;
+            return;
+        }
+
+        int[] folds = scheme.FoldsOf(data), groups = FoldScheme.GroupsOf(data);
+        sum.Integers("split groups")[0] = groups.Zip(folds).Distinct().Count() > groups.Distinct().Count() ? 1 : 0;
+        foreach ((int fold, int rows) in folds.CountBy(fold => fold))
+        {
+            sum.Integers("rows")[fold] = rows;
+
+            // A site that permits it may be alone in a fold, and so counts twice.
+            sum.Integers("sites")[fold] = data.Permits(SitePermissions.LeaveOneSiteOut) ? 2 : 1;
+        }
+    }
+
+    public static FoldCheck Read(Study study, SumReader total)
+    {
+        long[] rows = total.Integers("rows");
+        string? obstacle = total.Integers(SmallCells)[0] > 0
+            ? "at a site, a fold has fewer rows than node.policy.cell-min, in all or of a class or category, and the fits with and "
+                + $"without the fold would reveal them. Use fewer folds{(study.IsMasked ? "" : ", or masks, which need three sites")}"
+            : total.Integers(SingleFold)[0] > 0 || (study.IsMasked && total.Integers("sites").Contains(1))
+            ? "a fold coincides with rows of a single site, whose sums would show despite the masks. Use folds that divide every "
+                + "site, or validation.leave-one-site-out if the sites permit it"
+            : rows.Any(size => ScoreIntervals.IsFew(size, study.CellMin))
+            ? $"a fold has fewer than {study.CellMin} rows (node.policy.cell-min). Use fewer folds"
+            : rows.Count(size => size > 0) < 2 ? "all rows are in one fold. Check data.csv.group and validation.fold-column" : null;
+        return new(obstacle, total.Integers("split groups")[0] > 0);
+    }
+
+    private static bool HasSmallCell(int[] folds, Study study, AnalysisNeeds needs, ISiteData data) =>
+        (needs.UsesAllColumns ? study.Columns : needs.Columns.Select(study.Column)).Any(column =>
+            data[column.Name].ToArray() is var values && (column.Levels is not null || values.Distinct().Take(3).Count() <= 2)
+            && values.Zip(folds).CountBy(cell => cell).Any(cell => cell.Value < data.CellMin));
+}

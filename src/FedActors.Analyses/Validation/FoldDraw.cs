@@ -1,0 +1,55 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>Divides a site's rows into folds by their content and the run's seed, so that the order of a file does not matter.</summary>
+internal static class FoldDraw
+{
+    /// <summary>The fold of each row. Folds differ in size, and in the rows of each stratum, by at most one group.</summary>
+    /// <param name="contents">A hash of each row. Equal rows may get different folds.</param>
+    /// <param name="groups">Rows with the same value get the same fold.</param>
+    /// <param name="strata">The class of each row; null for none.</param>
+    public static int[] Of(ulong[] contents, int[] groups, double[]? strata, int count, ulong seed)
+    {
+        var occurrences = new Dictionary<ulong, ulong>();
+        ulong salt = RowFingerprints.Mix(seed + 1);
+        (int[] Rows, double Stratum, ulong Key) Unit(int[] rows)
+        {
+            ulong content = rows.Aggregate(salt, (sum, row) => sum + contents[row]);
+            ulong earlier = CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++;
+            return (rows, strata is null ? 0 : rows.Max(row => strata[row]), RowFingerprints.Mix(RowFingerprints.Mix(content) + earlier));
+        }
+
+        var units = Enumerable.Range(0, contents.Length).GroupBy(row => groups[row]).Select(group => Unit([.. group]))
+            .OrderBy(unit => unit.Stratum).ThenBy(unit => unit.Key).ToList();
+
+        // Each site begins with another fold, so that the remainders do not all fall into the first.
+        int first = (int)(units.Aggregate(0UL, (sum, unit) => sum + unit.Key) % (ulong)count);
+        int[] folds = new int[contents.Length], sizes = new int[count];
+        foreach (int[] rows in units.Select(unit => unit.Rows))
+        {
+            int smallest = Array.IndexOf(sizes, sizes.Min());
+            sizes[smallest] += rows.Length;
+            Array.ForEach(rows, row => folds[row] = (first + smallest) % count);
+        }
+
+        return folds;
+    }
+
+    /// <summary>Hashes the rows of a study. The site's name is left out, because hosts may spell it differently.</summary>
+    public static ulong[] ContentsOf(Study study, ISiteData data)
+    {
+        var contents = new ulong[data.Rows];
+        foreach (StudyColumn column in study.Columns.Where(column => column.Name != Study.SiteColumn))
+        {
+            ulong name = RowFingerprints.Hash(Wording.Key(column.Name));
+            ulong[]? levels = column.Levels?.Select(level => RowFingerprints.Hash(Wording.Key(level))).ToArray();
+            ReadOnlySpan<double> values = data[column.Name];
+            for (int row = 0; row < contents.Length; row++)
+            {
+                contents[row] += double.IsNaN(values[row]) ? 0
+                    : RowFingerprints.Mix(name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
+            }
+        }
+
+        return contents;
+    }
+}

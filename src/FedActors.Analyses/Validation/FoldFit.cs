@@ -1,0 +1,60 @@
+namespace FedActors.Analyses.Validation;
+
+/// <param name="Failure">Why the fit has no result; null if it has one or goes on.</param>
+internal sealed record FoldFitState(JsonElement Fit, string? Failure);
+
+internal sealed record FoldFitQuery(JsonElement Fit);
+
+/// <summary>A method's fit to the rows outside one fold. If the data do not allow it, the result has a warning and no model.</summary>
+internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
+{
+    public FoldFitState Start() => new(fit.Start(), null);
+
+    public FoldFitQuery? Ask(FoldFitState state) => state.Failure is null && fit.Ask(state.Fit) is { } query ? new(query) : null;
+
+    public SumLayout Layout(FoldFitQuery query) => fit.Layout(query.Fit);
+
+    public void Answer(FoldFitQuery query, ISiteData data, SumWriter sum)
+    {
+        try
+        {
+            fit.Answer(query.Fit, data.Cached((scheme.Assign, fold), () => data.Subset(scheme.RowsOf(data, fold, isHeldOut: false))), sum);
+        }
+        catch (DisclosureException error)
+        {
+            throw new DisclosureException($"in {scheme.Folds[fold]} of the validation, {error.Message}");
+        }
+    }
+
+    public FoldFitState Update(FoldFitState state, SumReader total)
+    {
+        try
+        {
+            return new(fit.Update(state.Fit, total), null);
+        }
+        catch (AnalysisException error)
+        {
+            return state with { Failure = error.Message };
+        }
+    }
+
+    public AnalysisResult Finish(FoldFitState state)
+    {
+        try
+        {
+            return state.Failure is null ? fit.Finish(state.Fit) : throw new AnalysisException(state.Failure);
+        }
+        catch (AnalysisException error)
+        {
+            return new AnalysisResult(scheme.Folds[fold]) { Warnings = [error.Message] };
+        }
+    }
+
+    /// <summary>What is degenerate in a fit, such as "separation in chol"; null if nothing is.</summary>
+    public static string? Defects(AnalysisResult fit)
+    {
+        string[] defects = [.. (fit.Terms ?? []).Where(term => term.Note is not null).GroupBy(term => term.Note!, term => term.Name)
+            .Select(terms => $"{(terms.Key == "collinear" ? "collinearity" : terms.Key)} in {string.Join(", ", terms)}")];
+        return defects.Length == 0 ? null : string.Join("; ", defects);
+    }
+}

@@ -1,0 +1,50 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>An analysis that fits a model, with what a site needs to predict its held-out rows.</summary>
+internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec, Study study)
+{
+    private readonly AnalysisSettings _settings = new(spec.Settings);
+
+    public Study Study => study;
+
+    public AnalysisNeeds Needs => field ??= method.Needs(_settings);
+
+    public PredictionTarget Target => field ??= method.KindOfPrediction(_settings) is var kind && kind == PredictionKind.Classes
+        ? new(kind, study.Column(Needs.Outcome!).Levels!.Count) : new(kind);
+
+    public Computation Fit() => method.Create(_settings, study);
+
+    /// <summary>Predicts each fold by its model, and compares that privately with the site's own models.</summary>
+    /// <param name="models">Null for a fold that has no model; its rows are left out.</param>
+    public HeldOut Predict(FoldScheme scheme, JsonElement?[] models, ISiteData data)
+    {
+        (int Fold, int[] Rows)[] folds = [.. Enumerable.Range(0, models.Length).Where(fold => models[fold] is not null)
+            .Select(fold => (Fold: fold, Rows: scheme.RowsOf(data, fold, isHeldOut: true))).Where(fold => fold.Rows.Length > 0)];
+        HeldOut federated = HeldOut.Of(
+            Target, [.. folds.Select(each => method.Predict(_settings, study, models[each.Fold]!.Value, data.Subset(each.Rows)))]);
+        if (!scheme.IsBySite)
+        {
+            int[] groups = FoldScheme.GroupsOf(data);
+            OwnModelComparison.Keep(data, spec.Name, federated, [.. folds.SelectMany(each => each.Rows).Select(row => groups[row])],
+                warnings => HeldOut.Of(Target, [.. folds.Select(each => PredictAlone(scheme, each.Fold, data, warnings))]));
+        }
+
+        return federated;
+    }
+
+    /// <summary>Nothing of this fit leaves the site, so it has no threshold.</summary>
+    private Predicted PredictAlone(FoldScheme scheme, int fold, ISiteData data, List<string> warnings)
+    {
+        Study alone = study with { CellMin = 1, IsMasked = false };
+        var open = new SiteData(data.Rows, study.Columns.Select(column => column.Name).Append(Study.GroupColumn)
+            .ToDictionary(name => name, name => data[name].ToArray())) { Site = data.Site, Permissions = ~SitePermissions.None };
+        AnalysisResult fit = LocalComputation.Run(method.Create(_settings, alone), open.Subset(scheme.RowsOf(data, fold, false)));
+        if (fit.Terms?.Any(term => term.Note == "separation") == true)
+        {
+            warnings.Add("The site's own model has separation: its rows are too few or too uniform to estimate every term.");
+        }
+
+        JsonElement model = fit.Model ?? throw new AnalysisException(fit.Warnings is [var first, ..] ? first : "the fit has no result");
+        return method.Predict(_settings, alone, model, open.Subset(scheme.RowsOf(data, fold, true)));
+    }
+}
