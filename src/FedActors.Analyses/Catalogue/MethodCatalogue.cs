@@ -6,6 +6,7 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     /// <summary>A new method is a folder of this project and a line here.</summary>
     public static MethodCatalogue BuiltIn { get; } = new(
     [
+        new Glm.GlmMethod(),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;

@@ -40,6 +40,22 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         ModelDisclosure.CheckSite(frame, data, LevelsOf(frame, sum.Integers("levels").ToArray()), sum);
     }
 
+    /// <summary>Applies the site's rules before a later round, in case the seed has skipped the first.</summary>
+    /// <exception cref="DisclosureException">The site's rows are too few for this model.</exception>
+    public static void RequireAnswerable(ModelFrame frame, ISiteData data)
+    {
+        if (data.CellMin > 1)
+        {
+            data.Cached((typeof(Census), frame.Formula.Text, frame.OutcomeLabel), () =>
+            {
+                var sum = new SumWriter(Layout(frame));
+                Answer(frame, data, sum);
+                return sum.Integers("unusable").ContainsAnyExcept(0)
+                    ? throw new DisclosureException("its rows have values that the formula does not allow") : sum;
+            });
+        }
+    }
+
     /// <exception cref="AnalysisException">The data do not allow the model.</exception>
     public static Census Read(ModelFrame frame, SumReader total)
     {

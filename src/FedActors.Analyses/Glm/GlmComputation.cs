@@ -1,0 +1,57 @@
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Glm;
+
+/// <summary>The rounds of a model: counts, a least-squares start, Newton steps and, on request, robust errors.</summary>
+internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : IComputation<GlmState, GlmQuery>
+{
+    public GlmState Start() => new(GlmStage.Census);
+
+    public GlmQuery? Ask(GlmState state) => state.Stage == GlmStage.Done ? null : new GlmQuery(
+        state.Stage, state.Census?.Coding, state.Basis, state.Coefficients, state.Null is { HasConverged: false } ? state.Null.Intercept : null);
+
+    public SumLayout Layout(GlmQuery query) =>
+        query.Stage == GlmStage.Census ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length);
+
+    public void Answer(GlmQuery query, ISiteData data, SumWriter sum)
+    {
+        if (query.Stage == GlmStage.Census)
+        {
+            Census.Answer(frame, data, sum);
+            return;
+        }
+
+        Census.RequireAnswerable(frame, data);
+        new GlmSums(options.Family, new Design(frame, query.Coding!), query).Write(data, sum);
+    }
+
+    public GlmState Update(GlmState state, SumReader total) => state.Stage switch
+    {
+        GlmStage.Census => Begin(Census.Read(frame, total)),
+        GlmStage.Robust => state with { Stage = GlmStage.Done, Fit = state.Fit! with { Meat = total.Values("information") } },
+        _ => new NewtonRound(options, frame.HasIntercept, state, total).Next(),
+    };
+
+    public AnalysisResult Finish(GlmState state) => new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
+
+    private GlmState Begin(Census census)
+    {
+        int columns = census.Coding.Centres.Length;
+        if (columns == 0)
+        {
+            throw options.Formula.Right.Error("the model has neither a term nor an intercept. Add one.");
+        }
+
+        double link = options.Family.Link(census.OutcomeSum / census.Rows);
+        return !double.IsFinite(link)
+            ? throw options.Formula.Outcome.Error($"{(census.OutcomeSum == 0 ? "no" : "every")} analysed row has an event "
+                + $"({frame.OutcomeLabel}), so there is nothing to estimate. Check the outcome's column and the filter.")
+            : new GlmState(GlmStage.Start)
+            {
+                Census = census,
+                Basis = Basis.Identity(columns),
+                Dropped = new bool[columns],
+                Null = new NullModel(frame.HasIntercept ? link : 0),
+            };
+    }
+}

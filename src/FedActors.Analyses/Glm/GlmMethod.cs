@@ -1,0 +1,41 @@
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Glm;
+
+/// <summary>Generalised linear models that equal the fit to all sites' rows together.</summary>
+internal sealed class GlmMethod : IPredictiveMethod
+{
+    public string Kind => "glm";
+
+    public IReadOnlyList<AnalysisSetting> Settings { get; } =
+    [
+        new("formula", "The model in R's notation, such as \"disease ~ age + sex + age:sex\"."),
+        new("family", "binomial (logistic regression), gaussian (linear regression) or poisson (counts and rates)."),
+        new("event", "The value of a binomial outcome that is the event. The default is 1, yes, or else the second of two words."),
+        new("robust", "Whether standard errors are robust (sandwich, HC0). The default is false."),
+        new("ridge", "Adds this multiple of the sum of squared coefficients, without the intercept, to the deviance. The default is 0."),
+    ];
+
+    public AnalysisNeeds Needs(AnalysisSettings settings)
+    {
+        var options = GlmOptions.Read(settings);
+        return options.Formula.Needs($"{options.Family.Title}: {options.Formula.Text}", options.Event);
+    }
+
+    public Computation Create(AnalysisSettings settings, Study study)
+    {
+        var options = GlmOptions.Read(settings);
+        return Computation.Of(new GlmComputation(options, options.FrameIn(study)), GlmJson.Default);
+    }
+
+    public PredictionKind KindOfPrediction(AnalysisSettings settings) =>
+        GlmOptions.Read(settings).Family == Family.Binomial ? PredictionKind.Probability : PredictionKind.Mean;
+
+    public Predicted Predict(AnalysisSettings settings, Study study, JsonElement model, ISiteData data)
+    {
+        var options = GlmOptions.Read(settings);
+        GlmModel fitted = model.Deserialize(GlmJson.Default.GlmModel)!;
+        var design = new Design(options.FrameIn(study), fitted.Coding);
+        return new Predicted([.. design.LinearPredictor(data, fitted.Coefficients).Select(options.Family.Mean)], design.Frame.Outcome(data));
+    }
+}

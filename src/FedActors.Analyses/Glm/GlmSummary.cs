@@ -1,0 +1,155 @@
+using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Glm;
+
+/// <summary>Turns a finished fit into coefficients in the columns' own units, statistics and warnings.</summary>
+internal sealed class GlmSummary
+{
+    // Under separation a variance grows about 1e10-fold during the iterations.
+    private const double VarianceGrowthMax = 1e5;
+
+    private readonly GlmOptions _options;
+    private readonly Design _design;
+    private readonly GlmState _state;
+    private readonly SymmetricSystem _system;
+    private readonly double _parameters;
+
+    public GlmSummary(GlmOptions options, Design design, GlmState state)
+    {
+        (_options, _design, _state) = (options, design, state);
+        _system = new SymmetricSystem(Fit.Information, Size, 0, state.Dropped);
+        _parameters = state.Dropped!.Count(isDropped => !isDropped);
+        if (options.Ridge > 0)
+        {
+            double[] squares = state.Basis!.Squares(design.Frame.HasIntercept ? 1 : 0);
+            _parameters -= options.Ridge * _system.Inverse().Select((row, column) => PackedMatrix.Times(squares, row)[column]).Sum();
+        }
+    }
+
+    private GlmFit Fit => _state.Fit!;
+
+    private int Size => _design.Columns.Count;
+
+    private long Rows => _state.Census!.Rows;
+
+    private bool IsLinear => _options.Family == Family.Gaussian;
+
+    private double ResidualDegreesOfFreedom => Rows - _parameters;
+
+    private double Dispersion => IsLinear ? Fit.Deviance / ResidualDegreesOfFreedom : 1;
+
+    public AnalysisResult ToResult()
+    {
+        List<TermEstimate> terms = Terms();
+        var model = new GlmModel(_design.Coding, _state.Basis!.ToDesign(_state.Coefficients!));
+        return new AnalysisResult($"{_options.Family.Title} of {_design.Frame.OutcomeLabel}")
+        {
+            Formula = _options.Formula.Text,
+            Method = Method(),
+            Terms = terms,
+            RatioName = _options.Family.RatioName,
+            References = _design.References,
+            Statistics = Statistics().Where(each => double.IsFinite(each.Value)).ToDictionary(),
+            Warnings = Warnings(terms).ToList() is { Count: > 0 } warnings ? warnings : null,
+            Model = JsonSerializer.SerializeToElement(model, GlmJson.Default.GlmModel),
+        };
+    }
+
+    private List<TermEstimate> Terms()
+    {
+        // Each estimate is a linear function of the coefficients in the basis.
+        double[][] images = [.. Enumerable.Range(0, Size).Select(column =>
+            InOwnUnits([.. Enumerable.Range(0, Size).Select(at => at == column ? 1.0 : 0)]))];
+        double[] estimates = InOwnUnits(_state.Coefficients!);
+        var start = new SymmetricSystem(_state.StartInformation, Size, 0, _state.Dropped);
+        return [.. _design.Columns.Select((column, index) =>
+        {
+            double[] function = [.. images.Select(image => image[index])], solved = _system.Solve(function);
+            double variance = PackedMatrix.Dot(function, solved);
+            return _state.Dropped![index] ? TermEstimates.Collinear(column)
+                : Fit.Divergence is not null && variance > VarianceGrowthMax * PackedMatrix.Dot(function, start.Solve(function))
+                ? TermEstimates.Separated(column, estimates[index])
+                : TermEstimates.Wald(
+                    column, estimates[index], Math.Sqrt(Fit.Meat is { } meat ? PackedMatrix.Form(meat, solved) : Dispersion * variance),
+                    hasRatio: !IsLinear && column.Factors.Count > 0, IsLinear ? ResidualDegreesOfFreedom : null);
+        })];
+    }
+
+    private double[] InOwnUnits(double[] coefficients)
+    {
+        double[] own = _state.Basis!.ToDesign(coefficients);
+        own[0] -= PackedMatrix.Dot(own, _design.Coding.Centres);
+        return own;
+    }
+
+    private Dictionary<string, double> Statistics()
+    {
+        double logLikelihood = IsLinear ? -Rows / 2.0 * (Math.Log(2 * Math.PI * Fit.Deviance / Rows) + 1)
+            : _state.SaturatedLogLikelihood - (Fit.Deviance / 2);
+        return new()
+        {
+            ["rows"] = Rows,
+            ["events"] = IsLinear ? double.NaN : _state.Census!.OutcomeSum,
+            ["logLikelihood"] = logLikelihood,
+            ["deviance"] = Fit.Deviance,
+            ["nullDeviance"] = _state.Null!.Deviance,
+            ["residualDegreesOfFreedom"] = ResidualDegreesOfFreedom,
+            ["aic"] = 2 * (_parameters + (IsLinear ? 1 : 0) - logLikelihood),
+            ["dispersion"] = Dispersion,
+            ["pearsonDispersion"] = _options.Family == Family.Poisson ? Fit.Pearson / ResidualDegreesOfFreedom : double.NaN,
+            ["rSquared"] = IsLinear ? 1 - (Fit.Deviance / _state.Null.Deviance) : double.NaN,
+            ["iterations"] = _state.Iterations,
+        };
+    }
+
+    private string Method() =>
+        $"Generalised linear model ({_options.Family.Name} family, {_options.Family.LinkName} link), fitted to the complete rows of all "
+        + "sites by maximum likelihood"
+        + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
+        + $". Intervals (95 %) and p-values are Wald's, from {(IsLinear ? "Student's t" : "the normal distribution")}"
+        + (_options.IsRobust ? " and robust (HC0) standard errors." : ".");
+
+    private IEnumerable<string> Warnings(List<TermEstimate> terms)
+    {
+        string NamesOf(string note) => string.Join(", ", terms.Where(term => term.Note == note).Select(term => term.Name));
+        if (NamesOf("collinear") is { Length: > 0 } collinear)
+        {
+            yield return $"Collinearity: no estimate for {collinear}. A term is dropped if it is constant or follows from earlier terms.";
+        }
+
+        if (Fit.Divergence is { } direction)
+        {
+            yield return (_options.Family == Family.Binomial && Fit.Deviance < 1e-6
+                ? $"Complete separation: the outcome is predicted perfectly, mainly by {Causes(direction)}. No estimate is finite"
+                : $"Quasi-complete separation: the outcome of some rows is predicted perfectly by {Causes(direction)}. "
+                    + $"There is no finite estimate for {NamesOf("separation")}")
+                + ", so errors and intervals are withheld. Merge levels, remove the term, or set ridge.";
+        }
+
+        double pearson = Fit.Pearson / ResidualDegreesOfFreedom;
+        if (_options.Family == Family.Poisson && pearson > 1.2 && Distributions.ChiSquaredUpper(Fit.Pearson, ResidualDegreesOfFreedom) < 0.01)
+        {
+            yield return $"Overdispersion: the counts vary {pearson:0.0} times as much as the Poisson model assumes. "
+                + (_options.IsRobust ? "The robust errors allow for that; the AIC does not." : "The intervals are too narrow; set robust = true.");
+        }
+
+        if (IsLinear && Fit.Deviance <= 1e-20 * _state.Null!.Deviance)
+        {
+            yield return "The model fits every row exactly, so its errors and p-values mean nothing. Check that no term is made from the outcome.";
+        }
+
+        if (_options.Ridge > 0)
+        {
+            yield return "The ridge penalty shrinks the estimates towards 0, so intervals and p-values are approximate.";
+        }
+    }
+
+    // The terms that move the linear predictor most along the diverging direction.
+    private string Causes(double[] direction)
+    {
+        double[] moves = [.. _state.Basis!.ToDesign(direction).Select((move, column) =>
+            _design.Columns[column].Factors.Count == 0 ? 0 : Math.Abs(move) * Math.Sqrt(_state.Squares![column]))];
+        return string.Join(", ", _design.Columns.Where((_, column) => moves[column] >= moves.Max() / 3).Select(column => column.Name));
+    }
+}

@@ -1,0 +1,88 @@
+using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Glm;
+
+/// <summary>A site's answer to a query: one pass over its rows.</summary>
+internal sealed class GlmSums(Family family, Design design, GlmQuery query)
+{
+    private readonly double[] _predictors = new double[RowBlock.RowsMax], _weights = new double[RowBlock.RowsMax];
+    private readonly double[] _residuals = new double[RowBlock.RowsMax];
+    private double _deviance, _pearson, _saturated;
+
+    public static SumLayout Layout(int columns) => new SumLayout()
+        .Exact("information", SymmetricSystem.PackedLength(columns)).Exact("score", columns)
+        .Exact("deviance").Exact("pearson").Exact("saturated").Exact("null", 3);
+
+    public void Write(ISiteData data, SumWriter sum)
+    {
+        double[] outcomes = design.Frame.Outcome(data);
+        double[] offsets = design.Frame.Offset(data) ?? data.Cached(typeof(GlmSums), () => new double[data.Rows]);
+        var block = new RowBlock(design.Columns.Count);
+        for (int first = 0; first < data.Rows; first += RowBlock.RowsMax)
+        {
+            block.Rows = Math.Min(RowBlock.RowsMax, data.Rows - first);
+            for (int column = 0; column < design.Columns.Count; column++)
+            {
+                design.Fill(data, column, first, block[column]);
+            }
+
+            query.Basis!.Apply(block);
+            if (query.Coefficients is { } coefficients)
+            {
+                Evaluate(block, coefficients, outcomes.AsSpan(first, block.Rows), offsets.AsSpan(first, block.Rows));
+            }
+            else
+            {
+                Start(outcomes.AsSpan(first, block.Rows), offsets.AsSpan(first, block.Rows));
+            }
+
+            block.AddCrossProducts(_weights, sum.Values("information"));
+            block.AddProducts(_residuals, sum.Values("score"));
+        }
+
+        (sum.Values("deviance")[0], sum.Values("pearson")[0], sum.Values("saturated")[0]) = (_deviance, _pearson, _saturated);
+        if (query.NullIntercept is { } intercept)
+        {
+            AddNullModel(intercept, outcomes, offsets, sum.Values("null"));
+        }
+    }
+
+    // With the working response in place of the residual, the first solution is the coefficients themselves.
+    private void Start(ReadOnlySpan<double> outcomes, ReadOnlySpan<double> offsets)
+    {
+        for (int row = 0; row < outcomes.Length; row++)
+        {
+            double predictor = family.Link(family.StartingMean(outcomes[row]));
+            RowFit fit = family.Fit(outcomes[row], predictor);
+            (_weights[row], _residuals[row]) = (fit.Weight, (fit.Weight * (predictor - offsets[row])) + fit.Residual);
+            _saturated += family.SaturatedLogLikelihood(outcomes[row]);
+        }
+    }
+
+    private void Evaluate(RowBlock block, double[] coefficients, ReadOnlySpan<double> outcomes, ReadOnlySpan<double> offsets)
+    {
+        offsets.CopyTo(_predictors);
+        for (int column = 0; column < coefficients.Length; column++)
+        {
+            block.AddColumn(column, coefficients[column], _predictors.AsSpan(0, block.Rows));
+        }
+
+        for (int row = 0; row < outcomes.Length; row++)
+        {
+            RowFit fit = family.Fit(outcomes[row], _predictors[row]);
+            (_weights[row], _residuals[row]) = (query.Stage == GlmStage.Robust ? fit.Residual * fit.Residual : fit.Weight, fit.Residual);
+            _deviance += fit.Deviance;
+            _pearson += fit.Residual * fit.Residual / fit.Weight;
+        }
+    }
+
+    private void AddNullModel(double intercept, double[] outcomes, double[] offsets, Span<double> sums)
+    {
+        for (int row = 0; row < outcomes.Length; row++)
+        {
+            RowFit fit = family.Fit(outcomes[row], intercept + offsets[row]);
+            (sums[0], sums[1], sums[2]) = (sums[0] + fit.Deviance, sums[1] + fit.Residual, sums[2] + fit.Weight);
+        }
+    }
+}

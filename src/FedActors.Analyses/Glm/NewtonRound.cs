@@ -1,0 +1,136 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Glm;
+
+/// <summary>The seed's decision after one round of sums.</summary>
+internal sealed class NewtonRound
+{
+    private const int IterationsMax = 100;
+
+    // If the earlier columns leave less of a column's squares, the normal equations lose too many digits.
+    private const double PivotMin = 1e-7;
+
+    // The square of the tolerance of R's glm.
+    private const double CollinearShare = 1e-22;
+
+    // A step of about 3e-7 standard errors. It is still taken, so the estimates are far closer than that.
+    private const double ConvergedDecrement = 1e-13;
+
+    private readonly GlmOptions _options;
+    private readonly bool _hasIntercept;
+    private readonly GlmState _state;
+    private readonly SumReader _total;
+    private readonly double[] _information, _score;
+    private readonly double _objective;
+
+    public NewtonRound(GlmOptions options, bool hasIntercept, GlmState state, SumReader total)
+    {
+        (_options, _hasIntercept, _total) = (options, hasIntercept, total);
+        _state = state with { Iterations = state.Iterations + 1, Null = state.Null!.HasConverged ? state.Null : Next(state.Null) };
+        (_information, _score, _objective) = (total.Values("information"), total.Values("score"), total.Values("deviance")[0]);
+        if (options.Ridge > 0)
+        {
+            double[] penalty = [.. state.Basis!.Squares(hasIntercept ? 1 : 0).Select(square => options.Ridge * square)];
+            double[] at = state.Coefficients ?? new double[_score.Length];
+            _information = PackedMatrix.Add(_information, 1, penalty);
+            _score = PackedMatrix.Add(_score, -1, PackedMatrix.Times(penalty, at));
+            _objective += PackedMatrix.Form(penalty, at);
+        }
+    }
+
+    private int Size => _score.Length;
+
+    private bool IsLinear => _options.Family == Family.Gaussian;
+
+    public GlmState Next() => _state.Iterations > IterationsMax
+        ? throw new AnalysisException($"the fit has not converged in {IterationsMax} iterations. Check the terms for extreme values, "
+            + "and that an offset is on the scale of the link, as in offset(log(time)); or set ridge.")
+        : _state.Stage == GlmStage.Start ? Start() : Step();
+
+    private NullModel Next(NullModel model)
+    {
+        double[] sums = _total.Values("null");
+        double step = _hasIntercept ? sums[1] / sums[2] : 0, gain = step * sums[1];
+        bool hasConverged = gain <= 1e-10 * sums[0] || Math.Abs(step) <= 1e-13 * Math.Max(1, Math.Abs(model.Intercept));
+        return new(model.Intercept + _options.Family.InterceptStep(step), sums[0] - (hasConverged ? Math.Min(gain, sums[0]) : 0), hasConverged);
+    }
+
+    private GlmState Start()
+    {
+        double[] centres = _state.Census!.Coding.Centres;
+        double Diagonal(int column) => _information[SymmetricSystem.At(column, column)];
+        double[] squares = _state.Squares ?? [.. Enumerable.Range(0, Size).Select(Diagonal)];
+        double[] raw = [.. centres.Select((centre, column) => squares[column] + (centre * centre * squares[0]))];
+        bool[] dropped = [.. _state.Dropped!.Select((was, column) => was || Diagonal(column) <= CollinearShare * raw[column])];
+        GlmState next = _state with { Squares = squares, Dropped = dropped, Basis = _state.Basis!.Without(dropped) };
+        var system = new SymmetricSystem(_information, Size, 10 * PivotMin, dropped);
+        return !ReferenceEquals(next.Basis, _state.Basis) ? next
+            : !system.IsDropped.SequenceEqual(dropped) ? next with { Basis = next.Basis.Improve(_information, system, dropped, [], []) }
+            : next with
+            {
+                Stage = GlmStage.Newton,
+                StartInformation = _information,
+                Coefficients = system.Solve(_score),
+                SaturatedLogLikelihood = _total.Values("saturated")[0],
+            };
+    }
+
+    private GlmState Step()
+    {
+        double[] at = _state.Coefficients!;
+        var system = new SymmetricSystem(_information, Size, PivotMin, _state.Dropped);
+        double[] step = system.Solve(_score);
+        var point = new GlmPoint(at, _objective, PackedMatrix.Dot(step, _score));
+        bool isRegular = system.IsDropped.SequenceEqual(_state.Dropped!);
+
+        // Near the optimum the objective changes by less than its rounding error.
+        if (!IsLinear && !(isRegular && point.Decrement < 1e-3) && Retreat() is { } retreat)
+        {
+            return retreat;
+        }
+
+        if (!isRegular)
+        {
+            (double[] converted, double[] start) = ([.. at], [.. _state.StartInformation!]);
+            Basis basis = _state.Basis!.Improve(_information, system, _state.Dropped!, converted, start);
+            return _state with { Basis = basis, Coefficients = converted, StartInformation = start, Previous = point with { Coefficients = converted } };
+        }
+
+        // Under separation the predictors of some rows keep moving, although the deviance no longer falls.
+        double movement = PackedMatrix.Form(_state.StartInformation!, step);
+        bool diverges = !IsLinear && point.Decrement < 1e-10 && movement > 1e-3;
+        if ((diverges || HasConverged(point, movement)) && _state.Null!.HasConverged)
+        {
+            return _state with
+            {
+                Stage = _options.IsRobust ? GlmStage.Robust : GlmStage.Done,
+                Coefficients = PackedMatrix.Add(at, 1, step),
+                Fit = new GlmFit(_total.Values("deviance")[0], _total.Values("pearson")[0], _information, diverges ? step : null),
+            };
+        }
+
+        // Where weights are near 0, Newton's step can be astronomically long.
+        double movementMax = (100.0 * _state.Census!.Rows) + (4 * PackedMatrix.Form(_state.StartInformation!, at));
+        double share = IsLinear || movement <= movementMax ? 1 : Math.Sqrt(movementMax / movement);
+        return _state with { Coefficients = PackedMatrix.Add(at, share, step), Previous = point };
+    }
+
+    // The second test accepts a step that has stopped shrinking because it consists of rounding errors.
+    private bool HasConverged(GlmPoint point, double movement) =>
+        point.Decrement <= ConvergedDecrement * (IsLinear ? _objective / _state.Census!.Rows : 1)
+        || ((IsLinear || Math.Max(point.Decrement, movement) < 1e-4) && point.Decrement > _state.Previous?.Decrement / 10);
+
+    // Halves a step that has raised the objective. A start that is worse than the null model is replaced by that.
+    private GlmState? Retreat()
+    {
+        if (_state.Previous is { } previous)
+        {
+            double[] step = PackedMatrix.Add(_state.Coefficients!, -1, previous.Coefficients);
+            return _objective <= previous.Objective * (1 + 1e-9) || step.All(each => each == 0) ? null
+                : _state with { Coefficients = PackedMatrix.Add(previous.Coefficients, 0.5, step) };
+        }
+
+        double[] start = [_state.Null!.Intercept, .. new double[Size - 1]];
+        return _objective <= _state.Null.Deviance ? null : _state with { Coefficients = start, Previous = new GlmPoint(start, _objective, double.MaxValue) };
+    }
+}
