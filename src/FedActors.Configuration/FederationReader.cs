@@ -24,10 +24,21 @@ internal static class FederationReader
     public static FederationOptions ReadText(string text, string source) => ReadAlone(new ConfigSection(HoconDocument.ParseText(text, source)));
 
     /// <summary>Reads the settings of a run; the caller reads its own sections and then has the root reject what is unknown.</summary>
-    public static FederationOptions Read(ConfigSection root) => Read(root, TableTraining.Usual(root), isNode: false);
+    public static FederationOptions Read(ConfigSection root) =>
+        Read(root, StudySettings.AreIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false);
+
+    /// <summary>Reads a run of analyses for a process that holds the tables of all sites, and must have every method.</summary>
+    public static FederationOptions ReadLocalStudy(ConfigSection root)
+    {
+        FederationOptions options = Read(root, StudyRun.Usual(root, isLocal: true), isNode: false);
+        StudyReader.RequireInstalled(root, options);
+        return options.Data.IsTable ? options : throw root.Error("data", "found no table. Within one process, name each site's file in "
+            + "data.csv.files, or one file in data.csv.file and its column of sites in data.csv.key. fedactors start uses the sites' own tables.");
+    }
 
     /// <summary>The same with the defaults that earlier releases gave a seed's file.</summary>
-    internal static FederationOptions ReadAsEarlierSeed(ConfigSection root) => Read(root, TableTraining.EarlierForSeed(root), isNode: false);
+    internal static FederationOptions ReadAsEarlierSeed(ConfigSection root) =>
+        StudySettings.AreIn(root) ? Read(root) : Read(root, TableTraining.EarlierForSeed(root), isNode: false);
 
     /// <summary>
     /// Reads the settings that a worker node shares with the run. Its data are its own unless <c>data.centres</c> says that they are to be
@@ -38,6 +49,18 @@ internal static class FederationReader
     private static FederationOptions Read(ConfigSection root, FederationOptions usual, bool isNode)
     {
         FederationOptions options = FederationSettings.Section.Read(root, AdaptedClients.Defaults(root, usual));
+        if (options.Study is not null && !isNode)
+        {
+            return StudyRun.Of(root, options);
+        }
+
+        if (options.Data.Csv.Files.Count > 0 && !isNode)
+        {
+            throw root.Error("data.csv.files", "it applies to analyses only. To train, join the files and divide them with data.csv.key.");
+        }
+
+        // A node's file may include the run's, and takes its analyses from the seeds in any case.
+        options = options with { Study = null, Validation = isNode ? null : options.Validation };
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
         options = options.Run.RoundsMax == 0 ? EvaluationRun.Of(root, options, isNode) : options;

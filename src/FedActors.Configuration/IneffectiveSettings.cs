@@ -80,11 +80,14 @@ internal static class IneffectiveSettings
         {
             HoconOrigin origin = root.OriginOf(path);
             SettingUse? use = useOf(origin);
-            if (use is { Options.Run.IsEvaluation: true } && EvaluationRun.Ignores(path))
+            string? ignored = use is { Options.Study: not null } ? StudyRun.WhyIgnored(path)
+                : use is { Options.Run.IsEvaluation: true } && EvaluationRun.Ignores(path) ? "has no effect with run.rounds = 0, which trains nothing."
+                : null;
+            if (ignored is not null)
             {
-                if (!use.Place.HasFlag(SettingPlace.Store) && !IsDefault(path, entry, root))
+                if (!use!.Place.HasFlag(SettingPlace.Store) && !IsDefault(path, entry, root))
                 {
-                    yield return new IneffectiveSetting(path, origin, "has no effect with run.rounds = 0, which trains nothing.");
+                    yield return new IneffectiveSetting(path, origin, ignored);
                 }
 
                 continue;

@@ -34,8 +34,15 @@ internal static class StudyNeeds
         MethodOf(analysis, methods).Needs(new AnalysisSettings(analysis.Settings));
 
     /// <exception cref="AnalysisException">It is not installed.</exception>
-    public static IAnalysisMethod MethodOf(AnalysisSpec analysis, MethodCatalogue methods) => methods.Find(analysis.Kind)
-        ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed here.") { Setting = "kind" };
+    public static IAnalysisMethod MethodOf(AnalysisSpec analysis, MethodCatalogue methods)
+    {
+        string[] kinds = [.. methods.Methods.Select(method => method.Kind)];
+        return methods.Find(analysis.Kind) ?? throw new AnalysisException($"the method \"{analysis.Kind}\" is not installed here."
+            + $"{(Wording.Nearest(analysis.Kind, kinds) is { } near ? $" Is it \"{near}\"?" : "")} Installed are {string.Join(", ", kinds)}.")
+        {
+            Setting = "kind",
+        };
+    }
 
     /// <summary>The entry for a column in any spelling; null if there is none.</summary>
     public static T? For<T>(IReadOnlyDictionary<string, T>? byColumn, string column)

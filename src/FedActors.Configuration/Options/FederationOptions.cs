@@ -28,6 +28,16 @@ internal sealed record FederationOptions
     /// <summary>The analyses that the run computes instead of training a model; null if it trains.</summary>
     public StudyPlan? Study { get; init; }
 
+    /// <summary>How the run's models are validated, trained ones too; null if they are not.</summary>
+    public ValidationPlan? Validation { get; init; }
+
+    /// <summary>Whether a run of analyses leaves masks to <see cref="ForStudyOf"/>, because its file does not set them.</summary>
+    public bool MasksByDefault { get; init; }
+
+    /// <summary>The options for a study with so many sites: masked from three sites on, unless the file has decided.</summary>
+    public FederationOptions ForStudyOf(int sites) => !MasksByDefault || sites < SecAggSetting.CohortMin ? this
+        : this with { MasksByDefault = false, Run = Run with { Encryption = new SecAggOptions { Kind = SecAggKind.Secagg } } };
+
     /// <summary>The analysis methods that this process has installed. It is no setting.</summary>
     public MethodCatalogue Methods { get; init; } = MethodCatalogue.BuiltIn;
 

@@ -9,7 +9,8 @@ internal static class ConfigurationLoader
     public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example, bool isForNode = false)
     {
         ConfigSection root = Load(path, settings);
-        return root.HasValue("data") || (isForNode && root.HasValue("node.data-sets")) ? root : throw root.Error("data", $"found nothing; wanted is what the run works on, for example data {{ {example} }}, or a kit issued with --run FILE, the run's own file.");
+        bool isImplied = isForNode ? root.HasValue("node.data-sets") : root.HasValue("analysis") || root.HasValue("analyses");
+        return root.HasValue("data") || isImplied ? root : throw root.Error("data", $"found nothing; wanted is what the run works on, for example data {{ {example} }}, or a kit issued with --run FILE, the run's own file.");
     }
 
     /// <summary>Reads the file, lays the overrides over it and resolves substitutions, from the environment too.</summary>

@@ -83,7 +83,12 @@ internal static class CsvSettings
     public static SettingSection<CsvOptions> Section { get; } = new SettingSection<CsvOptions>()
         .Set("file", Text, o => o.File, "The file, relative to the configuration that names it; required with source = csv. Text with any delimiter, an Excel workbook, or Parquet; packed with gzip or ZIP, too.").CountsAlways()
             .In(Source(DataSource.Csv))
-        .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf("file")) })
+        .Several(
+            (section, o) => o with { Files = section.Strings("files") },
+            (o, _) => o.Files.Count == 0 ? [] : new() { ["files"] = Texts.Json(o.Files) },
+            () => [new("files", "For analyses, instead of file: one file for each site, which is named after it.", "list of texts, or null", "null", [])])
+            .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate) & Source(DataSource.Csv))
+        .Then((section, o) => o with { BaseDirectory = ConfigurationLoader.DirectoryOf(section.OriginOf(o.Files.Count > 0 ? "files" : "file")) })
         .With(Table, o => o.Table)
         .With(Format, o => o.Table).In(Source(DataSource.Csv))
         .With(Examples, o => o, (_, v) => v);

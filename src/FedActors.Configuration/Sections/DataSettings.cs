@@ -97,7 +97,7 @@ internal static class DataSettings
             .In(Trainers & When("drawn updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
         .Then((section, o) =>
         {
-            if (o.Source == DataSource.Csv)
+            if (o is { Source: DataSource.Csv, Csv.Files: [] })
             {
                 section.RequiredString("csv.file");
             }

@@ -22,6 +22,15 @@ internal static class EffectiveConfiguration
     internal static string CanonicalIdentity(FederationOptions options) =>
         HoconDocument.ParseText(Write(options, isIdentity: true), "(effective configuration)").ToCanonicalJson();
 
-    private static string Write(FederationOptions options, bool isIdentity) =>
-        FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity).ToJsonString();
+    private static string Write(FederationOptions options, bool isIdentity)
+    {
+        System.Text.Json.Nodes.JsonObject json = FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity);
+        if (options.MasksByDefault && !isIdentity)
+        {
+            // "none" would read back as a decision against masks.
+            json["aggregation"]!["encryption"] = null;
+        }
+
+        return json.ToJsonString();
+    }
 }

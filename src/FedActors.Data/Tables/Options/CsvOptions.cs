@@ -7,6 +7,9 @@ internal sealed record CsvOptions
 
     public string File { get; init; } = "";
 
+    /// <summary>For analyses within one process: a file for each site, instead of <see cref="File"/>.</summary>
+    public IReadOnlyList<string> Files { get; init; } = [];
+
     /// <summary>The folder that <see cref="File"/> is relative to.</summary>
     public string BaseDirectory { get; init; } = "";
 

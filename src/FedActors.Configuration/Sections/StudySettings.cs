@@ -1,0 +1,68 @@
+using System.Text.Json.Nodes;
+using static FedActors.Configuration.Declarations.Scopes;
+
+namespace FedActors.Configuration.Sections;
+
+/// <summary>
+/// The settings <c>analysis</c> and <c>analyses</c>; each method declares its own. A run without them writes nothing of them, so that
+/// it keeps its identity and earlier releases can read it.
+/// </summary>
+internal static class StudySettings
+{
+    public const string One = "analysis", Several = "analyses", Kind = "kind", Reference = "reference", Levels = "levels";
+
+    public static SettingSection<FederationOptions> Section { get; } =
+        new SettingSection<FederationOptions>().Several(StudyReader.Read, Write, Describe).In(TheRun);
+
+    /// <summary>Whether the file describes a run of analyses. A file that lists every default does not.</summary>
+    public static bool AreIn(ConfigSection root) =>
+        root.Section(One).Value.Fields.Values.Any(field => field.Value.Kind != HoconKind.Null) || root.Section(Several).Value.Fields.Count > 0;
+
+    private static IReadOnlyList<SettingEntry> Describe()
+    {
+        IReadOnlyList<IAnalysisMethod> methods = MethodCatalogue.BuiltIn.Methods;
+        static SettingEntry Entry(string name, string type, string sentence) => new(name, sentence, $"{type}, or null", "null", []);
+        IEnumerable<SettingEntry> ofMethods = methods.SelectMany(method => method.Settings.Select(setting => (method.Kind, Setting: setting)))
+            .GroupBy(each => each.Setting.Name).Select(same => Entry(same.Key, "value or list", string.Join(' ',
+                same.GroupBy(each => each.Setting.Description).Select(alike => $"With {string.Join(" or ", alike.Select(each => each.Kind))}: {alike.Key}"))));
+        return
+        [
+            new(One, "An analysis that the run computes instead of training a model (docs/ANALYSES.md).", "", "",
+            [
+                Entry(Kind, "text", $"The method: {string.Join(", ", methods.Select(method => method.Kind))}, or one that the seeds and sites have installed."),
+                .. ofMethods,
+                Entry(Reference, "section", "The reference level of categories, such as { cp = typical }, for all analyses of the run. "
+                    + "Without one it is the first level."),
+                Entry(Levels, "section", "All levels of categories in their order, such as { stage = [I, II, III] }, for all analyses of the run. "
+                    + "It is needed for a level that is too rare for any site to name."),
+            ]),
+            Entry(Several, "section", "Several analyses on the same rows, by name: { table1 { kind = describe }, model { kind = glm, ... } }. "
+                + "Each has the settings of analysis."),
+        ];
+    }
+
+    private static JsonObject Write(FederationOptions options, bool isIdentity)
+    {
+        if (options.Study is not { } plan)
+        {
+            return [];
+        }
+
+        static JsonArray List(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
+        static JsonObject Of(AnalysisSpec analysis) => new(analysis.Settings
+            .Select(setting => KeyValuePair.Create(setting.Key, setting.Value is [var one] ? one : (JsonNode?)List(setting.Value)))
+            .Prepend(new(Kind, analysis.Kind)));
+        bool isOne = plan.Analyses is [var only] && only.Name == only.Kind;
+        JsonObject one = isOne ? Of(plan.Analyses[0]) : [];
+        one[Reference] = plan.References is null ? null : new JsonObject(plan.References.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)each.Value)));
+        one[Levels] = plan.Levels is null ? null : new JsonObject(plan.Levels.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)List(each.Value))));
+
+        // The stored state lists the analyses by position, and an identity's keys are sorted.
+        return new JsonObject
+        {
+            [One] = one,
+            [Several] = isOne ? null : isIdentity ? new JsonArray([.. plan.Analyses.Select(analysis => new JsonObject { [analysis.Name] = Of(analysis) })])
+                : new JsonObject(plan.Analyses.Select(analysis => KeyValuePair.Create(analysis.Name, (JsonNode?)Of(analysis)))),
+        };
+    }
+}
