@@ -10,12 +10,13 @@ public sealed class ReducedAssemblies : IDisposable
     /// <summary>The file that lists what is public.</summary>
     public const string ListFile = "PublicApi.txt";
 
-    // All of FedActors.Hosting, what strategies and trainers are written with, and how actors ask for the run.
+    // All of FedActors.Hosting and FedActors.Analyses, what strategies and trainers are written with, and how actors ask for the run.
     private static readonly string[] Named =
     [
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",
         "FedActors.Core.Strategies.IStrategySettings", "FedActors.Core.Edges.ITrainer", "FedActors.Core.Edges.IPrivateTrainer",
         "FedActors.Cluster.Membership.AggregatorProxy", "FedActors.Cluster.Membership.ClientSupervisor", "FedActors.Cluster.Messages.",
+        "FedActors.Analyses.",
     ];
 
     private readonly List<AssemblyDefinition> _assemblies;

@@ -1,4 +1,5 @@
 using Akka.Hosting;
+using FedActors.Analyses.Methods;
 
 namespace FedActors.Hosting;
 
@@ -18,6 +19,18 @@ public sealed class FedActorsOptions
     public IList<string> Settings { get; } = [];
 
     internal Action<AkkaConfigurationBuilder, IServiceProvider>? Akka { get; private set; }
+
+    internal List<IAnalysisMethod> Methods { get; } = [];
+
+    /// <summary>
+    /// Installs an analysis method, which runs choose by its kind. Each seed and each node that takes part must install it.
+    /// </summary>
+    public FedActorsOptions AddAnalysis(IAnalysisMethod method)
+    {
+        ArgumentNullException.ThrowIfNull(method);
+        Methods.Add(method);
+        return this;
+    }
 
     /// <summary>
     /// Adds actors of one's own to the member's actor system, as <c>services.AddAkka</c> does. The actors start before the member joins the cluster, and anew

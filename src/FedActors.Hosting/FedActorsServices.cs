@@ -24,6 +24,7 @@ public static class FedActorsServices
         {
             ITrainer? trainer = program.GetService<ITrainer>();
             NodeOptions options = HostedDataSources.AddTo(NodeProgram.Read(file, settings, trainer is not null), program);
+            options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             var contact = new SeedContact();
             return new MemberTerms(options.Kit, options.Seeds, options.Proxy, (log, stop, actors) => NodeProgram.TakePart(options, log, stop, actors, trainer, contact), contact)
             {
@@ -34,9 +35,10 @@ public static class FedActorsServices
     /// <summary>Runs a seed in this host. Actors that are added reach those in all data centres. The health check <c>fedactors</c> says how the seed stands.</summary>
     /// <inheritdoc cref="AddFedActorsNode"/>
     public static IServiceCollection AddFedActorsSeed(this IServiceCollection services, Action<FedActorsOptions>? configure = null) =>
-        Add(services, configure, "seed.conf", (file, settings, _) =>
+        Add(services, configure, "seed.conf", (file, settings, program) =>
         {
             SeedOptions options = SeedProgram.Read(file, settings);
+            options = options with { Federation = HostedMethods.AddTo(options.Federation, program) };
             return new MemberTerms(options.Kit, options.Seeds, "none", (log, stop, actors) => SeedProgram.Serve(options, log, stop, actors));
         });
 
@@ -49,6 +51,7 @@ public static class FedActorsServices
 
         var options = new FedActorsOptions();
         configure?.Invoke(options);
+        options.Methods.ForEach(method => services.AddSingleton(method));
         services.AddSingleton(provider => new OwnActors(options.Akka, provider));
         services.AddKeyedSingleton<IReadOnlyActorRegistry>("fedactors", (provider, _) => provider.GetRequiredService<OwnActors>());
         services.TryAddSingleton<IReadOnlyActorRegistry>(provider => provider.GetRequiredService<OwnActors>());

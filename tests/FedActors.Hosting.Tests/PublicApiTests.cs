@@ -6,10 +6,12 @@ namespace FedActors.Hosting.Tests;
 /// <summary>What programs are compiled against changes only where somebody wants it to.</summary>
 public sealed class PublicApiTests
 {
+    private static readonly string[] Compiled = ["Hosting", "Cluster", "Core", "Kernel", "Analyses"];
+
     [Fact]
     public void The_package_shows_what_its_list_says()
     {
-        using var reduced = ReducedAssemblies.Read([.. new[] { "Hosting", "Cluster", "Core", "Kernel" }.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
+        using var reduced = ReducedAssemblies.Read([.. Compiled.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
         string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile), present = reduced.List();
         if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_API") == "1")
         {
@@ -27,7 +29,7 @@ public sealed class PublicApiTests
     [Fact]
     public void Whatever_it_shows_is_documented()
     {
-        Dictionary<string, XElement> written = new[] { "Hosting", "Cluster", "Core", "Kernel" }
+        Dictionary<string, XElement> written = Compiled
             .SelectMany(name => XDocument.Load(Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.xml")).Descendants("member"))
             .GroupBy(member => member.Attribute("name")!.Value.Split('(', '`')[0][2..])
             .ToDictionary(members => members.Key, members => members.First());

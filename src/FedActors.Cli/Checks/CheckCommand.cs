@@ -9,7 +9,8 @@ internal static class CheckCommand
     {
         var file = new Argument<string>("FILE.conf") { Description = "A run's file with data, or a node's node.conf." };
         Option<string?> run = Options.Text(
-            "--run", "FILE", "With a node's file: the run's file, which has the model, the training settings and the deadline.");
+            "--run", "FILE", "With a node's file: the run's file, which has the model, the training settings and the deadline, "
+                + "or the analyses.");
         Option<string?> dataSet = Options.Text("--data-set", "NAME", "With a node's file: one of node.data-sets.");
         Option<int?> centre = new("--centre")
         {
@@ -25,6 +26,13 @@ internal static class CheckCommand
             file, run, dataSet, centre, seconds, data, Options.Set, Options.Json,
         }.Does(parsed =>
         {
+            if (StudyCheck.Read(parsed.GetValue(file)!, parsed.Settings, parsed.GetValue(run), parsed.GetValue(dataSet)) is { } study)
+            {
+                return new Option[] { centre, seconds, data }.FirstOrDefault(each => parsed.GetResult(each) is not null) is { } unused
+                    ? throw new UsageException($"{unused.Name} is for runs that train, and this one has analyses. Leave it out.")
+                    : StudyCheck.Run(study.Node, study.Run, parsed);
+            }
+
             using var site = CheckedSite.Read(parsed.GetValue(file)!, parsed.Settings, parsed.GetValue(run), parsed.GetValue(dataSet));
             DownloadedImages.Require(site.Options.Data, parsed.GetValue(data));
             FederatedTask task = FederatedTaskFactory.Create(site.Options, parsed.GetValue(data));

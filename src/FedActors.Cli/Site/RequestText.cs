@@ -45,9 +45,9 @@ internal static class RequestText
             : new JsonObject { ["digest"] = earlier.Digest, ["state"] = earlier.State, ["changed"] = Headings(status.Changes()) })
         .And("request", JsonSerializer.SerializeToNode(status.Request, AgreementJson.Default.SiteRequest));
 
-    private static IEnumerable<string> Labelled(string label, IEnumerable<string> lines) =>
+    public static IEnumerable<string> Labelled(string label, IEnumerable<string> lines) =>
         lines.Select((line, i) => $"  {(i == 0 ? label : ""),-HeadingWidth}{line}");
 
-    private static JsonObject Headings(IEnumerable<(string Heading, string Text)> parts) =>
+    public static JsonObject Headings(IEnumerable<(string Heading, string Text)> parts) =>
         new(parts.Select(part => KeyValuePair.Create(part.Heading, (JsonNode?)part.Text)));
 }

@@ -13,7 +13,7 @@ internal static class SiteCommand
         Options.Text("--config", "FILE", "The node's configuration instead of a kit's node.conf.");
 
     public static Command Build() => new DocumentedCommand(
-        "site", "At a site: see what a run asks for, approve or reject it, and read what left.",
+        "site", "At a site: see what a run asks for, approve or reject it, and read what left and what stayed.",
         "fedactors site pending --kit kits/anna", "fedactors site log --kit kits/anna")
     {
         PendingCommand.Build(),
@@ -21,6 +21,7 @@ internal static class SiteCommand
         DecisionCommands.BuildReject(),
         DecisionCommands.BuildWithdraw(),
         SiteLogCommand.Build(),
+        SiteResultsCommand.Build(),
     };
 
     /// <summary>Adds the options that name the node, and an action on its records.</summary>

@@ -16,6 +16,9 @@ internal sealed record DataSetRules
 
     public ApprovalMode Approval { get; init; }
 
+    /// <summary>What analyses may do beyond the usual. It holds without a policy too.</summary>
+    public SitePermissions Permissions { get; init; }
+
     /// <summary>What may be learnt about its examples over all tasks; null keeps the account and sets no bound.</summary>
     public ExampleBudget? ExampleBudget { get; init; }
 

@@ -34,6 +34,7 @@ internal static class FederationSettings
         .Set("seed", Long(), o => (long)o.Seed, (o, v) => o with { Seed = (ulong)v },
             "Determines all that is drawn: data, partition, first model, cohorts, batches. Same seed and settings, same final model, bit for bit.").CountsAlways()
             .In(Everywhere)
+        .Several(AnalysisAssembly.Read, (_, _) => [], () => [AnalysisAssembly.Entry]).In(Everywhere)
         .With(ValidationSettings.Section, o => o, (_, v) => v)
         .With(StudySettings.Section, o => o, (_, v) => v)
         .Section("data", DataSettings.Section, o => o.Data, "What the run learns from.")

@@ -1,5 +1,4 @@
 using System.Reflection;
-using System.Runtime.Loader;
 
 namespace FedActors.Configuration.Sections;
 
@@ -10,21 +9,7 @@ internal static class StrategyAssembly
     /// <exception cref="MalformedInputException">There is no such assembly, it has no strategy, or one that cannot be used.</exception>
     public static StrategyCatalogue Load(string path, StrategyCatalogue catalogue)
     {
-        if (!File.Exists(path))
-        {
-            throw new MalformedInputException(path, "there is no such file. Build your project and name its .dll.");
-        }
-
-        Type[] types;
-        try
-        {
-            types = AssemblyLoadContext.Default.LoadFromAssemblyPath(path).GetExportedTypes();
-        }
-        catch (Exception error) when (error is IOException or BadImageFormatException or TypeLoadException)
-        {
-            throw new MalformedInputException(path, $"it is no assembly that can be loaded: {error.Message} Build your project and name its .dll.");
-        }
-
+        Type[] types = OwnAssembly.PublicTypes(path);
         (Type Type, string Name)[] found = [.. types.Select(type => (Type: type, type.GetCustomAttribute<StrategyNameAttribute>()?.Name)).Where(each => each.Name is not null)!];
         if (found.Length == 0)
         {

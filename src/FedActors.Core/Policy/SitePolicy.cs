@@ -58,6 +58,9 @@ public sealed record SitePolicy
     /// <summary>Patterns of the arguments that a run may pass to the site's script.</summary>
     internal IReadOnlyList<string> ScriptArguments { get; init; } = [];
 
+    /// <summary>Patterns of the kinds of analysis that a run may compute.</summary>
+    internal IReadOnlyList<string> Analyses { get; init; } = [];
+
     /// <summary>The first rule that the task breaks; null where it keeps them all. Which rounds were begun is not changed.</summary>
     /// <param name="dimension">d of this site's model; null where it is not known.</param>
     public PolicyRefusal? Judge(ClientMessage.TrainTask task, int? dimension, ISiteMemory memory)

@@ -147,7 +147,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         var view = new SitePageView(name, federation, requests, query, entries)
         {
             Problem = problem, Notes = [.. new[] { noEffect, absent }.OfType<string>()], Token = _token,
-            Version = VersionOf(requests),
+            Version = VersionOf(requests), Results = site.Results(),
             More = entries.Length == query.Last && query.Last < EntriesMax ? Math.Min(10 * entries.Length, EntriesMax) : null,
         };
         context.Response.ContentType = "text/html; charset=utf-8";

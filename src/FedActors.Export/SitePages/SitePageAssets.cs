@@ -57,6 +57,10 @@ internal static class SitePageAssets
         td:first-child { color: var(--soft); font-size: 14px; line-height: 24px; }
         tr.release td:nth-child(2) { font-weight: 600; }
         tr.damaged td { color: var(--bad); }
+        .wide { overflow-x: auto; }
+        .wide table { display: table; table-layout: auto; } .wide thead { display: table-header-group; }
+        .wide tbody { display: table-row-group; } .wide tr { display: table-row; }
+        .wide tr > :is(th, td) { width: auto; padding: 6px 8px; border-bottom: 1px solid var(--rule); white-space: nowrap; }
         #stale { position: fixed; inset: auto 0 0; margin: 0; padding: 12px; text-align: center; background: var(--card);
           border-top: 3px solid var(--warn); font-weight: 600; }
         @media (max-width: 720px) {

@@ -15,6 +15,8 @@ internal sealed record SitePageView(
 
     public IReadOnlyList<string> Notes { get; init; } = [];
 
+    public IReadOnlyList<SiteResult> Results { get; init; } = [];
+
     /// <summary>The secret that forms send back; null for a read-only page.</summary>
     public string? Token { get; init; }
 
@@ -52,6 +54,7 @@ internal sealed record SitePageView(
             {Notes.Select(note => Of($"""<section class="notice"><p>{note}</p></section>"""))}
             {If(!waits, $"<section><p>No request is waiting for a decision.</p></section>")}
             {current.Select(Current)}
+            {SiteResultsView.Section(Results)}
             {If(earlier.Length > 0, $"""<section id="earlier"><h2>Earlier requests</h2>{earlier.Select(Earlier)}</section>""")}
             {Log()}
             <p id="stale" role="status" hidden>The requests have changed. <a href="site">Show the present ones</a></p>

@@ -8,6 +8,12 @@ internal sealed class RunData : IDisposable
     /// <summary>The selected rows; null if the data are no table of the site's own.</summary>
     public SiteRows? Rows { get; private set; }
 
+    /// <summary>The rows of a run of analyses; null if the run trains.</summary>
+    public SiteStudy? Study { get; set; }
+
+    /// <summary>Whether the node reads the data itself, so that it can describe them.</summary>
+    public bool IsDescribed => this is not { Rows: null, Pictures: null, Study: null };
+
     /// <summary>How the site would read its pictures by itself; null if it has none.</summary>
     public Schema? Pictures { get; private init; }
 
@@ -54,8 +60,11 @@ internal sealed class RunData : IDisposable
     }
 
     /// <summary>Leaves out all rows but these.</summary>
-    public void Keep(ulong[] fingerprints) =>
-        Rows = fingerprints.Length == Rows!.Fingerprints.Length ? Rows : Rows.Only(fingerprints.ToHashSet());
+    public void Keep(ulong[] fingerprints)
+    {
+        Study = Study?.Only(fingerprints);
+        Rows = Rows is null || fingerprints.Length == Rows.Fingerprints.Length ? Rows : Rows.Only(fingerprints.ToHashSet());
+    }
 
     public void Dispose() => _opened?.Dispose();
 

@@ -12,6 +12,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     private const string FilterRefused =
         "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
 
+    private StudyReview? _study;
+
     public SiteRun Examine(string run, RunDescription? description)
     {
         string? name = description?.Data.Set;
@@ -24,12 +26,13 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             };
         }
 
-        if (ValidatePolicy(options, run, description) is { } broken)
+        _study = description?.Study is null ? null : new StudyReview(description, options);
+        RunRefusal? ofPolicy = _study is not null ? _study.Validate()
+            : ValidatePolicy(options, run, description) is not { } broken ? null
+            : new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}");
+        if (ofPolicy is not null)
         {
-            return new(run, description, options)
-            {
-                Refusal = new($"policy: {broken.Rule}", $"policy, rule {broken.Rule}: {broken.Detail}"),
-            };
+            return new(run, description, options) { Refusal = ofPolicy };
         }
 
         if (!site.Limit.TryEnter(lane))
@@ -77,7 +80,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     {
         DataRequest request = description?.Data ?? DataRequest.None with { Shuffled = true };
         bool hasTrainer = site.HasTrainer && options.State == site.Options.State;
-        RunData Open(DataRequest asked) => RunData.Open(options, asked, description?.Schema?.Label, hasTrainer);
+        RunData Open(DataRequest asked) =>
+            _study?.Open(asked, hasTrainer) ?? RunData.Open(options, asked, description?.Schema?.Label, hasTrainer);
         try
         {
             ofRows = null;
@@ -97,6 +101,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         DataSetRules rules = options.Rules;
         SiteRequest? request = description is null ? null
             : RequestOf(description, rules, data.Rows?.Table, hasRows: ofRows is null);
+        request = _study?.Complete(request!, data.Study!, site.Ledgers.Studies(options), hasRows: ofRows is null) ?? request;
         Func<Verdict?>? approval = null;
         if (rules.Approval == ApprovalMode.Manual)
         {
@@ -111,7 +116,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         }
 
         RowHistory.RowClaim? claim = null;
-        RunRefusal? refusal = ofRows ?? (data.Rows is null || rules.CellMin == 1 ? null
+        RunRefusal? refusal = ofRows ?? (data is { Rows: null, Study: null } || rules.CellMin == 1 ? null
             : GuardDifferences(options, description?.Data.Where, data, out claim));
         return new(run, description, options)
         {
@@ -122,8 +127,16 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     private RunRefusal? GuardDifferences(NodeOptions options, string? where, RunData data, out RowHistory.RowClaim? claim)
     {
         (int cellMin, string? filter) = (options.Rules.CellMin, where is null ? null : RowFilter.Parse(where).ToString());
-        ulong[] selected = data.Rows!.Fingerprints;
-        claim = site.Ledgers.Rows(options).Claim(selected, filter);
+        ulong[] selected = data.Study?.Table.Fingerprints ?? data.Rows!.Fingerprints;
+        if (data.Study is not null && filter is null && SmallCells.IsSmall(selected.Length, cellMin))
+        {
+            claim = null;
+            string few = $"has fewer than {cellMin} rows that are complete in the study's columns (node.policy.cell-min)";
+            return new RunRefusal($"it {few}", $"this site {few}") { MayPass = true };
+        }
+
+        claim = data.Study is { } study ? site.Ledgers.Studies(options).Claim(study.Entry, selected, filter)
+            : site.Ledgers.Rows(options).Claim(selected, filter);
         if (claim?.Rows is not { } usable)
         {
             string why = selected.Length < cellMin ? $"are fewer than {cellMin}"
@@ -137,9 +150,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
         if (usable.Length < selected.Length)
         {
-            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: since an "
-                + $"earlier run fewer than {cellMin} rows have changed (node.policy.cell-min), and the difference between the "
-                + "two runs would reveal them. They are used once more rows have changed");
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: " + (data.Study is null
+                ? $"since an earlier run fewer than {cellMin} rows have changed (node.policy.cell-min), and the difference between "
+                    + "the two runs would reveal them. They are used once more rows have changed"
+                : $"the complete rows differ by fewer than {cellMin} from those of an earlier run (node.policy.cell-min), and the "
+                    + "difference between the two runs would reveal them"));
         }
 
         data.Keep(usable);

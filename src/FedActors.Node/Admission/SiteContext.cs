@@ -7,4 +7,21 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
     public Approvals Approvals { get; } = new(Options.State);
 
     public RunLimit Limit { get; } = new(Options.RunsMax);
+
+    /// <summary>Stores a result that stays at the site, and logs it. A failure does not concern the run.</summary>
+    public void Keep(string run, AnalysisResult result, ILogger log)
+    {
+        try
+        {
+            if (new SiteResults(Options.State).Keep(run, result))
+            {
+                log.Event(LogLevel.Information, "private-result", SafeText.Line($"{result.Title}: {result.Method} "
+                    + $"This stays at the site; `fedactors site results --kit {Options.Kit}` shows the figures"), ("run", run));
+            }
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            log.Event(LogLevel.Warning, "private-result", $"a result of run {run} for this site is not stored: {error.Message}");
+        }
+    }
 }

@@ -19,6 +19,9 @@ internal sealed class SiteLedgers(ILogger log)
 
     public RowHistory Rows(NodeOptions options) => Open(options, () => RowHistory.In(options.State, options.Rules.CellMin));
 
+    public StudyHistory Studies(NodeOptions options) =>
+        Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
+
     /// <summary>Null if the node keeps none.</summary>
     public SiteReceipts? Receipts(NodeOptions options) => options.ReceiptsMax == 0 ? null
         : Open(options, () => new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax));

@@ -32,7 +32,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     };
 
     /// <summary>Whether a script trains on data that the node does not describe.</summary>
-    public bool HasOwnData => options.Federation.Model.IsOfScript && Data is { Rows: null, Pictures: null };
+    public bool HasOwnData => options.Federation.Model.IsOfScript && Data is { IsDescribed: false };
 
     public DataSetRules Rules => options.Rules;
 

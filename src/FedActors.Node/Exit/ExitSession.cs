@@ -116,12 +116,12 @@ internal sealed class ExitSession(
         return null;
     }
 
-    /// <summary>The policy checks each task in any case; a description is binding where a person has approved it.</summary>
+    /// <summary>The policy checks each task in any case; a description is binding if it has analyses or a person has approved it.</summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
             ? $"it belongs to run {terms.RunId}"
-        : sum is { NeedsMasks: true } && task.Masked is null ? "it asks for an unmasked sum"
-        : part.Approval is null ? null : part.Description!.Violation(task);
+        : sum is { NeedsMasks: true } && !task.HidesUpdate ? "it asks for an unmasked sum"
+        : part is { Approval: null, Description.Study: null } or { Description: null } ? null : part.Description.Violation(task);
 
     private void Refuse(SiteRun part, ClientMessage.TrainTask task, string violation)
     {
@@ -190,7 +190,8 @@ internal sealed class ExitSession(
             (values ??= new JsonObject())["metrics"] = ReleaseText.Of(named);
         }
 
-        SiteLogEntry entry = exit.Release(part, sum?.Kind ?? "update", sum?.Summary ?? ReleaseText.Of(note)) with
+        string purpose = _task is { Query.Purpose: { Length: > 0 } stated } task && task.Key == key ? $": {stated}" : "";
+        SiteLogEntry entry = exit.Release(part, sum?.Kind ?? "update", (sum?.Summary ?? ReleaseText.Of(note)) + purpose) with
         {
             Round = key.Round.Value,
             Bytes = update?.BodyBytes,

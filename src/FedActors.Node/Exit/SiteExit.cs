@@ -66,7 +66,7 @@ internal sealed class SiteExit(
     /// <param name="withSums">False if the site has declined to add up columns for this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
     {
-        bool hasOwnData = part.HasOwnData || (IsConcurrent && part.Data is { Rows: null, Pictures: null });
+        bool hasOwnData = part.HasOwnData || (IsConcurrent && part.Data is { IsDescribed: false });
         if (hasOwnData && part is { IsAccepted: true, Description: not null })
         {
             return SendAsync(new SiteDecision { HasOwnData = true }, AgreementJson.Default.SiteDecision, cancellation);
@@ -86,6 +86,11 @@ internal sealed class SiteExit(
     private static SiteTable? DescriptionOf(SiteRun part, bool withSums)
     {
         DataSetRules rules = part.Rules;
+        if (part.Data?.Study is { } study)
+        {
+            return StudyDescription.Of(study.Table, rules.CellMin);
+        }
+
         if (!rules.Metrics.Allows(SiteMetrics.Columns) || part.Description is { AgreesOnColumns: false })
         {
             return null;

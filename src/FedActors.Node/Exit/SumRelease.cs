@@ -7,6 +7,9 @@ namespace FedActors.Node.Exit;
 /// <param name="needsMasks">Whether the values have small cells, so that they may leave only under masks.</param>
 internal sealed class SumRelease(string kind, string summary, bool needsMasks)
 {
+    /// <summary>The kind of the answers to the queries of analyses.</summary>
+    public const string AnswerKind = "sums";
+
     private readonly TaskCompletionSource _declined = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile JsonNode? _values;
 

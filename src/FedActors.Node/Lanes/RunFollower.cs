@@ -25,6 +25,7 @@ internal sealed class RunFollower(
     private (SiteRun Part, string Reason, long At)? _misfit;
     private (SiteRun? Part, SiteScores? Scores) _evaluated = evaluated;
     private int _evaluationReportedIn;
+    private string? _bystanderOf;
     private HostExit? _end;
 
     public HostExit Run()
@@ -70,7 +71,7 @@ internal sealed class RunFollower(
             return Finish(brief);
         }
 
-        if (brief.Stage is RunStage.Sum or RunStage.Train)
+        if (brief.Stage is RunStage.Sum or RunStage.Train or RunStage.Compute)
         {
             _rehearsal?.End();
         }
@@ -158,6 +159,13 @@ internal sealed class RunFollower(
             case RunStage.Train:
                 Train(brief, part);
                 return part.IsAccepted ? Next(brief) : Now();
+            case RunStage.Compute when part.Data?.Study is not null && brief.Sites?.Contains(node.Kit.Identity.Name) == true:
+                (_end, _hasServed) = (StudyStep.Run(node, brief, part, _hasServed), true);
+                return part.IsAccepted ? Next(brief) : Now();
+            case RunStage.Compute when _bystanderOf != brief.Run:
+                _bystanderOf = brief.Run;
+                _exit.Warn("passed-over", $"run {part.Run} has begun without this site, and its sites cannot change");
+                break;
         }
 
         return Next(brief);

@@ -7,6 +7,9 @@ internal sealed record HostedRun(string? Name)
     /// <summary>What its updates are if it adds up statistics; null if it trains.</summary>
     public SumRelease? Sum { get; init; }
 
+    /// <summary>What the site has approved of a computation, and what answers its queries; null if the run has none.</summary>
+    public (QuerySite Approved, IQueryAnswerer Answerer)? Queries { get; init; }
+
     /// <summary>Completes when the run is over, if somebody else may find that out first.</summary>
     public Task? Over { get; init; }
 

@@ -2,7 +2,7 @@ using FedActors.Actors;
 
 namespace FedActors.Node.Sessions;
 
-/// <summary>A node's part in one step of a run: its client's actor, its training, and its link to whichever seed leads.</summary>
+/// <summary>A node's part in one step of a run: its client's actor, its work, and its link to whichever seed leads.</summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
@@ -11,12 +11,15 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly NodeContext _node;
     private readonly RunGate _gate;
     private readonly HostedRun _run;
-    private readonly RunTraining _training;
+
+    // The first three are null if the step answers queries, and the last if it trains.
+    private readonly RunTraining? _training;
+    private readonly ModelReview? _review;
+    private readonly FileFinishedUpdates? _finished;
+    private readonly TrainingPool? _answering;
     private readonly NodeLines _lines;
     private readonly IFollowingFit? _fit;
     private readonly ExitSession _link;
-    private readonly ModelReview _review;
-    private readonly FileFinishedUpdates _finished;
     private readonly SiteReceipts? _receipts;
     private readonly RunMailbox<ClientInput> _client;
     private readonly WorkPool _work = new(1);
@@ -24,35 +27,37 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly TaskCompletionSource _stepEnded = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile bool _isLeaving;
 
-    private NodeHost(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
+    private NodeHost(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
         (_node, _gate, _run) = (node, gate, run);
         bool addsUp = run.Sum is not null;
-        _training = new RunTraining(node, task, gate, needsSlot: !addsUp);
-        _lines = new NodeLines(node.Log, _training.Trainer, TimeProvider.System, omitsEnd: addsUp || !node.Lane.IsQueue);
+        _training = task is null ? null : new RunTraining(node, task, gate, needsSlot: !addsUp);
+        _answering = run.Queries is { Answerer: var answerer } ? new(_ => new QueryWork(answerer), threads: 1, waitingMax: 4) : null;
+        _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, (addsUp && task is not null) || !node.Lane.IsQueue);
         _fit = FitOf(node, task);
         var link = new NodeLinkOptions
         {
             Seeds = node.Options.Seeds, Software = HostSoftware.Name, Boot = node.Boot, RunId = run.Name,
-            HasServed = run.HasServed, Shape = task.Shape, Rest = task.Rest?.FrozenDigest, Fit = _fit, Design = task.Design,
+            HasServed = run.HasServed, Shape = task?.Shape, Rest = task?.Rest?.FrozenDigest, Fit = _fit, Design = task?.Design,
             Downloads = node.Lane.PathOf("downloads", node.Options),
         };
-        _link = node.Exit.Open(link, gate, node.Options.Rules, task.Trainer.Examples, run.Sum, OnLink);
-        _review = new ModelReview(_training.Models, _link, node.Log, TimeProvider.System);
-        _finished = NodeClient.FinishedUpdates(node, task);
+        _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
+        _review = _training is null ? null : new ModelReview(_training.Models, _link, node.Log, TimeProvider.System);
+        _finished = task is null ? null : NodeClient.FinishedUpdates(node, task);
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
         // Sums are computed again sooner than they are written to disk.
         var executor = new ClientExecutor(
-            NodeClient.Create(node, task, _link.Metrics), _link, _training.Service, OnEffect, addsUp ? null : _finished,
-            _receipts is null ? null : _receipts.Take);
+            NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved), _link, _training?.Service ?? _answering!, OnEffect,
+            addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));
         _client.Tell(new ClientInput.Start(LoadFinished()));
     }
 
     /// <summary>Takes part until the step is over for this node, its gate closes, or its lane is asked to stop.</summary>
+    /// <param name="task">Null if the step answers <see cref="HostedRun.Queries"/>.</param>
     /// <returns>The exit code if a stop was asked for, else null; and the last model's scores on the site's test rows.</returns>
-    public static (HostExit? Exit, SiteScores? Scores) RunOnce(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
+    public static (HostExit? Exit, SiteScores? Scores) RunOnce(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
         NodeHost host = Start(node, task, gate, run);
         Task ended = host._stepEnded.Task;
@@ -68,29 +73,30 @@ internal sealed class NodeHost : IAsyncDisposable
             FederationOptions own = node.Options.Federation;
             NodeOptions fitted =
                 node.Options with { Federation = own with { Model = own.Model with { Layout = fit.Wanted.Result } } };
-            return RunOnce(node, fit is DrawnFit ? task with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
+            return RunOnce(node, fit is DrawnFit ? task! with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
         }
 
         // No round of this run asks for it any more, and the next run has other tasks.
-        host._finished.Drop();
-        return (null, host._review.Scores);
+        host._finished?.Drop();
+        return (null, host._review?.Scores);
     }
 
     /// <summary>The goodbye goes out before the link ends; the threads end after their present work.</summary>
     public async ValueTask DisposeAsync()
     {
-        _review.Dispose();
+        _review?.Dispose();
         await _client.StopAsync(EndMax);
         WriteReceipts();
         await _link.DisposeAsync();
-        _training.Dispose();
+        _training?.Dispose();
+        _answering?.Dispose();
         _work.Dispose();
         _hasLeft.Dispose();
     }
 
-    private static NodeHost Start(NodeContext node, NodeTask task, RunGate gate, HostedRun run)
+    private static NodeHost Start(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
-        foreach (string line in task.DataLines)
+        foreach (string line in task?.DataLines ?? [])
         {
             node.Log.Event(LogLevel.Information, "data", line);
         }
@@ -103,13 +109,13 @@ internal sealed class NodeHost : IAsyncDisposable
         catch
         {
             // The node may stay for its other runs.
-            task.Processes?.Dispose();
+            task?.Processes?.Dispose();
             throw;
         }
 
         if (run.Trains)
         {
-            host._lines.LogStart(node.Kit.Identity, task, node.Options.Seeds);
+            host._lines.LogStart(node.Kit.Identity, task!, node.Options.Seeds);
         }
 
         host._link.Start(host._client);
@@ -117,7 +123,7 @@ internal sealed class NodeHost : IAsyncDisposable
     }
 
     /// <summary>In the queue's lane a node with drawn updates keeps the size that its file gives.</summary>
-    private static IFollowingFit? FitOf(NodeContext node, NodeTask task) => task switch
+    private static IFollowingFit? FitOf(NodeContext node, NodeTask? task) => task switch
     {
         { Processes.Tensors: { HoldsRest: true } tensors } =>
             new ScriptFit(tensors, task.Rest, node.Options.Federation.Model, node.Log),
@@ -153,7 +159,7 @@ internal sealed class NodeHost : IAsyncDisposable
         switch (happened)
         {
             case LinkEvent.Connected { Terms.RunId: var step }:
-                _training.Enter(step);
+                _training?.Enter(step);
                 _client.Rename(_gate.Part?.Run ?? step);
                 break;
             case LinkEvent.Refused { Refusal: { Reason: Reasons.RunEnded } ended }:
@@ -161,7 +167,7 @@ internal sealed class NodeHost : IAsyncDisposable
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } when isOfOneRun || _run.EndsForScores:
                 // The site's scores are asked for next.
-                _ = _review.EndAsync().ContinueWith(_ => _stepEnded.TrySetResult(), TaskScheduler.Default);
+                _ = EndReviewAsync().ContinueWith(_ => _stepEnded.TrySetResult(), TaskScheduler.Default);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ColumnsFirst } when isOfOneRun:
                 // The seed has begun again, and knows nothing of this site's table.
@@ -178,9 +184,11 @@ internal sealed class NodeHost : IAsyncDisposable
         }
     }
 
+    private Task EndReviewAsync() => _review?.EndAsync() ?? Task.CompletedTask;
+
     private async Task EndRunAsync(string detail, bool endsLane)
     {
-        await _review.EndAsync();
+        await EndReviewAsync();
         if (_run.ReportEvaluated is { } report)
         {
             // The seeds may have ended already.
@@ -201,11 +209,11 @@ internal sealed class NodeHost : IAsyncDisposable
     private void OnEffect(ClientEffect effect)
     {
         _lines.Log(effect);
-        _review.Observe(effect);
+        _review?.Observe(effect);
         _client.Publish(effect);
         if (effect is ClientEffect.Train train)
         {
-            _training.Trainer.Trace.Ask(train.Asked);
+            _training?.Trainer.Trace.Ask(train.Asked);
         }
 
         if (effect is ClientEffect.Stop stop)
@@ -229,7 +237,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private FinishedUpdate? LoadFinished()
     {
-        FinishedUpdate? kept = _finished.Load();
+        FinishedUpdate? kept = _finished?.Load();
         if (kept is { Round: var round })
         {
             string text = $"the update of round {round} was finished before; it is not trained again";

@@ -1,21 +1,23 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>Logs what a node does: one line for each task, and its connections.</summary>
+/// <param name="trainer">Null if the node answers queries.</param>
 /// <param name="omitsEnd">
 /// Whether the run's end is no news here: the run itself follows its sums, and a concurrent lane logs its own end.
 /// </param>
-internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider time, bool omitsEnd)
+internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider time, bool omitsEnd)
 {
     private readonly LinkWords _words = new(time);
     private bool _isEvaluation, _hasLoggedCap;
     private long? _weightMax;
+    private string _purpose = "";
 
     public void LogStart(PeerIdentity node, NodeTask task, IReadOnlyList<string> seeds) => log.Event(
         LogLevel.Information, "started",
         $"node {node.Name} ({node.Client}) of '{node.Federation}': {(task.Processes?.ExamplesMax is null ? "" : "at most ")}"
-        + $"{trainer.Examples} examples, {task.Shape.Dimension} parameters; seeds {string.Join(", ", seeds)}",
+        + $"{task.Trainer.Examples} examples, {task.Shape.Dimension} parameters; seeds {string.Join(", ", seeds)}",
         ("node", node.Name), ("client", node.Client?.Value),
-        ("examples", trainer.Examples), ("parameters", task.Shape.Dimension));
+        ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
 
     /// <summary>The link has news; called from one thread at a time.</summary>
     public void Log(LinkEvent happened)
@@ -40,6 +42,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
             case ClientEffect.Train train:
                 (_isEvaluation, _weightMax) =
                     (EvaluationOnly.IsAskedBy(train.Task.Local), train.Asked?.Masked?.Setting.Encoding.WeightMax);
+                _purpose = train.Asked?.Query?.Purpose ?? "";
                 break;
             case ClientEffect.TaskEnded ended: LogTask(ended); break;
             case ClientEffect.Report report: log.Event(LogLevel.Warning, "trouble", report.Message); break;
@@ -49,7 +52,8 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
     private void LogTask(ClientEffect.TaskEnded ended)
     {
         int round = ended.Key.Round.Value;
-        string figures = trainer.Last is { } last && last.Round == round
+        string figures = trainer is null ? (_purpose.Length > 0 ? SafeText.Line(_purpose) : "a query")
+            : trainer.Last is { } last && last.Round == round
             ? $"{last.Examples} examples, loss {Figures.Loss(last.Loss)}, {Figures.Seconds(last.Took.TotalSeconds)}"
             : _isEvaluation ? "evaluation only, nothing is trained"
             : ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate ? "trained before" : "not trained";
@@ -64,7 +68,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
         };
 
         // A bound of 1 means that all sites weigh alike by design, as under differential privacy.
-        if (!_hasLoggedCap && _weightMax > 1 && trainer.Last?.Examples > _weightMax)
+        if (!_hasLoggedCap && _weightMax > 1 && trainer?.Last?.Examples > _weightMax)
         {
             _hasLoggedCap = true;
             log.Event(LogLevel.Warning, "trouble",
@@ -75,6 +79,6 @@ internal sealed class NodeLines(ILogger log, TimedTrainer trainer, TimeProvider 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;
         log.Event(isTrouble ? LogLevel.Warning : LogLevel.Information, "task", $"round {round}: {figures}; {outcome}",
             ("round", round), ("attempt", ended.Key.Attempt), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail),
-            ("examples", trainer.Last?.Examples), ("loss", trainer.Last?.Loss), ("seconds", trainer.Last?.Took.TotalSeconds));
+            ("examples", trainer?.Last?.Examples), ("loss", trainer?.Last?.Loss), ("seconds", trainer?.Last?.Took.TotalSeconds));
     }
 }

@@ -18,11 +18,11 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// Reserves the <see cref="Usable"/> rows for a run; null if there are none. They count as answered until the claim is disposed, so that
     /// two runs which are admitted before either has answered cannot differ by a few rows.
     /// </summary>
-    public RowClaim? Claim(ulong[] fingerprints, string? filter)
+    public RowClaim? Claim(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
     {
         lock (_gate)
         {
-            if (Usable(fingerprints, filter) is not { } rows)
+            if (Usable(fingerprints, filter, ignores) is not { } rows)
             {
                 return null;
             }
@@ -37,7 +37,8 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// few rows are left out instead: new ones until there are enough, or further ones beside those that were removed or edited.
     /// </summary>
     /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
-    public ulong[]? Usable(ulong[] fingerprints, string? filter)
+    /// <param name="ignores">Chooses earlier answers, by the <see cref="Digest"/> of their rows, that the caller compares itself.</param>
+    public ulong[]? Usable(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
     {
         ulong[] rows = [.. fingerprints.Order()];
         if (rows.Length < cellMin)
@@ -46,7 +47,7 @@ internal sealed class RowHistory(string directory, int cellMin)
             return filter is null ? rows : null;
         }
 
-        Answer[] earlier = Answers();
+        Answer[] earlier = [.. Answers().Where(answer => ignores?.Invoke(answer.Rows) != true)];
         Answer[] sameFilter = [.. earlier.Where(answer => answer.Filter == DigestOf(filter))];
         while (!IsAmong(rows, earlier) && Near(rows, sameFilter).Select(answer => answer.Read()).FirstOrDefault(other => HasDrifted(rows, other)) is { } before)
         {
@@ -56,6 +57,17 @@ internal sealed class RowHistory(string directory, int cellMin)
 
         return IsAmong(rows, earlier) || (rows.Length < cellMin ? filter is null : !IsolatesFew(rows, earlier)) ? rows : null;
     }
+
+    /// <summary>Names a set of rows, whatever their order.</summary>
+    public static string Digest(ulong[] fingerprints) => DigestOf([.. fingerprints.Order()]);
+
+    /// <summary>Whether the rows differ by a few from the earlier answer with that digest.</summary>
+    public bool DiffersByFew(ulong[] fingerprints, string digest) =>
+        Near(fingerprints, Answers()).FirstOrDefault(answer => answer.Rows == digest) is { } earlier
+        && SmallCells.IsSmall(CountLeft([.. fingerprints.Order()], earlier.Read(), []), cellMin);
+
+    /// <summary>Whether column statistics of the rows with that digest have left.</summary>
+    public bool HasFigures(string digest) => File.Exists(FiguresPath(digest));
 
     /// <summary>Notes durably that a run uses these rows.</summary>
     public void Add(ulong[] fingerprints, string? filter)
@@ -196,4 +208,5 @@ internal sealed record ColumnFigures(long Present, double Mean, double Squares, 
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true,
     RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(Dictionary<string, ColumnFigures>))]
+[JsonSerializable(typeof(AnsweredStudy))]
 internal sealed partial class RowHistoryJson : JsonSerializerContext;

@@ -34,7 +34,7 @@ internal sealed record RequestStatus(SiteRequest Request, string Digest, bool Is
     /// The headings that read differently in <see cref="Earlier"/>, with their text there. A new row count is no change.
     /// </summary>
     public IReadOnlyList<(string Heading, string Before)> Changes() => Earlier is null ? []
-        : [.. RequestSummary.Of(Earlier.Request with { Rows = null }).Except(RequestSummary.Of(Request with { Rows = null }))];
+        : [.. RequestSummary.Of(Earlier.Request.Lasting()).Except(RequestSummary.Of(Request.Lasting()))];
 
     /// <summary>A sentence that names the <see cref="Changes"/>; null without an earlier request.</summary>
     public string? ChangeNotice() => Earlier is null ? null

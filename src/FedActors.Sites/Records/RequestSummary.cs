@@ -16,12 +16,7 @@ internal static class RequestSummary
             ("Asked by", $"{asker} of the federation {request.Federation}"),
             ("Data", request.DataSet == SiteRequest.DefaultDataSet ? "this site's default data set"
                 : $"the data set {request.DataSet}"),
-            ("Rows", Rows(request)),
-            ("Columns", Columns(request)),
-            ("Method", Method(run.Method)),
-            .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")] : Array.Empty<(string, string)>(),
-            (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
-            (LeavingHeading, string.Join(Separator, Leaving(request))),
+            .. run.Study is null ? OfTraining(request) : OfStudy(request),
         ];
     }
 
@@ -30,6 +25,29 @@ internal static class RequestSummary
     /// </summary>
     public static IEnumerable<string> Lines(string heading, string text) =>
         (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SafeText.Line);
+
+    private static (string Heading, string Text)[] OfStudy(SiteRequest request) =>
+    [
+        ("Rows", StudyRequestSummary.Rows(request)),
+        ("Columns", StudyRequestSummary.Columns(request)),
+        .. StudyRequestSummary.Analyses(request),
+        (ProtectionHeading, string.Join(Separator, StudyRequestSummary.Protection(request.Description.Protection))),
+        (LeavingHeading, string.Join(Separator, StudyRequestSummary.Leaving(request).Append(Threshold(request)))),
+    ];
+
+    private static (string Heading, string Text)[] OfTraining(SiteRequest request)
+    {
+        RunDescription run = request.Description;
+        return
+        [
+            ("Rows", Rows(request)),
+            ("Columns", Columns(request)),
+            ("Method", Method(run.Method)),
+            .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")] : Array.Empty<(string, string)>(),
+            (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
+            (LeavingHeading, string.Join(Separator, Leaving(request))),
+        ];
+    }
 
     private static string Rows(SiteRequest request)
     {
@@ -123,7 +141,10 @@ internal static class RequestSummary
             yield return $"the metrics that the script names, of its training and of each round's model on the test data{masked}";
         }
 
-        yield return request.CellMin > 1 ? $"no name or figure that rests on fewer than {request.CellMin} rows leaves unmasked"
-            : "names and figures may rest on a single row (node.policy.cell-min = 1)";
+        yield return Threshold(request);
     }
+
+    private static string Threshold(SiteRequest request) =>
+        request.CellMin > 1 ? $"no name or figure that rests on fewer than {request.CellMin} rows leaves unmasked"
+        : "names and figures may rest on a single row (node.policy.cell-min = 1)";
 }

@@ -3,7 +3,7 @@ namespace FedActors.Sites.Records;
 /// <summary>One line of a site's log.</summary>
 /// <param name="Kind">
 /// A stable word for programs. Requests: run, task. Decisions: run, approval. Releases: columns, column-sums, update, test-figures,
-/// test-scores, presence, key-exchange, message.
+/// test-scores, sums, presence, key-exchange, message.
 /// </param>
 /// <param name="Summary">The entry in words. It may quote operators and data, so readers must escape it.</param>
 internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, string Kind, string Summary)

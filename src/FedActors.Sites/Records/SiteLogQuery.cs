@@ -53,5 +53,6 @@ internal sealed record SiteLogQuery
         || ((Run is null || (entry.Run is { } run && (run == Run || MainRun(run) == Run)))
             && !(HidesRounds && IsOfRound(entry))));
 
-    private static bool IsOfRound(SiteLogEntry entry) => entry is { Round: not null, Run: { } run } && MainRun(run) == run;
+    private static bool IsOfRound(SiteLogEntry entry) => entry is { Round: not null, Kind: not "sums", Run: { } run }
+        && MainRun(run) == run;
 }

@@ -14,6 +14,9 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
 
     public string State => state;
 
+    /// <summary>The results that have stayed at the site, oldest first.</summary>
+    public IReadOnlyList<SiteResult> Results() => new SiteResults(state).All();
+
     public static SiteRecords Of(NodeOptions node) => new(
         node.State,
         [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);

@@ -30,7 +30,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             BestBy = run.Local.Measure?.Name(),
             WantsMetrics = run.Local.WantsMetrics,
         };
-        return new RunDescription(options.Name, options.Data.RequestForSites, method, RunProtection.Of(run))
+        return new RunDescription(options.Name, options.Data.RequestForSites, method, RunProtection.Of(options))
         {
             RequestedBy = run.StartedBy,
             Purpose = options.Description.Length > 0 ? options.Description : null,
@@ -45,6 +45,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>Whether that is this run, or one of the short runs that add up its column statistics and test scores.</summary>
     public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run;
 
+    /// <summary>Whether these may be the sites of a run of analyses with this description.</summary>
+    public bool Admits(IReadOnlyList<string> sites) => sites.Count >= Protection.UploadsMin;
+
     /// <summary>How a task goes beyond this description, as a clause; null if it does not.</summary>
     public string? Violation(ClientMessage.TrainTask task)
     {
@@ -53,9 +56,15 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             return $"it belongs to {(task.Terms is null ? "no named run" : $"run {task.Terms.RunId}")}";
         }
 
-        if (Protection.IsMasked && task is { Masked: null, IsKept: false })
+        if (Protection.IsMasked && task is { HidesUpdate: false, IsKept: false })
         {
             return "it asks for an unmasked answer";
+        }
+
+        if (Study is not null)
+        {
+            return task.Query is null ? "it asks for training in a run of analyses"
+                : terms.UploadsMin < Protection.UploadsMin ? $"its sum may have as few as {terms.UploadsMin} sites" : null;
         }
 
         return terms.RunId == Run ? Method.Violation(task) ?? Protection.Violation(task, terms) : null;

@@ -16,7 +16,12 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     /// <summary>How many rows the run selects at present; null if that is not known. New rows need no new approval.</summary>
     public long? Rows { get; init; }
 
-    /// <summary>What an approval is bound to: everything but <see cref="Rows"/>.</summary>
-    public Sha256Digest Digest() =>
-        Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this with { Rows = null }, AgreementJson.Default.SiteRequest));
+    /// <summary>Null if the run trains.</summary>
+    public StudyRequest? Study { get; init; }
+
+    /// <summary>Without what may change while an approval lasts.</summary>
+    public SiteRequest Lasting() => this with { Rows = null, Study = Study?.Lasting() };
+
+    /// <summary>What an approval is bound to.</summary>
+    public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(Lasting(), AgreementJson.Default.SiteRequest));
 }

@@ -1,0 +1,81 @@
+extern alias programs;
+
+using System.Text.Json.Nodes;
+using programs::FedActors.Node.Admission;
+
+namespace FedActors.Cli.Checks;
+
+/// <summary>
+/// <c>fedactors check</c> for a run of analyses: examines it as the node would, and says what it would read and disclose. It
+/// writes nothing into the node's state and sends nothing.
+/// </summary>
+internal static class StudyCheck
+{
+    /// <summary>The node and the run if that is a run of analyses; else null.</summary>
+    public static (NodeOptions Node, FederationOptions Run)? Read(string file, string[] settings, string? runFile, string? dataSet)
+    {
+        ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), settings);
+        if (!root.HasValue("node"))
+        {
+            return runFile is not null || FederationReader.ReadAlone(root).Study is null ? null : throw new UsageException(
+                $"{file} describes analyses, and check says what they would do at a site: "
+                + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use {CommandText.Of("run", file)}.");
+        }
+
+        FederationOptions? run = runFile is null ? null
+            : FederationReader.ReadAlone(ConfigurationLoader.Load(ConfigurationFile.Require(runFile), []));
+        return run?.Study is null ? null : (NodeReader.Read(root),
+            dataSet is null ? run : run with { Data = run.Data with { Request = run.Data.Request with { Set = dataSet } } });
+    }
+
+    public static int Run(NodeOptions node, FederationOptions run, ParseResult parsed)
+    {
+        SettingWarnings.Print(node.Ineffective);
+        List<string> warnings = [];
+        using var log = new HostLog(entry => warnings.Add(entry.Text));
+
+        // Without a person's approval the review would stop before the rule on differencing.
+        static DataSetRules Automatic(DataSetRules rules) => rules with { Approval = ApprovalMode.Automatic };
+        NodeOptions unattended = node with
+        {
+            Rules = Automatic(node.Rules), DataSets = [.. node.DataSets.Select(set => set with { Rules = Automatic(set.Rules) })],
+        };
+        RunDescription description = Describe(run, warnings);
+        using var unused = new SiteLog(Stream.Null);
+        var site = new SiteContext(unattended, "", unused, new SiteLedgers(log), HasTrainer: false);
+        using SiteRun part = new RunReview(site, lane: "", log).Examine(run.Name, description);
+        (string Heading, string Text)[] summary = part.Request is null ? []
+            : [.. RequestSummary.Of(part.Request).Where(line => line.Heading is not ("Asked by" or "Caution"))];
+        string[] problems = part.Refusal is { } refusal ? [$"the node would decline the run: {refusal.ForSite}."] : [];
+        bool waits = node.WithDataSet(description.Data.Set)?.Rules.Approval == ApprovalMode.Manual;
+        JsonAnswer.Print(
+            parsed,
+            () => new JsonObject
+            {
+                ["summary"] = RequestText.Headings(summary), ["rows"] = part.Request?.Rows, ["analysedRows"] = part.Data?.Study?.Table.Rows,
+                ["masked"] = description.Protection.IsMasked, ["manualApproval"] = waits,
+                ["warnings"] = JsonAnswer.List(warnings, text => text), ["problems"] = JsonAnswer.List(problems, text => text),
+            },
+            [
+                .. summary.SelectMany(line => RequestText.Labelled(line.Heading, RequestSummary.Lines(line.Heading, line.Text))),
+                "",
+                .. warnings.Select(warning => SafeText.Line($"warning: {warning}")),
+                .. problems.Select(problem => SafeText.Line($"problem: {problem}")),
+                problems.Length > 0 ? "The check has failed."
+                    : $"The check has passed: the node would {(waits ? "wait for a person's approval" : "take part")}.",
+            ]);
+        return problems.Length == 0 ? ExitCode.Done : ExitCode.Failed;
+    }
+
+    /// <summary>The seed knows how many sites there are; a file may not say it.</summary>
+    private static RunDescription Describe(FederationOptions run, List<string> warnings)
+    {
+        int stated = Math.Max(run.Run.MembersMin, run.Run.UploadsMin), sites = stated > 1 ? stated : SecAggSetting.CohortMin;
+        if (stated <= 1)
+        {
+            warnings.Add($"the run's file does not say how many sites take part, so this check assumes {sites}");
+        }
+
+        return RunDescription.Of((run with { Run = run.Run with { CohortSize = sites, UploadsMin = sites } }).ForStudyOf(sites));
+    }
+}

@@ -1,0 +1,35 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Cli.Site;
+
+/// <summary><c>fedactors site results</c>: what runs have computed for this site alone.</summary>
+internal static class SiteResultsCommand
+{
+    public static Command Build()
+    {
+        Option<string?> run = Options.Text("--run", "NAME", "Only this run.");
+        return new DocumentedCommand(
+            "results", "Show the results that stayed at this site, such as whether the federated model beats the site's own.",
+            "fedactors site results --kit kits/anna", "fedactors site results --kit kits/anna --run heart-study --json")
+        {
+            run,
+        }.AtSite((site, parsed) =>
+        {
+            string? name = parsed.GetValue(run);
+            IReadOnlyList<SiteResult> all = site.Results();
+            SiteResult[] chosen = [.. all.Where(each => name is null || each.Run == name)];
+            JsonAnswer.Print(
+                parsed,
+                () => new JsonObject().And("results", JsonAnswer.List(chosen, each =>
+                    JsonSerializer.SerializeToNode(each, SiteResultJson.Default.SiteResult))),
+                chosen.SelectMany(Lines).Skip(1).DefaultIfEmpty(None(name, all)).Select(SafeText.Visible));
+        });
+    }
+
+    private static IEnumerable<string> Lines(SiteResult kept) =>
+        ["", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This has not left the site.", "", .. StudyText.Lines(kept.Result)];
+
+    private static string None(string? run, IReadOnlyList<SiteResult> all) => all.Count == 0
+        ? "No result has stayed at this site. A run with validation.folds compares the federated model with one of this site alone."
+        : $"Run {run} has left no result here. These runs have: {string.Join(", ", all.Select(each => each.Run).Distinct())}.";
+}

@@ -1,0 +1,30 @@
+namespace FedActors.Configuration.Options;
+
+/// <summary>The words of <c>node.policy.permissions</c>.</summary>
+internal static class PermissionNames
+{
+    private static readonly (SitePermissions Permission, string Meaning)[] Known =
+    [
+        (SitePermissions.EventTimes, "sums for each event time, which often differ by a single person"),
+        (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's part despite masks"),
+        (SitePermissions.ChangedSites, "a masked study again with one or two sites more or fewer, which reveals their part"),
+    ];
+
+    /// <summary>Each word with its meaning.</summary>
+    public static string Explained => Explain(Known.Aggregate(SitePermissions.None, (all, each) => all | each.Permission));
+
+    public static IReadOnlyList<string> All => [.. Known.Select(each => SettingType.Kebab(each.Permission))];
+
+    /// <summary>The words for those of the permissions that a site has to grant.</summary>
+    public static IReadOnlyList<string> Of(SitePermissions permissions) =>
+        [.. Among(permissions).Select(each => SettingType.Kebab(each.Permission))];
+
+    public static string Explain(SitePermissions permissions) =>
+        string.Join(", ", Among(permissions).Select(each => $"{SettingType.Kebab(each.Permission)} ({each.Meaning})"));
+
+    public static SitePermissions Parse(IReadOnlyList<string> names) => Known.Select(each => each.Permission)
+        .Where(each => names.Contains(SettingType.Kebab(each))).Aggregate(SitePermissions.None, (all, each) => all | each);
+
+    private static IEnumerable<(SitePermissions Permission, string Meaning)> Among(SitePermissions permissions) =>
+        Known.Where(each => permissions.HasFlag(each.Permission));
+}

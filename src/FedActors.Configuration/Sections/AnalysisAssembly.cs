@@ -1,0 +1,57 @@
+using System.Reflection;
+
+namespace FedActors.Configuration.Sections;
+
+/// <summary>
+/// The setting <c>analysis-assembly</c>, which installs a user's analysis methods in the process that reads the file. It is never
+/// written into a run's effective configuration, so it reaches neither the store nor another process.
+/// </summary>
+internal static class AnalysisAssembly
+{
+    public const string Name = "analysis-assembly";
+
+    public static SettingEntry Entry { get; } = new(
+        Name,
+        "A .dll with analysis methods of your own (docs/ANALYSES.md). It installs them in this process only: each seed and each "
+        + "node that takes part names it in its own file. Its code runs with the rights of the process.",
+        SettingType.TextOrNull.Words, "null", []);
+
+    public static FederationOptions Read(ConfigSection root, FederationOptions options)
+    {
+        if (SettingType.TextOrNull.Read(root, Name, null) is not { } file)
+        {
+            return options;
+        }
+
+        string path = Path.GetFullPath(Path.Combine(ConfigurationLoader.DirectoryOf(root.OriginOf(Name)), file));
+        try
+        {
+            return options with { Methods = Load(path, options.Methods) };
+        }
+        catch (MalformedInputException error)
+        {
+            throw root.Error(Name, error.Message);
+        }
+    }
+
+    private static MethodCatalogue Load(string path, MethodCatalogue catalogue)
+    {
+        Type[] found = [.. OwnAssembly.PublicTypes(path).Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IAnalysisMethod)))];
+        return found.Length > 0 ? found.Aggregate(catalogue, (installed, type) => Install(path, type, installed))
+            : throw new MalformedInputException(path, "it has no analysis method: a public class that implements IAnalysisMethod.");
+    }
+
+    private static MethodCatalogue Install(string path, Type type, MethodCatalogue catalogue)
+    {
+        ConstructorInfo constructor = type.GetConstructor([])
+            ?? throw new MalformedInputException(path, $"{type.FullName} must have a public constructor without parameters.");
+        try
+        {
+            return catalogue.With((IAnalysisMethod)constructor.Invoke([]));
+        }
+        catch (Exception error) when (error is ArgumentException or TargetInvocationException)
+        {
+            throw new MalformedInputException(path, $"{type.FullName}: {error.GetBaseException().Message}");
+        }
+    }
+}

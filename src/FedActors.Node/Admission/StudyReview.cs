@@ -1,0 +1,76 @@
+namespace FedActors.Node.Admission;
+
+/// <summary>The steps of a <see cref="RunReview"/> that differ for a run of analyses. <c>fedactors check</c> takes them too.</summary>
+internal sealed class StudyReview(RunDescription description, NodeOptions options)
+{
+    private readonly StudyPlan _plan = description.Study!;
+    private readonly MethodCatalogue _methods = options.Federation.Methods;
+
+    private AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
+
+    /// <summary>Why the site declines without reading its data; null if it does not.</summary>
+    public RunRefusal? Validate()
+    {
+        if (_plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
+        {
+            string lacks = $"has not installed the analysis method \"{SafeText.Line(unknown.Kind)}\"";
+            return new RunRefusal($"it {lacks}", $"this node {lacks}. Name its assembly in analysis-assembly, or upgrade the node");
+        }
+
+        try
+        {
+            return StudyPolicy.Validate(description, Needs, options.Rules, out string? forOperator) is { } broken
+                ? new RunRefusal(forOperator!, $"policy, rule {broken.Rule}: {broken.Detail}") : null;
+        }
+        catch (Exception error)
+        {
+            // A user's method may throw anything.
+            string problem = error.Message.TrimEnd('.');
+            return new RunRefusal(
+                $"its version of the method rejects the settings{(error is AnalysisException ? $": {problem}" : "")}",
+                $"the method rejects the settings: {problem}");
+        }
+    }
+
+    /// <inheritdoc cref="RunData.Open"/>
+    public RunData Open(DataRequest request, bool hasTrainer)
+    {
+        if (hasTrainer || !RunData.FollowsSchema(options) || !options.Federation.Data.IsTable)
+        {
+            const string Problem = "analyses need a table, and the site's data are not a table of its own";
+            throw new DataRequestException("data.source", $"{Problem}. Use source = csv or sql with centres = 1.", Problem);
+        }
+
+        using SiteRows rows = SiteRows.OpenForStudy(options.Federation.Data, request, Needs.Columns);
+        StudyTable table = StudyTable.Read(rows, _plan, Needs);
+        string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
+        bool isMasked = description.Protection.IsMasked;
+        var entry = new AnsweredStudy(description.Run, RowHistory.Digest(rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
+        {
+            Rows = RowHistory.Digest(table.Fingerprints),
+        };
+        return new RunData { Study = new SiteStudy(table, entry) };
+    }
+
+    /// <summary>Adds what the analyses mean at this site to a request.</summary>
+    /// <param name="hasRows">False if the filter has failed, so that the study was read without it.</param>
+    public SiteRequest Complete(SiteRequest request, SiteStudy study, StudyHistory history, bool hasRows)
+    {
+        string[] columns = [.. study.Table.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)];
+        string[] required = [.. columns.Where(name => Needs.UsesAllColumns || DataRequest.Names(Needs.Columns, name))];
+        string[] summaries =
+            [.. _plan.Analyses.Select(each => _methods.Find(each.Kind)!.Needs(new AnalysisSettings(each.Settings)).Summary)];
+        return request with
+        {
+            Columns = columns,
+            Rows = hasRows ? study.Table.Rows + study.Table.Incomplete : null,
+            Study = new StudyRequest(summaries, required, PermissionNames.Of(Needs.Permissions), study.Entry.IsBySite)
+            {
+                CompleteRows = hasRows ? study.Table.Rows : null, EarlierSites = history.EarlierSites(study.Entry),
+            },
+        };
+    }
+
+    private bool UsesSite => Needs.Permissions.HasFlag(SitePermissions.LeaveOneSiteOut)
+        || DataRequest.Names([.. Needs.Columns, .. Needs.OptionalColumns, .. Needs.Categorical], Study.SiteColumn);
+}

@@ -1,0 +1,30 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>Logs why a query is not answered. Only a refusal's text leaves the site: an exception may quote a row.</summary>
+internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQueryAnswerer
+{
+    public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
+    {
+        try
+        {
+            return answerer.Answer(query, cancellation);
+        }
+        catch (QueryRefusedException refusal)
+        {
+            string reason = SafeText.Line(refusal.Message);
+            log.Event(LogLevel.Warning, "query-refused", $"a query is refused: {reason}", ("reason", reason));
+            throw;
+        }
+        catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
+        {
+            throw new QueryRefusedException($"the answer has failed at the site: {Withhold(error, log)}");
+        }
+    }
+
+    /// <summary>Logs an exception, and returns the words that leave instead.</summary>
+    public static string Withhold(Exception error, ILogger log)
+    {
+        log.Event(LogLevel.Warning, "query-failed", $"a query has failed: {error}", ("reason", error.Message));
+        return "the node's own log says why";
+    }
+}

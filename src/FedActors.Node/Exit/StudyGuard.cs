@@ -1,0 +1,86 @@
+namespace FedActors.Node.Exit;
+
+/// <summary>
+/// Checks each query of a study against the accepted description and against the site's earlier answers, and records the study
+/// before its first counts and before its first sums leave.
+/// </summary>
+/// <param name="sites">The sites that the seed has announced for the run.</param>
+internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, StudyHistory history, ILogger log)
+{
+    private readonly Lock _gate = new();
+    private readonly SiteStudy _study = part.Data!.Study!;
+    private AnsweredStudy? _admitted;
+
+    private AnsweredStudy Entry => _study.Entry with { Sites = sites };
+
+    private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
+
+    /// <summary>
+    /// The client counts the signed cohorts of each subject, which also binds a seed that misnames the sites.
+    /// </summary>
+    public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
+        string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));
+
+    /// <param name="analysed">The analysed rows of all sites; null for the query that counts them.</param>
+    /// <exception cref="QueryRefusedException">The site does not answer.</exception>
+    public void Admit(Study study, long? analysed, long? incomplete)
+    {
+        if (!study.Sites.SequenceEqual(sites) || !part.Description!.Admits(sites))
+        {
+            throw new QueryRefusedException("the query names other sites than the run's description");
+        }
+
+        using Lock.Scope turn = _gate.EnterScope();
+        AnsweredStudy entry = Entry with { Total = analysed };
+        if (entry == _admitted)
+        {
+            return;
+        }
+
+        RequireSameSites(entry);
+        if (analysed is null)
+        {
+            history.Begin(entry);
+        }
+        else
+        {
+            RequireSameRows(entry, incomplete);
+        }
+
+        _admitted = entry;
+    }
+
+    private void RequireSameSites(AnsweredStudy entry)
+    {
+        if (history.WithOtherSites(entry) is not { } earlier)
+        {
+            return;
+        }
+
+        string danger = $"the difference between this run and run {earlier.Run} reveals the masked part of "
+            + string.Join(" and ", entry.ExposedBeside(earlier));
+        if (!MayChangeSites)
+        {
+            throw new QueryRefusedException($"policy: permissions: {danger}. Use the sites of that run "
+                + $"({string.Join(", ", earlier.Sites)}), or ask each site to add changed-sites to node.policy.permissions");
+        }
+
+        log.Event(LogLevel.Warning, "sites-changed", $"{SafeText.Line(danger)}; this site allows that", ("run", part.Run));
+    }
+
+    private void RequireSameRows(AnsweredStudy entry, long? incomplete)
+    {
+        if (history.RowsOf(entry.Run) != entry.Rows)
+        {
+            throw new QueryRefusedException("its rows have changed since the run began, or its node.state was lost, so its answers "
+                + "would not fit the earlier ones. Start the study again under another name");
+        }
+
+        if (!history.TrySum(entry, _study.Table.Fingerprints, incomplete))
+        {
+            throw new QueryRefusedException($"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier "
+                + "run (node.policy.cell-min), and the difference would reveal them. Start the study again under another name: the "
+                + "site then holds back a few rows, and the result says so");
+        }
+    }
+}

@@ -1,0 +1,33 @@
+namespace FedActors.Node.Lanes;
+
+/// <summary>A site's part in the compute step of a run of analyses. It needs no training slot.</summary>
+internal static class StudyStep
+{
+    /// <summary>Answers queries until the run is over for this node.</summary>
+    /// <returns>The exit code if a stop was asked for; else null.</returns>
+    public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
+    {
+        NodeOptions options = part.Options;
+        DataSetRules rules = options.Rules;
+        var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers.Studies(options), node.Log);
+        var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
+        var site = new StudySite(node.Kit.Identity.Name)
+        {
+            CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
+            Keep = result => node.Site.Keep(part.Run, result, node.Log),
+            Admit = guard.Admit,
+            Explain = error => QuietAnswerer.Withhold(error, node.Log),
+            Answered = (layout, answer) => release.Values = AnswerText.Of(layout, answer),
+        };
+        var answerer = new StudyAnswerer(part.Description!.Study!, options.Federation.Methods, part.Data!.Study!.Table, site);
+        var run = new HostedRun(brief.Run)
+        {
+            Sum = release, HasServed = hasServed, Queries = (guard.Approved, new QuietAnswerer(answerer, node.Log)),
+        };
+        NodeOptions own = options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
+        node.Log.Event(LogLevel.Information, "computing",
+            $"run {part.Run}: {Figures.Count(part.Data.Study.Table.Rows, "row")} here, summed with "
+            + $"{(site.IsMasked ? "" : "no ")}masks over {SafeText.Line(string.Join(", ", brief.Sites!))}", ("run", part.Run));
+        return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
+    }
+}

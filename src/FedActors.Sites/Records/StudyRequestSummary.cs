@@ -1,0 +1,89 @@
+namespace FedActors.Sites.Records;
+
+/// <summary>The parts of a <see cref="RequestSummary"/> that differ for a run of analyses.</summary>
+internal static class StudyRequestSummary
+{
+    public static IEnumerable<(string Heading, string Text)> Analyses(SiteRequest request)
+    {
+        StudyPlan plan = request.Description.Study!;
+        foreach ((int i, AnalysisSpec analysis) in plan.Analyses.Index())
+        {
+            yield return (plan.Analyses.Count == 1 ? "Analysis" : $"Analysis {i + 1}",
+                Analysis(analysis, request.Study?.Summaries.ElementAtOrDefault(i)));
+        }
+
+        if (plan.Validation is { } validation)
+        {
+            yield return ("Validation", $"models are fitted again and scored on {string.Join(" and on ", HeldOut(validation))}");
+        }
+
+        if (request.Study is { } study)
+        {
+            yield return ("Permissions", study.Permissions.Count == 0 ? "none are needed"
+                : PermissionNames.Explain(PermissionNames.Parse(study.Permissions)));
+        }
+
+        if (request.Study?.EarlierSites is { } sites)
+        {
+            yield return ("Caution", $"an earlier masked study of these rows had the sites {string.Join(", ", sites)}. An approval "
+                + "lets this run have one or two sites more or fewer, and the difference then reveals their part");
+        }
+    }
+
+    public static string Rows(SiteRequest request) =>
+        (request.Description.Data.Where is { } filter ? $"rows where {filter}, if they" : "all rows that")
+        + " have a value in each needed column"
+        + (request is { Rows: { } rows, Study.CompleteRows: { } complete } ? $" ({complete} of {rows} at present)" : "");
+
+    public static string Columns(SiteRequest request)
+    {
+        IReadOnlyList<string> required = request.Study?.Required ?? [];
+        string[] optional = [.. request.Columns?.Except(required) ?? []];
+        return string.Join("; ", new[]
+        {
+            required.Count > 0 ? $"needs {string.Join(", ", required)}" : null,
+            optional.Length > 0 ? $"reads {string.Join(", ", optional)}, which may have missing values" : null,
+        }.OfType<string>().DefaultIfEmpty("none"));
+    }
+
+    public static IEnumerable<string> Protection(RunProtection protection) =>
+    [
+        protection.IsMasked ? $"answers are masked, so the seed sees only sums over {protection.UploadsMin} or more sites"
+            : "answers are not masked, so the seed sees this site's own sums",
+        "the same sites answer every query",
+        "results are exact, without differential privacy",
+    ];
+
+    public static IEnumerable<string> Leaving(SiteRequest request)
+    {
+        yield return "the names and types of these columns, and the names of their categories";
+        yield return "the number of analysed rows at this site, and how many rows lack each column";
+        yield return $"counts and sums over the analysed rows in each round{(request.Description.Protection.IsMasked ? ", masked" : "")}";
+        if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
+        {
+            yield return "figures of this site alone, because the run groups by site, has it as a term or leaves it out";
+        }
+
+        if (request.Description.Study!.Validation is not null && request.Allowed.HasFlag(SiteMetrics.TestScores))
+        {
+            yield return "scores of held-out predictions, also for this site alone as far as node.policy.metrics allows";
+        }
+    }
+
+    /// <summary>A person approves every setting, so those that the method's summary leaves out follow it.</summary>
+    private static string Analysis(AnalysisSpec analysis, string? summary)
+    {
+        IEnumerable<string> settings = analysis.Settings
+            .Where(setting => setting.Value is not [{ Length: > 10 } text] || summary?.Contains(text, StringComparison.Ordinal) != true)
+            .Select(setting => $"{setting.Key} = {(setting.Value is [var one] ? one : $"[{string.Join(", ", setting.Value)}]")}");
+        string stated = string.Join(", ", settings.Prepend($"kind = {analysis.Kind}"));
+        return summary is null ? stated : $"{summary} ({stated})";
+    }
+
+    private static IEnumerable<string> HeldOut(ValidationPlan validation) => new[]
+    {
+        validation.FoldColumn is { } column ? $"the folds in the column {column}"
+            : validation.Folds > 0 ? $"{validation.Folds} folds within each site" : null,
+        validation.LeaveOneSiteOut ? "each site left out in turn" : null,
+    }.OfType<string>();
+}

@@ -1,0 +1,62 @@
+using System.IO.Enumeration;
+
+namespace FedActors.Sites.Terms;
+
+/// <summary>Applies a site's rules to a run of analyses, before any data are read.</summary>
+internal static class StudyPolicy
+{
+    private const SiteMetrics Needed = SiteMetrics.Columns | SiteMetrics.Examples;
+    private const SiteMetrics Scores = SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores;
+
+    /// <summary>The first rule that the run breaks; null if it breaks none.</summary>
+    /// <param name="forOperator">A clause for the seed that names the setting. It has nothing of the site's rows.</param>
+    public static PolicyRefusal? Validate(RunDescription run, AnalysisNeeds needs, DataSetRules rules, out string? forOperator)
+    {
+        (string Rule, string Problem)? broken = OwnRule(run.Study!, needs, rules);
+        PolicyRefusal? refusal = rules.Policy?.JudgeName(run.Run);
+        if (refusal is null && broken is var (rule, problem))
+        {
+            forOperator = $"policy: {rule}: {problem}";
+            return new PolicyRefusal(rule, $"run {run.Run}: {problem}");
+        }
+
+        // Only a privacy budget would read the site's memory, and that has excluded the run already.
+        refusal ??= ForQueries(rules.Policy) is { } policy ? run.Protection.Judge(policy, run.Run, new SiteMemory(() => default)) : null;
+        forOperator = refusal is null ? null : $"policy: {refusal.Rule}";
+        return refusal;
+    }
+
+    /// <summary>A site's policy without the bound for clipping, which concerns updates only.</summary>
+    public static SitePolicy? ForQueries(SitePolicy? policy) => policy is null ? null : policy with { ClipMax = null };
+
+    /// <summary>What the site allows a computation: its <c>permissions</c>, and what follows from its <c>metrics</c>.</summary>
+    public static SitePermissions PermissionsOf(DataSetRules rules) => rules.Permissions
+        | (rules.Metrics is { Noise: 0 } exact && exact.Allows(SiteMetrics.TestScores) ? SitePermissions.TestScores : 0)
+        | (rules.Metrics is { Noise: 0 } all && all.Allows(Scores | SiteMetrics.Examples) ? SitePermissions.FiguresBySite : 0);
+
+    private static (string Rule, string Problem)? OwnRule(StudyPlan plan, AnalysisNeeds needs, DataSetRules rules)
+    {
+        if (rules.ExampleBudget is not null || rules.Policy is { PrivacyRequired: not PrivacyUnit.None }
+            or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null })
+        {
+            return ("privacy-required", "analyses are exact, and the site demands differential privacy in "
+                + (rules.ExampleBudget is null ? "node.policy.privacy" : "node.example-privacy"));
+        }
+
+        if (rules.Policy is { } policy && plan.Analyses.FirstOrDefault(analysis => !Lists(policy, analysis.Kind)) is { } unlisted)
+        {
+            return ("analyses", $"the site must add \"{SafeText.Line(unlisted.Kind)}\" to node.policy.analyses");
+        }
+
+        if (!rules.Metrics.Allows(Needed))
+        {
+            return ("metrics", "analyses name columns and count rows, so the site must add columns and examples to node.policy.metrics");
+        }
+
+        return PermissionNames.Of(needs.Permissions & ~rules.Permissions) is [_, ..] lacking
+            ? ("permissions", $"the site must add {string.Join(" and ", lacking)} to node.policy.permissions") : null;
+    }
+
+    private static bool Lists(SitePolicy policy, string kind) =>
+        policy.Analyses.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, kind, ignoreCase: false));
+}
