@@ -7,6 +7,9 @@ internal sealed class MethodCatalogue(IReadOnlyList<IAnalysisMethod> methods)
     public static MethodCatalogue BuiltIn { get; } = new(
     [
         new Glm.GlmMethod(),
+        new Cox.CoxMethod(),
+        new KaplanMeier.KaplanMeierMethod(),
+        new Describe.DescribeMethod(),
     ]);
 
     public IReadOnlyList<IAnalysisMethod> Methods => methods;

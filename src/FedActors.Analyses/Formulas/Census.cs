@@ -3,18 +3,16 @@ namespace FedActors.Analyses.Formulas;
 /// <summary>The first round of a model: it counts rows and levels, finds unusable values and applies the disclosure rules.</summary>
 internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
 {
-    public static SumLayout Layout(ModelFrame frame) => ModelDisclosure.AddTo(new SumLayout(), frame)
+    public static SumLayout Layout(ModelFrame frame) => ValueChecks.AddTo(ModelDisclosure.AddTo(new SumLayout(), frame), frame)
         .Count("rows").Count("levels", frame.Variables.Sum(variable => variable.Levels?.Count ?? 0))
-        .Fixed("unusable", ChecksOf(frame).Count).Exact("outcome").Exact("sums", frame.Variables.Count);
+        .Exact("outcome").Exact("sums", frame.Variables.Count);
 
     /// <exception cref="DisclosureException">The site's rows are too few for this model.</exception>
     public static void Answer(ModelFrame frame, ISiteData data, SumWriter sum)
     {
         ModelDisclosure.RequireRows(data);
-        if (ChecksOf(frame).FindIndex(check => !check.Passes(data)) is >= 0 and var failed)
+        if (!ValueChecks.Pass(frame, data, sum))
         {
-            // A flag and no count, so that it says nothing about single rows.
-            sum.Integers("unusable")[failed] = 1;
             return;
         }
 
@@ -59,11 +57,7 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
     /// <exception cref="AnalysisException">The data do not allow the model.</exception>
     public static Census Read(ModelFrame frame, SumReader total)
     {
-        if (Array.FindIndex(total.Integers("unusable"), sites => sites != 0) is >= 0 and var failed)
-        {
-            throw ChecksOf(frame)[failed].Error();
-        }
-
+        ValueChecks.Require(frame, total);
         long rows = total.Integers("rows")[0];
         int[][] levels = LevelsOf(frame, total.Integers("levels"));
         List<DesignColumn> columns = Design.ColumnsOf(frame, levels);
@@ -110,18 +104,6 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         return levels;
     }
 
-    private static List<Check> ChecksOf(ModelFrame frame) =>
-    [
-        new(data => frame.Outcome(data).All(frame.Response.Allows), () => frame.Formula.Outcome.Error(frame.Response.Problem)),
-        .. frame.Variables.Concat(frame.Offsets).Append(frame.Time).OfType<Variable>().Select(variable => new Check(
-            data => AreUsable(variable.Values(data)), () => variable.Node.Error(ModelFrame.Undefined(variable)))),
-        new(data => frame.Time is null || frame.Times(data).All(time => time >= 0), () => frame.Time!.Node.Error(
-            $"{frame.Time.Name} has negative values. Follow-up times must be 0 or more: correct or leave out those rows.")),
-    ];
-
-    private static bool AreUsable(ReadOnlySpan<double> values) =>
-        values.IsEmpty || ModelFrame.IsUsable(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(values));
-
     // Not vectorised: the bits must not depend on the processor.
     private static double Sum(ReadOnlySpan<double> values)
     {
@@ -133,6 +115,4 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
 
         return sum;
     }
-
-    private sealed record Check(Func<ISiteData, bool> Passes, Func<AnalysisException> Error);
 }

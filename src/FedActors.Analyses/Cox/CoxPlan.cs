@@ -1,0 +1,34 @@
+using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Survival;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>A Cox model's settings, and the steps that both kinds of baseline share.</summary>
+/// <param name="Grid">Null if times are not rounded.</param>
+internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
+{
+    private const double ValueMax = 1e75;
+
+    /// <summary>With the design matrix, this identifies a site's arrangement of its rows.</summary>
+    public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
+
+    /// <summary>Writes fields, or only a flag if a step was so long that exp(xb) has overflowed. The seed then halves the step.</summary>
+    public static void WriteUnlessOverflown(SumWriter sum, params (string Name, double[] Values)[] fields)
+    {
+        bool fits = fields.All(field => field.Values.All(value => Math.Abs(value) < ValueMax));
+        sum.Integers("overflow")[0] = fits ? 0 : 1;
+        foreach ((string name, double[] values) in fits ? fields : [])
+        {
+            values.CopyTo(sum.Values(name));
+        }
+    }
+
+    /// <exception cref="AnalysisException">The data do not allow the model.</exception>
+    public CoxState ReadCensus(SumReader total)
+    {
+        var census = Census.Read(Frame, total);
+        var fit = new NewtonFit(new double[census.Coding.Centres.Length]);
+        return census.OutcomeSum == 0 ? throw Frame.Formula.Outcome.Error($"no analysed row has the event ({Frame.OutcomeLabel}).")
+            : new CoxState(new CoxQuery(CoxStep.Census) { Coding = census.Coding, Coefficients = fit.Trial }) { Census = census, Fit = fit };
+    }
+}

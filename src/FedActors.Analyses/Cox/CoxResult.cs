@@ -1,0 +1,85 @@
+using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Numerics;
+using FedActors.Analyses.Suppression;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>The published result of a finished fit.</summary>
+internal static class CoxResult
+{
+    /// <param name="baseline">Such as "stratified by site".</param>
+    public static AnalysisResult Of(CoxPlan plan, CoxState state, string baseline)
+    {
+        (NewtonFit fit, NewtonPoint best) = (state.Fit!, state.Fit!.Best!);
+        var design = new Design(plan.Frame, state.Census!.Coding);
+        TermEstimate[] terms = [.. design.Columns.Select((column, term) => fit.Null!.IsSingular[term] ? TermEstimates.Collinear(column)
+            : fit.Diverges(term) ? TermEstimates.Separated(column, best.Coefficients[term])
+            : TermEstimates.Wald(column, best.Coefficients[term], best.Errors[term], hasRatio: true))];
+        string grid = plan.Grid is null ? "" : $" Times are rounded up to multiples of {plan.Grid.Width}.";
+        string bins = state.Concordance?.ErrorMax is > 0 and { } error
+            ? $" The concordance is computed from binned risks, which moves it by at most {Math.Ceiling(error * 1e4) / 1e4:F4}." : "";
+        return new AnalysisResult($"Cox regression of {plan.Frame.OutcomeLabel}")
+        {
+            Formula = plan.Frame.Formula.Text,
+            Method = $"Cox proportional hazards model, {baseline}, with {(plan.IsEfron ? "Efron" : "Breslow")}'s rule for ties and Wald intervals.{grid}{bins}",
+            Terms = terms,
+            RatioName = "hazard ratio",
+            References = design.References,
+            Statistics = Statistics(state, plan.Frame.Study.CellMin),
+            Warnings = Warnings(state, terms).ToList() is { Count: > 0 } warnings ? warnings : null,
+            Model = JsonSerializer.SerializeToElement(CoxModel.Of(plan, state.Query), CoxJson.Default.CoxModel),
+        };
+    }
+
+    private static Dictionary<string, double> Statistics(CoxState state, int cellMin)
+    {
+        (NewtonPoint start, NewtonPoint best, Census census) = (state.Fit!.Null!, state.Fit.Best!, state.Census!);
+        int degrees = start.IsSingular.Count(isSingular => !isSingular);
+        double? ratio = degrees == 0 ? null : Math.Max(0, 2 * (best.LogLikelihood - start.LogLikelihood));
+        (string Name, double? Value)[] figures =
+        [
+            ("rows", census.Rows),
+            ("events", CellSuppression.IsFew(census.Rows - (long)census.OutcomeSum, cellMin) ? null : census.OutcomeSum),
+            ("logLikelihood", best.LogLikelihood),
+            ("nullLogLikelihood", start.LogLikelihood),
+            ("aic", 2 * (degrees - best.LogLikelihood)),
+            ("likelihoodRatio", ratio),
+            ("degreesOfFreedom", degrees),
+            ("likelihoodRatioPValue", ratio is null ? null : Distributions.ChiSquaredUpper(ratio.Value, degrees)),
+            ("scoreTest", degrees == 0 ? null : start.Decrement),
+            ("waldTest", degrees == 0 ? null : best.Wald),
+            ("concordance", state.Concordance?.Value),
+            ("concordanceStandardError", state.Concordance?.StandardError),
+            ("concordanceErrorMax", state.Concordance?.ErrorMax),
+            ("iterations", state.Fit.Evaluations - 1),
+        ];
+        return figures.Where(figure => figure.Value is not null).ToDictionary(figure => figure.Name, figure => figure.Value!.Value);
+    }
+
+    private static IEnumerable<string> Warnings(CoxState state, TermEstimate[] terms)
+    {
+        string NamesOf(string note) => string.Join(", ", terms.Where(term => term.Note == note).Select(term => term.Name));
+        bool isBySite = state.Query.Times is null;
+        if (state.StrataWarning is not null)
+        {
+            yield return state.StrataWarning + " For strata across sites, set baseline = common and a grid.";
+        }
+
+        if (NamesOf("collinear") is { Length: > 0 } collinear)
+        {
+            yield return $"Dropped as collinear with earlier terms or constant within strata: {collinear}."
+                + (isBySite ? " A term that differs only between sites needs baseline = common." : "");
+        }
+
+        if (NamesOf("separation") is { Length: > 0 } infinite)
+        {
+            yield return $"Monotone likelihood: no finite estimate exists for {infinite}, so there is no interval either. "
+                + "This happens if a level has no events, or a term predicts their order. Merge levels or remove the term.";
+        }
+
+        if (!state.Fit!.HasConverged)
+        {
+            yield return $"The fit has not converged after {state.Fit.Evaluations - 1} iterations. Do not use its estimates.";
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Numerics.Tensors;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>A site's rows that are at risk at some event time, centred so that exp(xb) stays near 1.</summary>
+internal sealed class CoxRows
+{
+    private readonly int _terms;
+
+    // Row by row: the terms, then the offset.
+    private readonly double[] _values;
+
+    /// <param name="rows">The position of each row in the site's table, and the event time that it belongs to.</param>
+    /// <param name="centreOf">What to subtract from the terms and the offset of an event time's rows.</param>
+    public CoxRows(SiteDesign design, RiskSets sets, List<(int Row, int Time)> rows, Func<int, double[]> centreOf)
+    {
+        (Sets, _terms, _values) = (sets, design.Terms, new double[checked(rows.Count * (design.Terms + 1))]);
+        (Times, Events) = ([.. rows.Select(row => row.Time)], [.. rows.Select(row => design.Events[row.Row])]);
+        foreach ((int at, (int row, int time)) in rows.Index())
+        {
+            Span<double> values = _values.AsSpan(at * (_terms + 1), _terms + 1);
+            design.CopyRow(row, values);
+            TensorPrimitives.Subtract(values, centreOf(time), values);
+        }
+    }
+
+    public RiskSets Sets { get; }
+
+    /// <summary>The position of each row's event time in <see cref="Sets"/>.</summary>
+    public int[] Times { get; }
+
+    public double[] Events { get; }
+
+    /// <summary>Each row's xb, with its offset.</summary>
+    public double[] Predictors(double[] coefficients)
+    {
+        var predictors = new double[Times.Length];
+        for (int row = 0; row < predictors.Length; row++)
+        {
+            ReadOnlySpan<double> values = _values.AsSpan(row * (_terms + 1), _terms + 1);
+            double sum = values[_terms];
+            for (int term = 0; term < coefficients.Length; term++)
+            {
+                sum += values[term] * coefficients[term];
+            }
+
+            predictors[row] = sum;
+        }
+
+        return predictors;
+    }
+
+    public RiskSums Sum(double[] predictors, bool isEfron)
+    {
+        int width = _terms + 1;
+        double[] leaving = new double[checked(Sets.Events.Length * width)], failing = new double[leaving.Length];
+        double eventPredictor = 0;
+        for (int row = 0; row < predictors.Length; row++)
+        {
+            double weight = Math.Exp(predictors[row]);
+            Add(row, weight, leaving.AsSpan(Times[row] * width, width));
+            eventPredictor += Events[row] * predictors[row];
+            if (Events[row] == 1 && isEfron && Sets.Events[Times[row]] > 1)
+            {
+                Add(row, weight, failing.AsSpan(Times[row] * width, width));
+            }
+        }
+
+        return new RiskSums(leaving, failing, eventPredictor);
+    }
+
+    /// <summary>Adds the score, and the information before <see cref="Hazards.MeanProducts"/> is subtracted.</summary>
+    public void Differentiate(double[] predictors, Hazards hazards, Span<double> score, Span<double> information)
+    {
+        for (int row = 0; row < predictors.Length; row++)
+        {
+            double expected = Math.Exp(predictors[row]) * (hazards.Cumulative[Times[row]] - (Events[row] * hazards.OfTies[Times[row]]));
+            TensorPrimitives.MultiplyAdd(TermsOf(row), Events[row] - expected, score, score);
+            RiskSets.AddOuter(TermsOf(row), expected, information);
+        }
+    }
+
+    private ReadOnlySpan<double> TermsOf(int row) => _values.AsSpan(row * (_terms + 1), _terms);
+
+    private void Add(int row, double weight, Span<double> sums)
+    {
+        sums[0] += weight;
+        TensorPrimitives.MultiplyAdd(TermsOf(row), weight, sums[1..], sums[1..]);
+    }
+}

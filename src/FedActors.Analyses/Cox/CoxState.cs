@@ -1,0 +1,73 @@
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Cox;
+
+internal enum CoxStep
+{
+    Census,
+
+    /// <summary>With a common baseline: which intervals of the grid have events.</summary>
+    Events,
+
+    /// <summary>With a common baseline: the sums by event time at the trial coefficients, and so the likelihood.</summary>
+    RiskSums,
+
+    /// <summary>Score and information at the trial coefficients.</summary>
+    Derivatives,
+
+    Concordance,
+
+    Finished,
+}
+
+/// <summary>What the sites are told. Everything after the step is null until an earlier round has given it.</summary>
+internal sealed record CoxQuery(CoxStep Step)
+{
+    public Coding? Coding { get; init; }
+
+    public double[] Coefficients { get; init; } = [];
+
+    /// <summary>The length of the grid.</summary>
+    public int Intervals { get; init; }
+
+    public SharedTimes? Times { get; init; }
+
+    /// <summary>The common baseline at the last accepted coefficients.</summary>
+    public Hazards? Hazards { get; init; }
+
+    /// <summary>The mean and the standard deviation of xb there.</summary>
+    public double[] Spread { get; init; } = [];
+}
+
+/// <summary>The event times of all sites.</summary>
+/// <param name="Cells">For each, its stratum times the length of the grid, plus its interval.</param>
+/// <param name="Centre">The mean terms and offset of the rows with an event.</param>
+internal sealed record SharedTimes(int[] Cells, RiskSets Sets, double[] Centre);
+
+internal sealed record CoxState(CoxQuery Query)
+{
+    public Census? Census { get; init; }
+
+    public NewtonFit? Fit { get; init; }
+
+    public Concordance? Concordance { get; init; }
+
+    public string? StrataWarning { get; init; }
+
+    /// <summary>The state that asks for the fit's trial, or for the concordance once the fit has finished.</summary>
+    public CoxState With(NewtonFit fit, CoxStep evaluation) => this with
+    {
+        Fit = fit,
+        Query = Query with
+        {
+            Step = fit.IsFinished ? CoxStep.Concordance : evaluation, Coefficients = fit.IsFinished ? fit.Best!.Coefficients : fit.Trial,
+        },
+    };
+
+    public CoxState Finished(Concordance? concordance) => this with { Concordance = concordance, Query = Query with { Step = CoxStep.Finished } };
+}
+
+[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(CoxState))]
+[JsonSerializable(typeof(CoxModel))]
+internal sealed partial class CoxJson : JsonSerializerContext;

@@ -1,0 +1,53 @@
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>Newton's method with step halving on the partial likelihood, from coefficients of 0.</summary>
+/// <param name="Trial">The coefficients to evaluate next.</param>
+/// <param name="Null">The point at 0; null until it has been evaluated.</param>
+/// <param name="Best">The last point that did not lower the likelihood.</param>
+internal sealed record NewtonFit(double[] Trial, NewtonPoint? Null = null, NewtonPoint? Best = null, int Evaluations = 0, bool HasConverged = false)
+{
+    private const int EvaluationsMax = 60;
+
+    // The decrement is the squared distance to the maximum, in standard errors.
+    private const double DecrementAtMaximum = 1e-15, DecrementOnPlateau = 1e-8;
+
+    [JsonIgnore]
+    public bool IsFinished => HasConverged || Evaluations >= EvaluationsMax;
+
+    /// <summary>Whether the trial is no worse than the best point, apart from rounding. False for NaN.</summary>
+    public bool Accepts(double logLikelihood) =>
+        double.IsFinite(logLikelihood) && (Best is null || logLikelihood >= Best.LogLikelihood - (1e-11 * (1 + Math.Abs(Best.LogLikelihood))));
+
+    public NewtonFit Halve() => Best is null
+        ? throw new AnalysisException("the offset is too large for exp(). It must be a log hazard ratio.") { Setting = "formula" }
+        : this with { Trial = [.. Trial.Zip(Best.Coefficients, (far, near) => (far + near) / 2)], Evaluations = Evaluations + 1 };
+
+    /// <param name="constant">Terms whose information is rounding error; empty for none.</param>
+    public NewtonFit Advance(double logLikelihood, double[] score, double[] information, bool[] constant)
+    {
+        var system = Null is null ? new SymmetricSystem(information, score.Length, dropped: constant)
+            : new SymmetricSystem(information, score.Length, tolerance: 1e-14, Null.IsSingular);
+        double[] step = system.Solve(score);
+        double decrement = step.Zip(score, (left, right) => left * right).Sum();
+        double wald = Trial.Index().Sum(row => Trial.Index().Sum(
+            column => row.Item * column.Item * information[SymmetricSystem.At(row.Index, column.Index)]));
+        var point = new NewtonPoint(
+            Trial, logLikelihood, step, decrement, wald, [.. system.Inverse().Select((row, term) => Math.Sqrt(row[term]))], [.. system.IsDropped]);
+
+        // Near a maximum the decrement is squared in each step. On a monotone likelihood it only shrinks by a factor of e.
+        bool isOnPlateau = decrement < DecrementOnPlateau && decrement > 0.05 * Best?.Decrement;
+        return new NewtonFit(
+            [.. Trial.Zip(step, (at, by) => at + by)], Null ?? point, point, Evaluations + 1, decrement < DecrementAtMaximum || isOnPlateau);
+    }
+
+    /// <summary>Whether a coefficient still moves although the likelihood does not, or has left all information behind.</summary>
+    public bool Diverges(int term) => !Null!.IsSingular[term]
+        && (Best!.IsSingular[term] || Math.Abs(Best.Step[term]) > 1e-3 * Null.Errors[term] || Best.Errors[term] > 1e4 * Null.Errors[term]);
+}
+
+/// <param name="Decrement">Score times step; at coefficients of 0 this is the score test.</param>
+/// <param name="IsSingular">The terms that earlier ones explain.</param>
+internal sealed record NewtonPoint(
+    double[] Coefficients, double LogLikelihood, double[] Step, double Decrement, double Wald, double[] Errors, bool[] IsSingular);

@@ -1,0 +1,43 @@
+namespace FedActors.Analyses.Cox;
+
+/// <summary>
+/// Concordance across sites, from counts by event time, event and bin of the risk. Pairs in one bin count half, which is exact if
+/// the bin holds a single value, and wrong by at most a half otherwise.
+/// </summary>
+internal sealed class RiskBins(CoxQuery query)
+{
+    private const int CountsWanted = 1 << 18, BinsMin = 32, BinsMax = 512;
+
+    private readonly int _times = query.Times!.Cells.Length;
+    private readonly int _bins = Math.Clamp(CountsWanted / 2 / query.Times!.Cells.Length, BinsMin, BinsMax);
+
+    public SumLayout Layout() => new SumLayout().Fixed("rows", checked(2 * _times * _bins)).Exact("position", _bins).Exact("squares", _bins);
+
+    public void Answer(CoxRows rows, double[] risks, SumWriter sum)
+    {
+        Span<long> counts = sum.Integers("rows");
+        Span<double> positions = sum.Values("position"), squares = sum.Values("squares");
+        foreach ((int row, double risk) in risks.Index())
+        {
+            // This curve spreads bell-shaped risks about evenly over the bins.
+            double z = query.Spread[1] > 0 ? (risk - query.Spread[0]) / query.Spread[1] : 0, place = _bins * (1 + (z / Math.Sqrt(2 + (z * z)))) / 2;
+            int bin = Math.Clamp((int)place, 0, _bins - 1);
+            counts[(((bin * _times) + rows.Times[row]) * 2) + (int)rows.Events[row]]++;
+            positions[bin] += place - bin;
+            squares[bin] += (place - bin) * (place - bin);
+        }
+    }
+
+    public Concordance? Read(SumReader total)
+    {
+        (double[] positions, double[] squares, RiskSets sets) = (total.Values("position"), total.Values("squares"), query.Times!.Sets);
+        var rows = total.Integers("rows").Index().Where(cell => cell.Item > 0)
+            .Select(cell => (Time: cell.Index / 2 % _times, Event: (double)(cell.Index % 2), Risk: (double)(cell.Index / 2 / _times), Weight: (double)cell.Item))
+            .ToList();
+        bool IsMixed(int bin, double count) => squares[bin] - (positions[bin] * positions[bin] / count) > 1e-11 * count;
+        double undecided = rows.GroupBy(row => (int)row.Risk).Where(bin => IsMixed(bin.Key, bin.Sum(row => row.Weight)))
+            .Sum(bin => Concordance.Sum(sets, bin)[1]);
+        double[] sums = Concordance.Sum(sets, rows);
+        return Concordance.Of(sums) is { } found ? found with { ErrorMax = undecided / sums[1] / 2 } : null;
+    }
+}

@@ -1,0 +1,79 @@
+using System.Numerics.Tensors;
+using FedActors.Analyses.Numerics;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>The event times of all strata, in order. A row belongs to the last event time of its stratum at which it is at risk.</summary>
+/// <param name="Strata">For each event time, its stratum.</param>
+/// <param name="Events">For each event time, how many events it has.</param>
+internal sealed record RiskSets(int[] Strata, long[] Events)
+{
+    // Below this, a sum of the sites' weights has lost digits.
+    private const double SharedWeightMin = 1e-40;
+
+    /// <summary>The part of the partial likelihood that depends only on sums by event time.</summary>
+    /// <param name="isShared">Whether the sums have travelled.</param>
+    public Hazards Sweep(RiskSums sums, int terms, bool isEfron, bool isShared)
+    {
+        int width = terms + 1;
+        double[] cumulative = new double[Events.Length], ofTies = new double[Events.Length], atRisk = new double[width];
+        double[] products = new double[SymmetricSystem.PackedLength(terms)], mean = new double[width], tiedMean = new double[width];
+        double logLikelihood = sums.EventPredictor;
+        for (int time = Events.Length - 1; time >= 0; time--)
+        {
+            if (time + 1 < Events.Length && Strata[time] != Strata[time + 1])
+            {
+                Array.Clear(atRisk);
+            }
+
+            TensorPrimitives.Add(atRisk, sums.Leaving.AsSpan(time * width, width), atRisk);
+            TensorPrimitives.Divide(atRisk, atRisk[0], mean);
+            TensorPrimitives.Divide(sums.Failing.AsSpan(time * width, width), atRisk[0], tiedMean);
+
+            // Efron's rule takes the share k/d of the d tied rows out of the risk set of their kth event.
+            double squares = 0, cross = 0, tiedSquares = 0;
+            for (long tie = 0; tie < Events[time]; tie++)
+            {
+                double share = isEfron ? (double)tie / Events[time] : 0, inverse = 1 / (1 - (share * tiedMean[0]));
+                logLikelihood -= isShared && atRisk[0] < SharedWeightMin ? double.NaN : Math.Log(atRisk[0] / inverse);
+                (cumulative[time], ofTies[time]) = (cumulative[time] + (inverse / atRisk[0]), ofTies[time] + (share * inverse / atRisk[0]));
+                squares += inverse * inverse;
+                (cross, tiedSquares) = (cross + (share * inverse * inverse), tiedSquares + (share * share * inverse * inverse));
+            }
+
+            // The outer products of the d means, written as two.
+            TensorPrimitives.MultiplyAdd(tiedMean, -cross / squares, mean, mean);
+            AddOuter(mean.AsSpan(1), squares, products);
+            AddOuter(tiedMean.AsSpan(1), tiedSquares - (cross * cross / squares), products);
+        }
+
+        for (int time = 1; time < Events.Length; time++)
+        {
+            cumulative[time] += Strata[time] == Strata[time - 1] ? cumulative[time - 1] : 0;
+        }
+
+        return new Hazards(logLikelihood, cumulative, ofTies, products);
+    }
+
+    /// <summary>Adds a weighted outer product to a packed triangle. Each element is summed in the same order on any processor.</summary>
+    public static void AddOuter(ReadOnlySpan<double> vector, double weight, Span<double> packed)
+    {
+        for (int row = 0; row < vector.Length && weight != 0; row++)
+        {
+            Span<double> line = packed.Slice(SymmetricSystem.At(row, 0), row + 1);
+            TensorPrimitives.MultiplyAdd(vector[..line.Length], weight * vector[row], line, line);
+        }
+    }
+}
+
+/// <summary>For each event time, the sum of the weights exp(xb), followed by the weighted sum of each term.</summary>
+/// <param name="Leaving">Over the rows that belong to it.</param>
+/// <param name="Failing">Over those of them that have the event, if there are ties to correct for.</param>
+/// <param name="EventPredictor">The sum of xb over all events.</param>
+internal sealed record RiskSums(double[] Leaving, double[] Failing, double EventPredictor);
+
+/// <summary>The baseline hazard at some coefficients. With it, each row's part of score and information needs no other row.</summary>
+/// <param name="Cumulative">Up to each event time.</param>
+/// <param name="OfTies">What Efron's rule takes from that for the rows that have their event then.</param>
+/// <param name="MeanProducts">The outer products of the risk sets' means, summed over the events; the information lacks them.</param>
+internal sealed record Hazards(double LogLikelihood, double[] Cumulative, double[] OfTies, double[] MeanProducts);

@@ -1,0 +1,36 @@
+using System.Numerics.Tensors;
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>A site's terms, offsets and events.</summary>
+internal sealed class SiteDesign(Design design, ISiteData data)
+{
+    private readonly double[] _matrix = design.Matrix(data);
+    private readonly double[]? _offset = design.Frame.Offset(data);
+
+    public int Terms { get; } = design.Columns.Count;
+
+    public double[] Events { get; } = design.Frame.Outcome(data);
+
+    /// <summary>Writes a row's terms, then its offset.</summary>
+    public void CopyRow(int row, Span<double> destination)
+    {
+        _matrix.AsSpan(row * Terms, Terms).CopyTo(destination);
+        destination[Terms] = _offset?[row] ?? 0;
+    }
+
+    /// <summary>The mean of some rows; 0 if there are none. A column that is constant in them gets exactly that value.</summary>
+    public double[] Mean(IReadOnlyList<int> rows)
+    {
+        double[] mean = new double[Terms + 1], values = new double[Terms + 1];
+        foreach ((int seen, int row) in rows.Index())
+        {
+            CopyRow(row, values);
+            TensorPrimitives.Subtract(values, mean, values);
+            TensorPrimitives.MultiplyAdd(values, 1.0 / (seen + 1), mean, mean);
+        }
+
+        return mean;
+    }
+}

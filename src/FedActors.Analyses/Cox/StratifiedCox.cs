@@ -1,0 +1,109 @@
+using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Numerics;
+using FedActors.Analyses.Survival;
+
+namespace FedActors.Analyses.Cox;
+
+/// <summary>Each site has baselines of its own, so it sends its likelihood, score and information, and no time leaves it.</summary>
+internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQuery>
+{
+    // As in R, times that differ only by rounding error are tied. The tolerance is relative to their mean.
+    private const double TieTolerance = 1.4901161193847656e-8;
+
+    private readonly SiteStrata _strata = new(plan.Frame);
+
+    public CoxState Start() => new(new CoxQuery(CoxStep.Census));
+
+    public CoxQuery? Ask(CoxState state) => state.Query.Step == CoxStep.Finished ? null : state.Query;
+
+    public SumLayout Layout(CoxQuery query) => query.Step switch
+    {
+        CoxStep.Census => _strata.AddTo(Census.Layout(plan.Frame)),
+        CoxStep.Concordance => new SumLayout().Exact("pairs", Concordance.SumCount),
+        _ => new SumLayout().Fixed("overflow").Exact("logLikelihood").Exact("score", query.Coefficients.Length)
+            .Exact("information", SymmetricSystem.PackedLength(query.Coefficients.Length)),
+    };
+
+    public void Answer(CoxQuery query, ISiteData data, SumWriter sum)
+    {
+        if (query.Step == CoxStep.Census)
+        {
+            Census.Answer(plan.Frame, data, sum);
+            _strata.Answer(data, sum);
+            return;
+        }
+
+        var design = new Design(plan.Frame, query.Coding!);
+        CoxRows rows = data.Cached((typeof(StratifiedCox), design.Matrix(data), plan.Key), () => Arrange(new SiteDesign(design, data), data));
+        double[] predictors = rows.Predictors(query.Coefficients);
+        if (query.Step == CoxStep.Concordance)
+        {
+            Concordance.Sum(rows.Sets, predictors.Select((risk, row) => (rows.Times[row], rows.Events[row], risk, 1.0))).CopyTo(sum.Values("pairs"));
+            return;
+        }
+
+        Hazards hazards = rows.Sets.Sweep(rows.Sum(predictors, plan.IsEfron), design.Columns.Count, plan.IsEfron, isShared: false);
+        double[] score = new double[design.Columns.Count], information = [.. hazards.MeanProducts.Select(product => -product)];
+        rows.Differentiate(predictors, hazards, score, information);
+        CoxPlan.WriteUnlessOverflown(sum, ("logLikelihood", [hazards.LogLikelihood]), ("score", score), ("information", information));
+    }
+
+    public CoxState Update(CoxState state, SumReader total)
+    {
+        if (state.Query.Step == CoxStep.Census)
+        {
+            CoxState counted = plan.ReadCensus(total) with { StrataWarning = _strata.Read(total) };
+            return counted.With(counted.Fit!, CoxStep.Derivatives);
+        }
+
+        if (state.Query.Step == CoxStep.Concordance)
+        {
+            return state.Finished(Concordance.Of(total.Values("pairs")));
+        }
+
+        double logLikelihood = total.Integers("overflow")[0] > 0 ? double.NaN : total.Values("logLikelihood")[0];
+        return state.With(
+            state.Fit!.Accepts(logLikelihood) ? state.Fit.Advance(logLikelihood, total.Values("score"), total.Values("information"), []) : state.Fit.Halve(),
+            CoxStep.Derivatives);
+    }
+
+    public AnalysisResult Finish(CoxState state) => CoxResult.Of(plan, state, $"stratified by {_strata.Names}");
+
+    /// <summary>
+    /// Finds the event times of each stratum. Centring within strata leaves the likelihood as it is, and makes a term that is
+    /// constant in them exactly 0.
+    /// </summary>
+    private CoxRows Arrange(SiteDesign design, ISiteData data)
+    {
+        double[] times = plan.Grid is { } grid ? [.. plan.Frame.Times(data).Select(grid.IntervalOf)] : plan.Frame.Times(data);
+        double tolerance = plan.Grid is null && times.Length > 0 ? TieTolerance * times.Average() : 0;
+        (List<(int Row, int Time)> rows, List<int> strata, List<long> events, List<double[]> centres) = ([], [], [], []);
+        foreach (var stratum in _strata.Of(data).Index().GroupBy(row => row.Item, row => row.Index))
+        {
+            (int[] order, int first) = ([.. stratum.OrderBy(row => times[row])], events.Count);
+            for (int start = 0, end = 0; start < order.Length; start = end)
+            {
+                long tied = 0;
+                for (; end < order.Length && (end == start || times[order[end]] - times[order[end - 1]] <= tolerance); end++)
+                {
+                    tied += (long)design.Events[order[end]];
+                }
+
+                if (tied > 0)
+                {
+                    strata.Add(centres.Count);
+                    events.Add(tied);
+                }
+
+                for (int at = start; at < end && events.Count > first; at++)
+                {
+                    rows.Add((order[at], events.Count - 1));
+                }
+            }
+
+            centres.Add(design.Mean([.. order.Where(row => design.Events[row] == 1)]));
+        }
+
+        return new CoxRows(design, new RiskSets([.. strata], [.. events]), rows, time => centres[strata[time]]);
+    }
+}

@@ -1,0 +1,64 @@
+namespace FedActors.Analyses.Describe;
+
+/// <summary>One column's counts and sums. A site sends 0 for what it withholds and flags it, so that the total is withheld too.</summary>
+internal static class CountsRound
+{
+    private const int Values = ColumnFigures.ValueCount;
+
+    public static SumLayout Layout(int length) => new SumLayout().Count("rows", length).Fixed("withheld", length);
+
+    public static void Write(IEnumerable<long?> counts, SumWriter sum)
+    {
+        foreach ((int at, long? count) in counts.Index())
+        {
+            (sum.Integers("rows")[at], sum.Integers("withheld")[at]) = (count ?? 0, count is null ? 1 : 0);
+        }
+    }
+
+    public static long?[] Read(SumReader total) =>
+        [.. total.Integers("rows").Zip(total.Integers("withheld"), (count, withheld) => withheld > 0 ? (long?)null : count)];
+
+    public static SumLayout Layout(DescribePlan plan, int column, int levels)
+    {
+        int groups = IsNumeric(plan, column, levels) ? plan.Groups : 0;
+        return Layout((levels + 2) * plan.Groups).Exact("sum", groups).Fixed("noSum", groups).Fixed("noSearch", groups)
+            .Exact("own", Values * groups).Fixed("hasOwn", Values * groups);
+    }
+
+    public static void Answer(SiteFigures site, int column, int levels, SumWriter sum)
+    {
+        ColumnFigures figures = site.Figures(column, levels);
+        Write(figures.Counts.SelectMany(row => row), sum);
+        foreach ((int group, double?[] values) in figures.Values.Index())
+        {
+            bool hasSum = site.AllowsMoments(column, group);
+            sum.Values("sum")[group] = hasSum ? site.Sorted(column, group).Sum() : 0;
+            (sum.Integers("noSum")[group], sum.Integers("noSearch")[group]) = (hasSum ? 0 : 1, site.AllowsSearch(group) ? 0 : 1);
+            for (int i = 0; i < Values && site.IsOwn(group); i++)
+            {
+                sum.Values("own")[(group * Values) + i] = values[i] ?? 0;
+                sum.Integers("hasOwn")[(group * Values) + i] = values[i] is null ? 0 : 1;
+            }
+        }
+    }
+
+    /// <param name="pooled">Receives the cells whose other figures must come from further sums.</param>
+    public static ColumnFigures Read(DescribePlan plan, DescribeState state, int column, SumReader total, List<DescribeCell> pooled)
+    {
+        long?[][] counts = [.. Read(total).Chunk(plan.Groups)];
+        (double[] sums, double[] own, long[] hasOwn) = (total.Values("sum"), total.Values("own"), total.Integers("hasOwn"));
+        (long[] noSum, long[] noSearch) = (total.Integers("noSum"), total.Integers("noSearch"));
+        double?[][] values = [.. own.Select((value, at) => state.Sites[at / Values] == 1 && hasOwn[at] == 1 ? value : (double?)null).Chunk(Values)];
+        for (int group = 0; group < values.Length; group++)
+        {
+            if (values[group].All(value => value is null) && noSum[group] == 0 && counts[0][group] >= plan.Study.CellMin)
+            {
+                pooled.Add(new DescribeCell(column, group, sums[group] / counts[0][group]!.Value, noSearch[group] == 0));
+            }
+        }
+
+        return new ColumnFigures(counts, values);
+    }
+
+    private static bool IsNumeric(DescribePlan plan, int column, int levels) => levels == 1 && plan.Columns[column].Levels is null;
+}

@@ -1,0 +1,55 @@
+namespace FedActors.Analyses.Describe;
+
+/// <summary>The descriptive table of a paper, for the rows that the study analyses.</summary>
+internal sealed class DescribeMethod : IAnalysisMethod
+{
+    public string Kind => "describe";
+
+    public IReadOnlyList<AnalysisSetting> Settings { get; } =
+    [
+        new("columns", "The columns to describe. By default those of the other analyses, or all if there is no other."),
+        new("by", "A column, or site. Each of its levels is described beside all rows."),
+    ];
+
+    public AnalysisNeeds Needs(AnalysisSettings settings)
+    {
+        IReadOnlyList<string> columns = settings.Texts("columns");
+        string[] by = settings.Has("by") ? [settings.Text("by")] : [];
+        if (settings.Has("columns") && columns.Count == 0)
+        {
+            throw new AnalysisException("the list is empty. Name a column, or remove the setting.") { Setting = "columns" };
+        }
+
+        string subject = columns.Count > 0 ? string.Join(", ", columns) : "the study's columns";
+        return new AnalysisNeeds($"counts, means and quartiles of {subject}{(by is [var name] ? $", by {name}" : "")}", [])
+        {
+            OptionalColumns = [.. columns.Union(by)],
+            Categorical = by,
+            FollowsOtherAnalyses = columns.Count == 0,
+        };
+    }
+
+    public Computation Create(AnalysisSettings settings, Study study)
+    {
+        StudyColumn? by = settings.Has("by") ? Find(study, "by", settings.Text("by")) : null;
+        StudyColumn[] columns = settings.Has("columns")
+            ? [.. settings.Texts("columns").Select(name => Find(study, "columns", name)).Distinct()]
+            : [.. study.Columns.Where(column => column != by && !column.IsAuxiliary)];
+        return by is { Levels: null } ? throw new AnalysisException($"\"{by.Name}\" is not a category.") { Setting = "by" }
+            : Computation.Of(new DescribeComputation(new DescribePlan(study, columns, by)), DescribeJson.Default);
+    }
+
+    private static StudyColumn Find(Study study, string setting, string name) =>
+        study.Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".") { Setting = setting };
+}
+
+/// <summary>The table's columns and groups. The groups are the levels of <see cref="By"/>, the rows that lack it, and all rows.</summary>
+internal sealed record DescribePlan(Study Study, IReadOnlyList<StudyColumn> Columns, StudyColumn? By)
+{
+    /// <summary>The position of the group of all rows, which is the last.</summary>
+    public int All => By is null ? 0 : By.Levels!.Count + 1;
+
+    public int Groups => All + 1;
+
+    public bool IsBySite => By?.Name == Study.SiteColumn;
+}

@@ -1,0 +1,58 @@
+namespace FedActors.Analyses.Describe;
+
+/// <summary>Quartiles as R's type 7 defines them, and the search that finds them from counts.</summary>
+internal static class Quartiles
+{
+    /// <summary>A hundred intervals, and room for rounding at the ends.</summary>
+    public const int CutCount = 103;
+
+    // Seventeen decimal digits tell all float64 values apart. A value near zero could take more steps than it is worth.
+    private const long DigitsEnough = 10_000_000_000_000_000;
+    private const int StepsMax = 12;
+
+    /// <summary>The ranks, from 0, that a quartile lies between; empty if either is among the few highest or lowest.</summary>
+    /// <param name="quartile">1, 2 or 3.</param>
+    public static long[] Ranks(long count, int quartile, int cellMin)
+    {
+        long lower = (count - 1) * quartile / 4, upper = (((count - 1) * quartile) + 3) / 4;
+        return count > 0 && lower + 1 >= cellMin && count - upper >= cellMin ? [lower, upper] : [];
+    }
+
+    public static double? Of(long count, int quartile, int cellMin, Func<long, double?> valueAt)
+    {
+        double share = (count - 1) * quartile % 4 / 4.0;
+        return Ranks(count, quartile, cellMin).Select(valueAt).ToArray() is [{ } lower, { } upper]
+            ? lower == upper ? lower : ((1 - share) * lower) + (share * upper) : null;
+    }
+
+    /// <summary>The first cuts. By Cantelli's inequality, the quartiles lie within two standard deviations of the mean.</summary>
+    public static DecimalCuts Around(int column, int group, double mean, double deviation)
+    {
+        double reach = (2 * deviation) + (1e-9 * Math.Abs(mean));
+        int exponent = reach > 0 ? (int)Math.Ceiling(Math.Log10(reach / 50)) : 0;
+        return new DecimalCuts(column, group, (long)Math.Floor((mean - reach) / Math.Pow(10, exponent)), exponent);
+    }
+
+    /// <summary>Finds the value among the cuts, or two more of its digits.</summary>
+    /// <param name="below">How many values lie below each cut.</param>
+    /// <param name="upTo">The same, with the values that equal the cut.</param>
+    public static RankSearch Refine(RankSearch search, ReadOnlySpan<long> below, ReadOnlySpan<long> upTo)
+    {
+        DecimalCuts cuts = search.Cuts;
+        int at = upTo.IndexOfAnyInRange(search.Rank + 1, long.MaxValue);
+        return at < 0 || (at == 0 && below[0] > search.Rank) ? search with { IsOpen = false }
+            : below[at] <= search.Rank || search.Steps == StepsMax || Math.Abs(cuts.First) >= DigitsEnough
+            ? search with { IsOpen = false, Value = cuts.At(at) }
+            : search with { Cuts = cuts with { First = (cuts.First + at - 1) * 100, Exponent = cuts.Exponent - 2 }, Steps = search.Steps + 1 };
+    }
+}
+
+/// <summary>Consecutive multiples of a power of ten. Recorded values have few digits, so they soon equal a cut.</summary>
+internal sealed record DecimalCuts(int Column, int Group, long First, int Exponent)
+{
+    // Parsing rounds as the table's reader does.
+    public double At(int position) => double.Parse($"{First + position}e{Exponent}", provider: null);
+}
+
+/// <summary>The search for the value of one rank.</summary>
+internal sealed record RankSearch(DecimalCuts Cuts, long Rank, bool IsOpen = true, int Steps = 0, double? Value = null);

@@ -1,0 +1,120 @@
+using FedActors.Analyses.Suppression;
+
+namespace FedActors.Analyses.Describe;
+
+/// <summary>A site's own figures, and which of them may leave.</summary>
+internal sealed class SiteFigures
+{
+    private readonly DescribePlan _plan;
+    private readonly ISiteData _data;
+    private readonly int[] _groupOf;
+    private readonly long?[] _sizes;
+
+    private SiteFigures(DescribePlan plan, ISiteData data)
+    {
+        (_plan, _data) = (plan, data);
+        _groupOf = plan.By is null ? new int[data.Rows]
+            : [.. data[plan.By.Name].ToArray().Select(level => double.IsNaN(level) ? plan.All - 1 : (int)level)];
+        _sizes = Tabulate(1, _ => 0)[^1];
+        Sizes = [.. CellSuppression.OfLine(_sizes, data.CellMin)
+            .Select((size, group) => IsRefused(group) ? null : IsChecked(group) ? size : _sizes[group])];
+    }
+
+    /// <summary>The rows of each group, as far as they may leave.</summary>
+    public long?[] Sizes { get; }
+
+    public static SiteFigures Of(DescribePlan plan, ISiteData data) => data.Cached(plan, () => new SiteFigures(plan, data));
+
+    /// <summary>How many of the ascending values lie below a bound.</summary>
+    public static int CountBelow(double[] sorted, double bound)
+    {
+        int low = 0;
+        for (int high = sorted.Length; low < high;)
+        {
+            int middle = (low + high) >>> 1;
+            (low, high) = sorted[middle] < bound ? (middle + 1, high) : (low, middle);
+        }
+
+        return low;
+    }
+
+    public static int CountFar(double[] sorted, double mean, double deviation) =>
+        sorted.Count(value => Math.Abs(value - mean) > deviation / 2);
+
+    public static double Squares(double[] values, double mean) => values.Sum(value => (value - mean) * (value - mean));
+
+    public bool HasRows(int group) => _sizes[group] > 0;
+
+    /// <summary>Whether the group may be this site's alone. The site then sends finished figures, which need no search.</summary>
+    public bool IsOwn(int group) => _plan.Study.Sites.Count == 1 || (group != _plan.All && _sizes[group] == _data.Rows);
+
+    /// <summary>Whether counts below any value may leave. They show single rows, unless masks mix them with other sites'.</summary>
+    public bool AllowsSearch(int group) => !HasRows(group) || (!IsChecked(group) && !IsRefused(group));
+
+    public bool AllowsMoments(int column, int group) => Figures(column, 1) is var figures
+        && (figures.Counts[0][group] == 0 || (figures.Counts[0][group] > 0 && figures.Values[group][ColumnFigures.Mean] is not null));
+
+    /// <summary>A group's values of a numeric column, ascending.</summary>
+    public double[] Sorted(int column, int group) => _data.Cached((_plan, column), () =>
+    {
+        ReadOnlySpan<double> values = _data[_plan.Columns[column].Name];
+        List<double>[] groups = [.. _sizes.Select(_ => new List<double>())];
+        int[] order = [.. Enumerable.Range(0, values.Length)];
+        double[] sorted = values.ToArray();
+        Array.Sort(sorted, order);
+        for (int i = sorted.Count(double.IsNaN); i < sorted.Length; i++)
+        {
+            groups[_groupOf[order[i]]].Add(sorted[i]);
+        }
+
+        return groups[..^1].Select(own => own.ToArray()).Append([.. sorted.SkipWhile(double.IsNaN)]).ToArray();
+    })[group];
+
+    /// <summary>The figures that may leave.</summary>
+    /// <param name="levels">How many levels the column has; 1 for numbers.</param>
+    public ColumnFigures Figures(int column, int levels) => _data.Cached((_plan, column, levels), () =>
+    {
+        double[] values = _data[_plan.Columns[column].Name].ToArray();
+        var own = new ColumnFigures(
+            Tabulate(levels + 1, row => double.IsNaN(values[row]) ? levels : levels == 1 ? 0 : (int)values[row]),
+            levels == 1 && _plan.Columns[column].Levels is null ? [.. _sizes.Select((_, group) => ValuesOf(column, group))] : []);
+        ColumnFigures safe = own.Protect(CellSuppression.OfLine(_sizes, _data.CellMin), _data.CellMin);
+        ColumnFigures For(int group) => IsChecked(group) ? safe : own;
+        return new ColumnFigures(
+            [.. own.Counts.Select((row, level) => row.Select((_, group) => IsRefused(group) ? null : For(group).Counts[level][group]).ToArray())],
+            [.. own.Values.Select((_, group) => IsRefused(group) ? new double?[ColumnFigures.ValueCount] : For(group).Values[group])]);
+    });
+
+    // Without masks, or in a group that may be its alone, the seed sees this site's figures.
+    private bool IsChecked(int group) => _data.CellMin > 1 && (!_data.IsMasked || IsOwn(group));
+
+    private bool IsRefused(int group) =>
+        _plan.IsBySite && group != _plan.All && HasRows(group) && !_data.Permits(SitePermissions.FiguresBySite);
+
+    private double?[] ValuesOf(int column, int group)
+    {
+        double[] sorted = Sorted(column, group);
+        int cellMin = IsChecked(group) ? _data.CellMin : 1;
+        double mean = sorted.Sum() / sorted.Length, deviation = Math.Sqrt(Squares(sorted, mean) / (sorted.Length - 1));
+        bool hasMoments = sorted.Length >= cellMin
+            && !ColumnFigures.IsDominated(CountFar(sorted, mean, deviation), sorted.Length, cellMin);
+        return
+        [
+            hasMoments ? mean : null,
+            hasMoments && sorted.Length > 1 ? deviation : null,
+            .. Enumerable.Range(1, 3).Select(quartile => Quartiles.Of(sorted.Length, quartile, cellMin, rank => sorted[rank])),
+        ];
+    }
+
+    private long?[][] Tabulate(int levels, Func<int, int> levelOf)
+    {
+        long[][] counts = [.. Enumerable.Range(0, levels + 1).Select(_ => new long[_plan.Groups])];
+        for (int row = 0; row < _groupOf.Length; row++)
+        {
+            counts[levelOf(row)][_groupOf[row]]++;
+            counts[levels][_groupOf[row]]++;
+        }
+
+        return [.. counts.Select(row => row.Select((count, group) => (long?)(group == _plan.All ? row.Sum() : count)).ToArray())];
+    }
+}

@@ -1,0 +1,42 @@
+namespace FedActors.Analyses.Formulas;
+
+/// <summary>Finds values that a formula cannot use. A site sends a flag and no count, so that it says nothing about single rows.</summary>
+internal static class ValueChecks
+{
+    public static SumLayout AddTo(SumLayout layout, ModelFrame frame) => layout.Fixed("unusable", ChecksOf(frame).Count);
+
+    /// <summary>Whether the site's values are usable. If not, the answer has the flag and should have nothing else.</summary>
+    public static bool Pass(ModelFrame frame, ISiteData data, SumWriter sum)
+    {
+        int failed = ChecksOf(frame).FindIndex(check => !check.Passes(data));
+        if (failed >= 0)
+        {
+            sum.Integers("unusable")[failed] = 1;
+        }
+
+        return failed < 0;
+    }
+
+    /// <exception cref="AnalysisException">A site has an unusable value.</exception>
+    public static void Require(ModelFrame frame, SumReader total)
+    {
+        if (Array.FindIndex(total.Integers("unusable"), sites => sites != 0) is >= 0 and var failed)
+        {
+            throw ChecksOf(frame)[failed].Error();
+        }
+    }
+
+    private static List<Check> ChecksOf(ModelFrame frame) =>
+    [
+        new(data => frame.Outcome(data).All(frame.Response.Allows), () => frame.Formula.Outcome.Error(frame.Response.Problem)),
+        .. frame.Variables.Concat(frame.Offsets).Append(frame.Time).OfType<Variable>().Select(variable => new Check(
+            data => AreUsable(variable.Values(data)), () => variable.Node.Error(ModelFrame.Undefined(variable)))),
+        new(data => frame.Time is null || frame.Times(data).All(time => time >= 0), () => frame.Time!.Node.Error(
+            $"{frame.Time.Name} has negative values. Follow-up times must be 0 or more: correct or leave out those rows.")),
+    ];
+
+    private static bool AreUsable(ReadOnlySpan<double> values) =>
+        values.IsEmpty || ModelFrame.IsUsable(System.Numerics.Tensors.TensorPrimitives.MaxMagnitude(values));
+
+    private sealed record Check(Func<ISiteData, bool> Passes, Func<AnalysisException> Error);
+}

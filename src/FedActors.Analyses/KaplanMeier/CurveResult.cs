@@ -1,0 +1,141 @@
+using FedActors.Analyses.Numerics;
+using FedActors.Analyses.Suppression;
+using FedActors.Analyses.Survival;
+
+namespace FedActors.Analyses.KaplanMeier;
+
+/// <summary>The published curves, tables and test, under the seed's threshold.</summary>
+internal sealed class CurveResult
+{
+    private const string Withheld = "*";
+
+    private readonly CurvePlan _plan;
+    private readonly TimeGrid _grid;
+    private readonly string? _strataWarning;
+    private readonly Group[] _groups;
+    private readonly Dictionary<string, double> _statistics;
+
+    public CurveResult(CurvePlan plan, CurveState state)
+    {
+        (TimeGrid grid, LifeTable[] tables, LogRank? stratified) = (state.Query.Grid!, state.Tables!, state.Stratified);
+        (_plan, _grid, _strataWarning) = (plan, grid, state.StrataWarning);
+        long[] events = [.. tables.Select(table => table.Events.Sum())], rows = [.. tables.Select(table => table.Rows)];
+        long?[] sizes = CellSuppression.OfLine([.. rows, rows.Sum()], plan.CellMin);
+        long?[] Line(IEnumerable<long> counts) => [.. counts.Append(counts.Sum()).Zip(sizes, (count, size) => size is null ? null : (long?)count)];
+        long?[][] counts = [Line(events), Line(rows.Zip(events, (all, own) => all - own)), sizes];
+        CellSuppression.Apply(counts, plan.CellMin);
+
+        LogRank test = stratified ?? LogRank.Empty(tables.Length);
+        test.AddStratum(stratified is null ? tables : []);
+        _groups = [.. Enumerable.Range(0, tables.Length).Where(at => rows[at] > 0).Select(at => new Group(
+            plan.Groups.Label(at), sizes[at], counts[0][at], test.Expected[at],
+            sizes[at] is null || CellSuppression.IsFew(events[at], plan.CellMin) ? null : new(tables[at], grid, plan.IsLogLog, plan.CellMin)))];
+
+        (double chiSquared, int degrees) = test.Test(events);
+        (string, double?)[] figures = [("rows", sizes[^1]), ("events", counts[0][^1]), ("grid", grid.Width), .. degrees == 0 || counts[0][^1] is null ? [] : new (string, double?)[]
+        {
+            ("logRankChiSquared", chiSquared), ("logRankDegreesOfFreedom", degrees), ("logRankPValue", Distributions.ChiSquaredUpper(chiSquared, degrees)),
+        }];
+        _statistics = figures.Where(figure => figure.Item2 is not null).ToDictionary(figure => figure.Item1, figure => figure.Item2!.Value);
+    }
+
+    private bool HasTest => _statistics.ContainsKey("logRankPValue");
+
+    /// <summary>The least number from this value on that is one of these digits times a power of ten.</summary>
+    public static double RoundUp(double value, int[] digits)
+    {
+        int exponent = (int)Math.Floor(Math.Log10(value));
+        return digits.Append(10).Select(digit => double.Parse($"{digit}e{exponent}", provider: null)).First(round => round >= value * (1 - 1e-12));
+    }
+
+    public AnalysisResult Result()
+    {
+        // The stated times come first, because what is published earlier restricts the rest.
+        ResultTable[] atTimes = _plan.Times.Length == 0 ? [] : [AtTimes()];
+        var curves = _groups.Where(group => group.Estimate is not null).Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();
+        double[] ticks = Ticks(curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
+        string test = !HasTest ? "" : " Groups are compared by the log-rank test" + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
+        return new AnalysisResult(_plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
+        {
+            Formula = _plan.Frame.Formula.Text,
+            Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from Greenwood's "
+                + $"formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}",
+            Statistics = _statistics,
+            Tables = [ByGroup(), .. atTimes],
+            Curves = [.. curves.Select(curve => new SurvivalCurve(curve.Group.Label, curve.Group.Rows!.Value, curve.Group.Events, curve.Points)
+            {
+                Median = curve.Group.Estimate!.Median,
+                AtRisk = [.. ticks.Select(time => new RiskCount(time, curve.Group.Estimate.AtRisk(time)))],
+            })],
+            Warnings = Warnings().ToList() is { Count: > 0 } warnings ? warnings : null,
+        };
+    }
+
+    private static string Text(long? count) => count?.ToString(provider: null) ?? Withheld;
+
+    private static string Time(double? time) => time?.ToString("G10", provider: null) ?? "not reached";
+
+    private double[] Ticks(double end)
+    {
+        double last = _grid.IntervalOf(end);
+        long step = (long)RoundUp(Math.Max(1, last / 6), [1, 2, 3, 4, 5, 6]);
+        return [.. Enumerable.Range(0, (int)(last / step) + 1).Select(tick => _grid.TimeOf(tick * step))];
+    }
+
+    private ResultTable ByGroup()
+    {
+        string Median(Group group) => group.Estimate is null ? Withheld
+            : group.Estimate.Median is { } median ? $"{Time(median.Estimate)} ({Time(median.Lower)} to {Time(median.Upper)})" : Time(null);
+        string[] Row(Group group) => [group.Label, Text(group.Rows), Text(group.Events),
+            .. HasTest ? [group.Events is null ? Withheld : $"{group.Expected:F1}"] : Array.Empty<string>(), Median(group)];
+        return Noted(new ResultTable(
+            "Survival by group", ["Group", "Rows", "Events", .. HasTest ? ["Expected"] : Array.Empty<string>(), "Median (95% CI)"], [.. _groups.Select(Row)]));
+    }
+
+    private ResultTable AtTimes()
+    {
+        static string[] Estimate(SurvivalPoint? point) => point is null ? [Withheld, Withheld]
+            : point.StandardError is null ? ["0", "-"]
+            : [$"{point.Survival:F3} ({point.Lower:F3} to {point.Upper:F3})", $"{point.StandardError:F4}"];
+        return Noted(new ResultTable("Survival at stated times", ["Group", "Time", "At risk", "Survival (95% CI)", "Standard error"],
+        [
+            .. _groups.SelectMany(group => _plan.Times.Select(string[] (time) =>
+                [group.Label, Time(time), Text(group.Estimate?.AtRisk(time)), .. Estimate(group.Estimate?.At(time))])),
+        ]));
+    }
+
+    private ResultTable Noted(ResultTable table) => !table.Rows.Any(row => row.Skip(1).Contains(Withheld)) ? table
+        : table with { Note = $"{Withheld} Withheld by the disclosure threshold of {_plan.CellMin}, or to protect such a figure." };
+
+    private IEnumerable<string> Warnings()
+    {
+        if (_strataWarning is not null)
+        {
+            yield return _strataWarning;
+        }
+
+        if (_plan.Grid is null)
+        {
+            yield return $"No grid was stated, so times are rounded up to multiples of {_grid.Width}. This moves the medians and the test; set grid to choose the width.";
+        }
+
+        if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)
+        {
+            yield return $"These times are not on the grid, so their survival is that of the grid time before: {string.Join(", ", between)}.";
+        }
+
+        if (_plan.CellMin > 1)
+        {
+            yield return $"Because of the disclosure threshold, each step of a curve covers at least {_plan.CellMin} events, and curves and "
+                + $"medians end where fewer than {_plan.CellMin} rows are at risk. The values at the steps are exact; between steps the curve is drawn too high.";
+        }
+
+        if (_groups.Where(group => group.Estimate is null).Select(group => group.Label).ToList() is { Count: > 0 } omitted)
+        {
+            yield return $"The disclosure threshold withholds the curves of: {string.Join("; ", omitted)}.";
+        }
+    }
+
+    /// <param name="Estimate">Null if the curve is withheld.</param>
+    private sealed record Group(string Label, long? Rows, long? Events, double Expected, ProductLimit? Estimate);
+}

@@ -1,0 +1,75 @@
+using FedActors.Analyses.Numerics;
+using FedActors.Analyses.Suppression;
+using FedActors.Analyses.Survival;
+
+namespace FedActors.Analyses.KaplanMeier;
+
+/// <summary>
+/// One group's Kaplan-Meier estimate, and the part of it that may be published. A step of the curve gives its events away, so the
+/// published values lie at least the threshold's number of events apart. Earlier requests have priority.
+/// </summary>
+internal sealed class ProductLimit
+{
+    private readonly List<SurvivalPoint> _points = [];
+    private readonly List<long> _eventsSoFar = [];
+    private readonly SpacedCounts _events, _departures;
+    private readonly int _cellMin;
+    private readonly long _rows;
+
+    public ProductLimit(LifeTable table, TimeGrid grid, bool isLogLog, int cellMin)
+    {
+        (_events, _departures, _cellMin, _rows) = (new SpacedCounts(cellMin), new SpacedCounts(cellMin), cellMin, table.Rows);
+        (double survival, double greenwood, long atRisk) = (1, 0, _rows);
+        foreach ((int interval, long events, long censored) in table.Intervals.Zip(table.Events, table.Censored))
+        {
+            survival *= (double)(atRisk - events) / atRisk;
+            greenwood += events / ((double)atRisk * (atRisk - events));
+            _points.Add(WithInterval(new SurvivalPoint(grid.TimeOf(interval), survival, atRisk, events), Math.Sqrt(greenwood), isLogLog));
+            _eventsSoFar.Add(_eventsSoFar.LastOrDefault() + events);
+            atRisk -= events + censored;
+        }
+    }
+
+    /// <summary>The median and its limits; null where the curve or its band stays above one half while enough rows are at risk.</summary>
+    public Interval? Median => MedianOf(point => point.Survival) is { } median
+        ? new Interval(median, MedianOf(point => point.Lower), MedianOf(point => point.Upper)) : null;
+
+    private int Last => _points.FindLastIndex(point => point.AtRisk >= _cellMin);
+
+    public long? AtRisk(double time) => (_points.Find(point => point.Time >= time)?.AtRisk ?? 0) is var rows
+        && !CellSuppression.IsFew(rows, _cellMin) && _departures.Admit(_rows - rows) ? rows : null;
+
+    /// <summary>The estimate at a time; null if it is withheld.</summary>
+    public SurvivalPoint? At(double time) => _points.FindLastIndex(point => point.Time <= time) is var at && at < 0
+        ? new SurvivalPoint(time, 1, null, null) { StandardError = 0, Lower = 1, Upper = 1 }
+        : at <= Last && _events.Admit(_eventsSoFar[at]) ? _points[at] : null;
+
+    /// <summary>The points that may be published. Without a threshold these are all, with their counts.</summary>
+    public List<SurvivalPoint> Curve()
+    {
+        int last = Last;
+        bool hasEnd = last >= 0 && _events.Admit(_eventsSoFar[last]);
+        return _cellMin <= 1 ? _points : [.. _points
+            .Where((point, at) => at == last ? hasEnd : at < last && point.Events > 0 && _events.Admit(_eventsSoFar[at]))
+            .Select(point => point with { AtRisk = null, Events = null })];
+    }
+
+    /// <param name="error">The standard error of the logarithm of the survival.</param>
+    private static SurvivalPoint WithInterval(SurvivalPoint point, double error, bool isLogLog)
+    {
+        double survival = point.Survival, reach = Distributions.Normal95 * error;
+        double Limit(int sign) => error == 0 ? 1
+            : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival))) : Math.Min(1, survival * Math.Exp(sign * reach));
+        return survival == 0 ? point : point with { StandardError = survival * error, Lower = Limit(-1), Upper = Limit(1) };
+    }
+
+    // As in R, a curve that rests on one half has its median in the middle of that stretch.
+    private double? MedianOf(Func<SurvivalPoint, double?> curve)
+    {
+        const double Tolerance = 1.4901161193847656e-8;
+        List<SurvivalPoint> below = [.. _points.Take(Last + 1).Where(point => curve(point) < 0.5 + Tolerance)];
+        return below is not [var first, ..] ? null
+            : curve(first) > 0.5 - Tolerance && below.Find(point => curve(point) < curve(first)) is { } next ? (first.Time + next.Time) / 2
+            : first.Time;
+    }
+}

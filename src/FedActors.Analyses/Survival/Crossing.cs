@@ -1,0 +1,53 @@
+namespace FedActors.Analyses.Survival;
+
+/// <summary>All combinations of the levels of some categories: the strata of a model, or the groups of curves.</summary>
+internal sealed class Crossing
+{
+    private const int CountMax = 1 << 16;
+
+    public Crossing(IReadOnlyList<StudyColumn> columns)
+    {
+        double count = columns.Aggregate(1.0, (product, column) => product * Math.Max(1, column.Levels!.Count));
+        Columns = columns;
+        Count = count <= CountMax ? (int)count : throw new AnalysisException(
+            $"the levels of {Names} have {count} combinations; the limit is {CountMax}. Use fewer columns or levels.") { Setting = "formula" };
+    }
+
+    public IReadOnlyList<StudyColumn> Columns { get; }
+
+    /// <summary>1 without columns.</summary>
+    public int Count { get; }
+
+    public string Names => string.Join(" and ", Columns.Select(column => column.Name));
+
+    /// <summary>Each row's combination. The last column varies fastest.</summary>
+    public int[] Of(ISiteData data)
+    {
+        var combinations = new int[data.Rows];
+        foreach (StudyColumn column in Columns)
+        {
+            ReadOnlySpan<double> levels = data[column.Name];
+            for (int row = 0; row < combinations.Length; row++)
+            {
+                combinations[row] = (combinations[row] * column.Levels!.Count) + (int)levels[row];
+            }
+        }
+
+        return combinations;
+    }
+
+    /// <summary>The levels of a combination, each with its column unless a word speaks for itself.</summary>
+    public string Label(int combination)
+    {
+        var parts = new Stack<string>();
+        foreach (StudyColumn column in Columns.Reverse())
+        {
+            (combination, int at) = Math.DivRem(combination, column.Levels!.Count);
+            string level = column.Levels[at];
+            bool isCode = column.Levels.All(each => Wording.YesOrNo(each) is not null || double.TryParse(each, out _));
+            parts.Push(isCode ? $"{column.Name} = {level}" : level);
+        }
+
+        return parts.Count == 0 ? "All" : string.Join(", ", parts);
+    }
+}

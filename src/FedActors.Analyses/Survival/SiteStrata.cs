@@ -1,0 +1,33 @@
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Survival;
+
+/// <summary>
+/// A formula's strata when no time leaves a site. They then lie within sites, so the sites count how many of them share a stratum,
+/// and the result says if that has divided one.
+/// </summary>
+internal sealed class SiteStrata(ModelFrame frame)
+{
+    private readonly Crossing _strata = new(frame.Strata);
+
+    /// <summary>Such as "site and sex".</summary>
+    public string Names => string.Join(" and ", frame.Strata.Select(column => column.Name).Prepend(Study.SiteColumn).Distinct());
+
+    public int[] Of(ISiteData data) => _strata.Of(data);
+
+    public SumLayout AddTo(SumLayout layout) => layout.Fixed("strata", frame.Strata.Count == 0 ? 0 : _strata.Count);
+
+    public void Answer(ISiteData data, SumWriter sum)
+    {
+        foreach ((int stratum, int rows) in frame.Strata.Count == 0 ? [] : Of(data).CountBy(stratum => stratum))
+        {
+            // Without masks a site does not name its rare levels.
+            sum.Integers("strata")[stratum] = data.IsMasked || rows >= data.CellMin ? 1 : 0;
+        }
+    }
+
+    /// <summary>A warning if a stratum has rows at several sites; otherwise null.</summary>
+    public string? Read(SumReader total) => total.Integers("strata").Count(sites => sites > 1) is > 0 and var divided
+        ? $"Strata are within sites: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} rows at several sites, "
+            + "and each site's part is a stratum of its own. A pooled analysis with this formula would not divide them." : null;
+}

@@ -1,0 +1,41 @@
+namespace FedActors.Analyses.Survival;
+
+/// <summary>Intervals of equal width. A time counts as the end of its interval, so only 0 lies in interval 0.</summary>
+internal sealed record TimeGrid(double Width)
+{
+    // One flag for each power of two that a site's longest time may lie below.
+    private const int Magnitudes = 128, Bias = 64;
+    private const long CountsMax = 1 << 21;
+
+    /// <summary>The setting <c>grid</c>; null if it is not stated.</summary>
+    public static TimeGrid? Read(AnalysisSettings settings) => !settings.Has("grid") ? null
+        : settings.Number("grid") is var width && width > 0 ? new TimeGrid(width)
+        : throw new AnalysisException($"expected a width above 0, in the unit of the time column, found {width}.") { Setting = "grid" };
+
+    /// <summary>Adds the field from which <see cref="ReadBound"/> learns how long the grid must be, without learning any time.</summary>
+    public static SumLayout WithBound(SumLayout layout) => layout.Fixed("magnitude", Magnitudes);
+
+    public static void AnswerBound(double[] times, SumWriter sum)
+    {
+        if (times.Length > 0 && times.Max() is > 0 and var longest)
+        {
+            sum.Integers("magnitude")[Math.Clamp(Math.ILogB(longest) + 1 + Bias, 0, Magnitudes - 1)] = 1;
+        }
+    }
+
+    /// <summary>The lowest power of two above all times; 0 if all are 0.</summary>
+    public static double ReadBound(SumReader total) =>
+        Array.FindLastIndex(total.Integers("magnitude"), sites => sites > 0) is >= 0 and var at ? Math.ScaleB(1, at - Bias) : 0;
+
+    // The margin keeps a time such as 1.1 on a grid of 0.1, although the quotient is slightly above 11.
+    public double IntervalOf(double time) => Math.Ceiling(time / Width * (1 - 1e-13));
+
+    public double TimeOf(long interval) => double.Parse($"{interval * Width:G15}", provider: null);
+
+    /// <summary>How many intervals cover the times up to a bound.</summary>
+    /// <param name="countsEach">How many counts an answer has for each interval.</param>
+    public int Intervals(double bound, int countsEach) => IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax
+        ? (int)intervals : throw new AnalysisException(
+            $"a grid of {Width} up to {bound} takes {intervals * countsEach:F0} counts; the limit is {CountsMax}. "
+            + "Use a wider grid, or fewer groups or strata.") { Setting = "grid" };
+}
