@@ -9,10 +9,10 @@ public sealed class KMeansMethod : IAnalysisMethod
     public string Kind => "k-means";
 
     public IReadOnlyList<AnalysisSetting> Settings =>
-        [new("columns", "Numeric columns."), new("centres", "The first centres, one after the other.")];
+        [new("columns", "Numeric columns."), new("centres", "The coordinates of the first centres.")];
 
     public AnalysisNeeds Needs(AnalysisSettings settings) =>
-        settings.Texts("columns") is [_, ..] columns && settings.Has("centres") && settings.Numbers("centres").Count % columns.Count == 0
+        (settings.Texts("columns"), settings.Numbers("centres")) is ([_, ..] columns, [_, ..] c) && c.Count % columns.Count == 0
             ? new("k-means clustering: the size and the means of each cluster", columns)
             : throw new AnalysisException("expected one number for each column and cluster.") { Setting = "centres" };
 
@@ -55,5 +55,5 @@ public sealed class Lloyd(string[] columns, double[] first, int cellMin) : IComp
     }
 
     public AnalysisResult Finish(Fit state) => new("k-means") { Tables = [new("Clusters", ["cluster", "rows", .. columns],
-        [.. state.Centres.Chunk(_d).Select((x, c) => (string[])[$"{c + 1}", $"{state.Sizes[c]}", .. x.Select(v => $"{v:G6}")])])] };
+        [.. state.Centres.Chunk(_d).Select((x, c) => (string[])[$"{c}", $"{state.Sizes[c]}", .. x.Select(v => $"{v:G6}")])])] };
 }

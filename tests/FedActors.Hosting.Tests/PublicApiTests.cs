@@ -31,7 +31,7 @@ public sealed class PublicApiTests
     {
         Dictionary<string, XElement> written = Compiled
             .SelectMany(name => XDocument.Load(Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.xml")).Descendants("member"))
-            .GroupBy(member => member.Attribute("name")!.Value.Split('(', '`')[0][2..])
+            .GroupBy(member => member.Attribute("name")!.Value.Split('(')[0].Split("``")[0][2..])
             .ToDictionary(members => members.Key, members => members.First());
         var missing = new List<string>();
         string type = "";

@@ -19,6 +19,7 @@ public interface IAnalysisMethod
 }
 
 /// <summary>A setting of a method.</summary>
+/// <param name="Name">Its key in the analysis's section.</param>
 /// <param name="Description">One or two sentences for the reference.</param>
 public sealed record AnalysisSetting(string Name, string Description);
 

@@ -33,6 +33,7 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
 }
 
 /// <summary>A column of a study.</summary>
+/// <param name="Name">The spelling that the sites have agreed on.</param>
 /// <param name="Levels">A category's levels, the reference level first; null for numbers.</param>
 public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = null)
 {

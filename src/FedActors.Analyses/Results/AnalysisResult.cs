@@ -53,6 +53,8 @@ public sealed record AnalysisResult(string Title)
 
 /// <summary>A coefficient. A figure that does not exist is null, and <see cref="Note"/> says why.</summary>
 /// <param name="Name">As R names it: <c>(Intercept)</c>, <c>age</c>, <c>sexmale</c>, <c>age:sexmale</c>.</param>
+/// <param name="Estimate">On the scale of the linear predictor.</param>
+/// <param name="StandardError">On the same scale.</param>
 public sealed record TermEstimate(
     string Name,
     [property: JsonIgnore(Condition = JsonIgnoreCondition.Never)] double? Estimate,
@@ -81,9 +83,15 @@ public sealed record TermEstimate(
 }
 
 /// <summary>An estimate and its 95 % confidence interval, if it has one.</summary>
+/// <param name="Estimate">The point estimate.</param>
+/// <param name="Lower">The lower bound.</param>
+/// <param name="Upper">The upper bound.</param>
 public sealed record Interval(double Estimate, double? Lower = null, double? Upper = null);
 
 /// <summary>A table of formatted cells. The first column names the rows.</summary>
+/// <param name="Title">Its caption.</param>
+/// <param name="Header">The heading of each column.</param>
+/// <param name="Rows">Each has one cell for each heading.</param>
 public sealed record ResultTable(string Title, IReadOnlyList<string> Header, IReadOnlyList<IReadOnlyList<string>> Rows)
 {
     /// <summary>A footnote.</summary>
