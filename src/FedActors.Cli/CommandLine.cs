@@ -68,6 +68,7 @@ internal static class CommandLine
             ClusterTables.BuildRounds(),
             CentresCommand.Build(),
             StartCommand.Build(),
+            ResultsCommand.Build(),
             RunControlCommands.BuildPause(),
             RunControlCommands.BuildResume(),
             RunControlCommands.BuildStop(),

@@ -22,7 +22,8 @@ internal abstract record RunNotice
     /// <summary>The cause as every site may know it, without names, counts or words of other sites; null where there is nothing to tell.</summary>
     public string? CauseForSites => this switch
     {
-        NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending => "it waits until enough sites can take part",
+        NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending
+            or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "it waits until enough sites can take part",
         TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators see why",
         WaitsForTurn => "it waits for another run that spends the same privacy budget",
         AggregatorRestarts => "its aggregator starts again",
@@ -45,6 +46,9 @@ internal abstract record RunNotice
         TablesMissing missing => missing.Here,
         _ => null,
     };
+
+    private static string Ready(IReadOnlyList<string> sites) =>
+        sites.Count == 0 ? "none is ready" : $"{string.Join(", ", sites)} {(sites.Count == 1 ? "is" : "are")} ready";
 
     public sealed record NodesMissing(int Able, int Needed) : RunNotice
     {
@@ -111,6 +115,42 @@ internal abstract record RunNotice
         public override string Cause => "it waits for sites to decide on it";
 
         public override string Next => $"ask them to decide with `fedactors site pending`; `fedactors resume --members-min {Here}` begins without them";
+    }
+
+    /// <summary>A run of analyses lacks sites that it needs by name.</summary>
+    /// <param name="IsFixed">Whether its cohort is fixed, so that the others may have answered queries.</param>
+    public sealed record SitesMissing(IReadOnlyList<string> Sites, bool IsFixed) : RunNotice
+    {
+        public override string Cause => $"it waits for {string.Join(", ", Sites)}, because each of its sites must answer every query";
+
+        public override string Next =>
+            (IsFixed ? "start the missing nodes, and the run continues where it is. " : "start the missing nodes, or ask their sites to accept the run. ")
+            + $"`fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts the run again without them"
+            + (IsFixed ? "; the other sites may refuse that, because sums with and without a site disclose its part" : "");
+    }
+
+    /// <summary>A run of analyses has fewer sites than it needs by number.</summary>
+    public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed) : RunNotice
+    {
+        public override string Cause => $"it waits for {Needed} sites; {Ready(Here)}";
+
+        public override string Next => "start further nodes with `fedactors node --kit DIR`, or ask their sites to accept the run"
+            + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` begins with fewer" : "");
+    }
+
+    /// <summary>A run of analyses says neither which sites it needs nor how many.</summary>
+    public sealed record SitesNotCounted(IReadOnlyList<string> Here) : RunNotice
+    {
+        public override string Cause => $"its file does not say which sites take part (run.sites) or how many (run.members-min); {Ready(Here)}";
+
+        public override string Next => "`fedactors resume --members-min N` begins as soon as N sites are ready";
+    }
+
+    public sealed record SitesPrepare : RunNotice
+    {
+        public override string Cause => "further sites are reading their data";
+
+        public override string Next => "nothing: the first round follows when they have decided";
     }
 
     public sealed record TablesDiffer(string Reason) : RunNotice
@@ -180,14 +220,21 @@ internal abstract record RunNotice
     }
 
     /// <param name="IsStarted">Whether an operator has started it, so that no seed's file describes it.</param>
-    public sealed record Ended(RunEnd End, bool IsStarted = false) : RunNotice
+    /// <param name="IsStudy">Whether it computes analyses.</param>
+    public sealed record Ended(RunEnd End, bool IsStarted = false, bool IsStudy = false) : RunNotice
     {
+        /// <summary>What to do about a run of analyses that has failed.</summary>
+        public const string StudyAgain = "Correct the cause and start the run under a new name; "
+            + "`fedactors resume --without SITE` starts it again without a site that refuses.";
+
         /// <summary>The reason of a failure quotes a site, and is not for the others.</summary>
         public const string FailureForSites = "it has failed; the operators see why";
 
         public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";
 
-        public override string Next => $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
+        public override string Next => IsStudy && IsFailure ? $"c{StudyAgain[1..^1]}"
+            : IsStudy ? $"{(End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows them, " : "")}`fedactors start FILE.conf` begins the next run"
+            : $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
         /// <summary>What has an ended run go on, as a sentence; null where nothing does.</summary>
         public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch

@@ -28,6 +28,8 @@ internal abstract class FederationStore : IDisposable
 
     internal SqlQuorums Quorums => field ??= new SqlQuorums(Database);
 
+    public SqlCohorts Cohorts => field ??= new SqlCohorts(Database);
+
     public abstract IBlobStore Blobs { get; }
 
     public IReceiptStore Receipts => field ??= new SqlReceipts(Database);
@@ -47,8 +49,9 @@ internal abstract class FederationStore : IDisposable
     /// The models of a run for the aggregator that leads at that epoch: once it leads no more, nothing is deleted through it. Models that
     /// no journal names and no run starts from, left by attempts that failed, are deleted when the first run of an epoch is opened.
     /// </summary>
+    /// <param name="shape">Null for a computation's queries and result, whose lengths differ.</param>
     /// <param name="keptMax">How many committed models besides the first are kept, 2 or more.</param>
-    public IModelStore OpenModels(string runId, ModelShape shape, SeedIncarnation holder, Epoch epoch, int keptMax = BlobModels.KeptMaxDefault) =>
+    public IModelStore OpenModels(string runId, ModelShape? shape, SeedIncarnation holder, Epoch epoch, int keptMax = BlobModels.KeptMaxDefault) =>
         _retention.OpenModels(runId, shape, FenceBlobs(holder, epoch), epoch, keptMax);
 
     /// <summary>
@@ -65,7 +68,7 @@ internal abstract class FederationStore : IDisposable
     });
 
     /// <summary>What a strategy's server keeps from round to round, for the aggregator that leads at that epoch; opened after the models.</summary>
-    public IModelStore OpenServerVectors(string runId, ModelShape shape, SeedIncarnation holder, Epoch epoch) =>
+    public IModelStore OpenServerVectors(string runId, ModelShape? shape, SeedIncarnation holder, Epoch epoch) =>
         _retention.OpenServerVectors(runId, shape, FenceBlobs(holder, epoch), epoch);
 
     /// <summary>Stores the weights that a run is to start from; no other run deletes them meanwhile.</summary>

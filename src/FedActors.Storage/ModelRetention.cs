@@ -13,7 +13,7 @@ internal sealed class ModelRetention(FederationStore store)
     private Epoch? _surveyed;
 
     /// <param name="blobs">The blobs, fenced by that epoch.</param>
-    public IModelStore OpenModels(string runId, ModelShape shape, IBlobStore blobs, Epoch epoch, int keptMax)
+    public IModelStore OpenModels(string runId, ModelShape? shape, IBlobStore blobs, Epoch epoch, int keptMax)
     {
         BlobOwners owners = SurveyedOwnersIn(epoch, blobs, keptMax);
         RegisteredRun? known = store.Runs.Find(runId);
@@ -31,7 +31,7 @@ internal sealed class ModelRetention(FederationStore store)
     }
 
     /// <inheritdoc cref="OpenModels"/>
-    public IModelStore OpenServerVectors(string runId, ModelShape shape, IBlobStore blobs, Epoch epoch)
+    public IModelStore OpenServerVectors(string runId, ModelShape? shape, IBlobStore blobs, Epoch epoch)
     {
         var kept = new RecentModels(ServerVectorsKept);
         foreach (Sha256Digest digest in ServerVectorsOf(LastRecords(runId, ServerVectorsKept)))

@@ -102,6 +102,11 @@ class ClusterRun(Run):
                 return {}
             time.sleep(self._poll_seconds)
 
+    def results(self, to: FilePath | None = None) -> dict[str, Any]:
+        """What fedactors results --json prints. Waits for the end of the run; to is a folder for the report and the models."""
+        results: dict[str, Any] = self._ask("results", "--wait", *(["--to", os.fspath(to)] if to else []))
+        return results
+
     def pause(self) -> None:
         """Lets the open round finish and starts no other."""
         self._ask("pause")
@@ -145,7 +150,7 @@ class ClusterRun(Run):
         is_over = run["phase"] == "ended"
         if is_over and run.get("isFailing"):
             raise FedActorsError(f"run {self.name}: {run.get('detail')}")
-        text = run.get("detail") if not is_over else None
+        text = (run.get("detail") or run.get("purpose")) if not is_over else None
         return Progress(run["committed"], run["roundsMax"], text or headline(run), is_over)
 
     def _progress_among(self, runs: list[dict[str, Any]], current: dict[str, Any]) -> Progress:

@@ -59,6 +59,13 @@ class LocalRun(Run):
         summary: dict[str, Any] = json.loads(self._summary.read_text("utf-8") or "{}")
         return summary
 
+    def results(self) -> dict[str, Any]:
+        """The result of a run of analyses, with "analysis", "analyses" and "participants". Waits for the end of the run."""
+        summary = self.summary()
+        if "analyses" not in summary:
+            raise FedActorsError("the run trains a model and has no analyses; metrics() says how good the model is.")
+        return summary
+
     def metrics(self) -> dict[str, Any]:
         """The metrics of the run's model over all sites, by name. Waits for the end of the run."""
         summary = self.summary()

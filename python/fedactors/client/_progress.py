@@ -40,7 +40,7 @@ class ProgressBar:
             self._bar.update(progress.done - self._bar.n)
             self._bar.set_postfix_str(progress.text)
             return
-        filled = WIDTH * progress.done // max(1, progress.total)
+        filled = WIDTH * progress.done // progress.total if progress.total else 0
         line = f"[{'#' * filled:<{WIDTH}}] {progress.done}/{progress.total or '?'} {progress.text}"
         print(f"\r{line:<{self._length}}", end="", file=sys.stderr, flush=True)
         self._length = len(line)

@@ -14,7 +14,7 @@ from typing import Any, TypeVar
 from .._files import load
 from .._safetensors import TensorFile
 from .._values import TYPES
-from ._program import FilePath, Program
+from ._program import FedActorsError, FilePath, Program
 from ._progress import Progress, ProgressBar
 from ._tables import flat, table
 
@@ -61,6 +61,15 @@ class Run(abc.ABC):
         """A table with one row for each site: how often it took part, and the metrics that it disclosed."""
         return table([flat(row) for row in self._centres().get("rows") or []], ["centre"])
 
+    def terms(self, analysis: str | None = None) -> Any:
+        """A table with one row for each term of a fitted analysis: by default the first that has terms."""
+        results = self.results()
+        fitted = {each["name"]: each["terms"] for each in results["analyses"] if each.get("terms")}
+        name = analysis or next(iter(fitted), None)
+        if name is None or name not in fitted:
+            raise FedActorsError(f"the run has no fitted analysis named {name!r}. Those with terms are {list(fitted)}.")
+        return table([flat(term) for term in fitted[name]], ["name"])
+
     def export(self, to: FilePath, format: str | None = None) -> Path:
         """Writes the run's model, its best one with run.best-by, as fedactors model export does: safetensors, onnx or peft."""
         chosen = ["--format", format] if format else []
@@ -91,6 +100,10 @@ class Run(abc.ABC):
     @abc.abstractmethod
     def metrics(self) -> dict[str, Any]:
         """The metrics of the run's model over all sites, by name."""
+
+    @abc.abstractmethod
+    def results(self) -> dict[str, Any]:
+        """The result of a run of analyses, with "analysis", "analyses" and "participants". Waits for the end of the run."""
 
     @abc.abstractmethod
     def stop(self) -> None:

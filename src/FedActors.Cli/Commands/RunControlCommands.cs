@@ -11,6 +11,9 @@ internal static class RunControlCommands
     private static readonly Option<int?> UploadsMin = Options.Count(
         "--uploads-min", "Change run.uploads-min, the fewest updates that make a model. Refused with encryption or privacy.mechanism.");
 
+    private static readonly Option<string[]> Without = Options.Several(
+        "--without", "SITE", "Stop a run of analyses, and start it again under a new name without that site. The other sites may refuse.");
+
     public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run: the open round is finished, no other starts until it is resumed.", "is paused once its open round is done");
 
     public static Command BuildResume()
@@ -18,6 +21,7 @@ internal static class RunControlCommands
         DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a concurrent one that has failed, or let a run continue with fewer sites.", "goes on");
         command.Add(MembersMin);
         command.Add(UploadsMin);
+        command.Add(Without);
         return command;
     }
 
@@ -33,6 +37,16 @@ internal static class RunControlCommands
 
     internal static bool IsYes(string? answer) => answer?.Trim().ToLowerInvariant() is "y" or "yes";
 
+    private static void Restart(ClusterConnection connection, string run, string[] without, ParseResult parsed)
+    {
+        if ((parsed.GetValue(MembersMin) ?? parsed.GetValue(UploadsMin)) is not null)
+        {
+            throw new UsageException("--without names the sites of the new run, so --members-min and --uploads-min have no effect. Leave them out.");
+        }
+
+        StartCommand.Print(parsed, connection.Ask(client => client.RestartAsync(run, new RestartOrder(without))), isStudy: true);
+    }
+
     private static DocumentedCommand Build(string name, RunWish wish, string description, string outcome, string yes = "") => new DocumentedCommand(name, description, $"fedactors {name} --kit kits/olga{yes}")
     {
         Options.Run, Options.Json, ClusterConnection.Chosen,
@@ -47,6 +61,12 @@ internal static class RunControlCommands
 
         using ClusterConnection connection = ClusterConnection.Open(parsed);
         string run = connection.RunOf(parsed);
+        if (wish == RunWish.Run && parsed.GetValue(Without) is [_, ..] without)
+        {
+            Restart(connection, run, without, parsed);
+            return;
+        }
+
         if (asks)
         {
             Console.Error.Write(Screen.Printable(StopQuestion(run, ClusterTables.Committed(connection, run))));

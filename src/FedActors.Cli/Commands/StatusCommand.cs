@@ -42,7 +42,7 @@ internal static class StatusCommand
     {
         try
         {
-            return status is { Run: { Committed: > 0 } run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
+            return status is { Run: { Committed: > 0, IsStudy: false } run, Store.IsReachable: true } ? connection.Ask(client => client.CentresAsync(run.RunId)) : null;
         }
         catch (ProblemException)
         {
@@ -98,7 +98,9 @@ internal static class StatusCommand
     private static IEnumerable<string> RunLines(RunStatus run, CentresSummary? centres, RoundRow? best)
     {
         string model = SiteScoreText.Quality(run, centres, best) is { } quality ? $", {quality}" : "";
-        yield return $"run {run.RunId}: {run.Phase}, {run.Committed} of {run.RoundsMax} rounds committed{model}{(run.IsConcurrent ? "; concurrent" : "")}";
+        string done = !run.IsStudy ? $"{run.Committed} of {run.RoundsMax} rounds committed{model}"
+            : $"{Figures.Count(run.Committed, "round")} of analyses committed{(run.Sites is { } sites ? $" over {string.Join(", ", sites)}" : "")}";
+        yield return $"run {run.RunId}: {run.Phase}, {done}{(run.IsConcurrent ? "; concurrent" : "")}";
         if (run.Detail is { } detail)
         {
             yield return run.Next is { } next ? $"{detail}. What to do: {next}" : detail;
@@ -131,7 +133,8 @@ internal static class StatusCommand
 
         if (run.Round is { } open)
         {
-            yield return $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes asked; "
+            yield return run.IsStudy ? $"round {open.Round} ({run.Purpose}): {open.Counted} of {open.Wanted} answers are in"
+                : $"round {open.Round}, attempt {open.Attempt}: {open.Counted} of {open.Wanted} updates are in, {open.Asked} nodes asked; "
                 + $"waits {Figures.Seconds(open.SecondsLeft)} at most";
         }
     }

@@ -72,6 +72,9 @@ public sealed record RunOptions : RoundOptions, IScheduleFactory
     /// <summary>The sites and masks of a computation; null for training. <see cref="ForQueries"/> sets it.</summary>
     internal QueryOptions? Queries { get; private init; }
 
+    /// <summary>The names of the sites of a run of analyses on a cluster; empty if only their number is stated.</summary>
+    internal IReadOnlyList<string> Sites { get; init; } = [];
+
     /// <summary>Whether the run only evaluates its first model.</summary>
     internal bool IsEvaluation => EvaluationOnly.IsAskedBy(Local);
 

@@ -9,6 +9,9 @@ internal sealed record QueryOptions(IReadOnlyList<ClientId> Cohort, bool IsMaske
 
     public string NameOf(int slot) => Names?[slot] ?? Cohort[slot].ToString();
 
+    public IReadOnlyList<string> NamesOf(IEnumerable<ClientId> sites) =>
+        [.. Enumerable.Range(0, Cohort.Count).Where(slot => sites.Contains(Cohort[slot])).Select(NameOf)];
+
     /// <summary>Why no computation can run with these options, as a sentence; null if one can.</summary>
     public string? Validate() =>
         Cohort.Count == 0 || Cohort.Zip(Cohort.Skip(1)).Any(pair => pair.First.Value >= pair.Second.Value)

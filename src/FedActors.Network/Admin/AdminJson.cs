@@ -16,6 +16,7 @@ namespace FedActors.Network.Admin;
 [JsonSerializable(typeof(CentresSummary))]
 [JsonSerializable(typeof(HealthReport))]
 [JsonSerializable(typeof(RunOrder))]
+[JsonSerializable(typeof(RestartOrder))]
 [JsonSerializable(typeof(KeptModel))]
 [JsonSerializable(typeof(RunRow))]
 [JsonSerializable(typeof(JsonDocument))]

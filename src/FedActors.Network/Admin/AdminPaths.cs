@@ -5,6 +5,7 @@ internal static class AdminPaths
     public const string Status = "/v1/status";
     public const string Members = "/v1/members";
     public const string Runs = "/v1/runs";
+    public const string Results = "/v1/results";
 
     /// <summary>Where an operator posts a run that is to begin now. A seed of an earlier release has no such address, so it cannot queue the run.</summary>
     public const string StartNow = "/v1/concurrent-runs";
@@ -38,6 +39,12 @@ internal static class AdminPaths
     public static string Schema(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/schema";
 
     public static string Statistics(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/statistics";
+
+    /// <param name="run">Null for the newest run of analyses.</param>
+    public static string ResultOf(string? run, bool waits) =>
+        $"{Results}?wait={(waits ? "true" : "false")}{(run is null ? "" : $"&run={Uri.EscapeDataString(run)}")}";
+
+    public static string Restart(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/restart";
 
     public static string Wish(string run) => $"{Runs}/{Uri.EscapeDataString(run)}/wish";
 }

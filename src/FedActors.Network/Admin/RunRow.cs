@@ -18,7 +18,14 @@ internal sealed record RunRow(string RunId, string Wish, int Committed, DateTime
     /// <inheritdoc cref="RunStatus.Detail"/>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Detail { get; init; }
+
+    /// <summary>In the answer to a start: the sites of a run of analyses, if they are known by name.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? Sites { get; init; }
 }
+
+/// <summary>The sites without which a run of analyses is to start again.</summary>
+internal sealed record RestartOrder(IReadOnlyList<string> Without);
 
 /// <summary>A run that an operator wants to be led next.</summary>
 internal sealed record RunOrder(string Settings);

@@ -26,6 +26,7 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
     private readonly ModelDownloads _downloads;
     private volatile NodeSession? _session;
     private volatile bool _isLeaving;
+    private volatile bool _answersQueries;
     private bool _hasServed;
     private string? _lastUpload;
     private ModelShape? _shape;
@@ -277,6 +278,12 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
 
     private void Deliver(WireMessage.FromSeed frame, Uri seed, IInbox<ClientInput> client)
     {
+        if (frame.Message is ClientMessage.TrainTask { Query: var query } && _options.Shape is null && (query is not null || _answersQueries))
+        {
+            // Each query has its own length.
+            (_shape, _answersQueries) = (query is null ? null : ModelShape.Flat(query.QueryLength), query is not null);
+        }
+
         switch (frame.Message)
         {
             case ClientMessage.TrainTask task when frame.Enclosed is { } enclosed && EnclosedBodies.Read(task, enclosed, _shape) is { } model:
@@ -393,12 +400,12 @@ internal sealed class NodeLink : IClientPort, IAsyncDisposable
         update.BodyBytes <= Math.Min(terms.EnclosedBytesMax, EnclosedBody.BytesMax);
 
     /// <summary>
-    /// The file of an update: compressed, of the model's tensors or, where it is hidden and hence longer, of its bits; null where it is none of them.
+    /// The file of an update: compressed, of the model's tensors or, if it is hidden or the answer to a query, of its bits; null where it is none of them.
     /// </summary>
     private IUpdateFile? FileOf(LocalUpdate.Ready update) =>
         _shape is not { } shape ? null
         : update is { Note.Region: not null, IsHidden: false } ? SafetensorsImage.OfSum(update.Values.Length).Of(update.Values)
-        : update.Values.Length > shape.Dimension ? SafetensorsImage.OfRing(update.Values.Length).Of(update.Values)
+        : _answersQueries || update.Values.Length > shape.Dimension ? SafetensorsImage.OfRing(update.Values.Length).Of(update.Values)
         : update.Values.Length != shape.Dimension ? null
         : update.Coded is { } coded ? coded
         : ImageOf(shape, update.Travels).Of(update.Values);

@@ -73,11 +73,23 @@ internal sealed class SeedClient
     /// <summary>What the rows of all sites of a run are like; as above.</summary>
     public Task<T> StatisticsAsync<T>(string run, JsonTypeInfo<T> type, CancellationToken cancellation = default) => AskAsync(AdminPaths.Statistics(run), type, cancellation);
 
+    /// <summary>The result of a run of analyses; as above.</summary>
+    /// <param name="waits">Whether the seed waits a moment for a run that has not ended.</param>
+    public Task<T> ResultAsync<T>(string? run, bool waits, JsonTypeInfo<T> type, CancellationToken cancellation = default) =>
+        AskAsync(AdminPaths.ResultOf(run, waits), type, cancellation);
+
+    /// <summary>Stops a run of analyses, and starts it again without some sites.</summary>
+    public Task<RunRow> RestartAsync(string run, RestartOrder order, CancellationToken cancellation = default) => AskAsync(
+        Seeds, HttpMethod.Post, AdminPaths.Restart(run), JsonSerializer.SerializeToUtf8Bytes(order, AdminJson.Default.RestartOrder),
+        AdminJson.Default.RunRow, cancellation);
+
     /// <summary>Tells the seed that leads what this node's table is like, or asks what it wants of the node.</summary>
     /// <param name="table">JSON of the node's; null to ask only.</param>
     /// <param name="after">The version of the last answer: a later one is waited for, for a moment. -1 takes what there is.</param>
     public Task<T> BriefAsync<T>(byte[]? table, int after, JsonTypeInfo<T> answer, CancellationToken cancellation = default) =>
-        AskLeaderAsync(LaneQuery.Add(After(AdminPaths.Brief, after), Lane), table, answer, cancellation);
+        AskLeaderAsync(
+            LaneQuery.Add($"{After(AdminPaths.Brief, after)}{(after < 0 ? '?' : '&')}{WirePaths.ProtocolQuery}={ProtocolVersion.Current}", Lane),
+            table, answer, cancellation);
 
     /// <summary>The runs that are led beside the queue.</summary>
     /// <param name="after">As for <see cref="BriefAsync"/>.</param>

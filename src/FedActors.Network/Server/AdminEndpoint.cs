@@ -15,6 +15,9 @@ internal sealed class AdminEndpoint(ISeedView view)
     // The slowest store that is waited for.
     private const double StoredBytesPerSecondMin = 1 << 22;
 
+    // A seed that stands by does not hear when a run ends, and looks again after this.
+    private static readonly TimeSpan ResultWaitMax = TimeSpan.FromSeconds(1);
+
     private readonly StoreQuestions _store = new(view);
 
     /// <summary>The directory in which a first model waits on its way into the store.</summary>
@@ -43,6 +46,28 @@ internal sealed class AdminEndpoint(ISeedView view)
     internal Task<Problem?> Centres(HttpContext context) => Ask(context, () => view.Centres(RunOf(context)), AdminJson.Default.CentresSummary);
 
     internal Task<Problem?> Statistics(HttpContext context) => Ask(context, () => view.Statistics(RunOf(context)), AdminJson.Default.JsonDocument);
+
+    internal async Task<Problem?> Results(HttpContext context)
+    {
+        string? run = context.Request.Query[WirePaths.RunQuery];
+        Task<Problem?> Answer() => Ask(
+            context, () => view.Result(run, out Problem? problem) is { } result ? (result, null) : (null, problem ?? NoSuchRun(run)),
+            AdminJson.Default.JsonDocument);
+        Task changed = view.RunsChanged;
+        Problem? first = await Answer();
+        if (first?.Reason != Reasons.NoResult || context.Request.Query["wait"] != "true")
+        {
+            return first;
+        }
+
+        await changed.WaitAsync(ResultWaitMax, context.RequestAborted).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return await Answer();
+    }
+
+    internal async Task<Problem?> Restart(HttpContext context) =>
+        await Read(context, AdminJson.Default.RestartOrder) is { Without: [_, ..] sites }
+            ? await Ask(context, () => (view.Restart(RunOf(context), sites, NameOf(context), out Problem? problem), problem), AdminJson.Default.RunRow)
+            : Malformed("A restart is {\"without\": [\"SITE\"]} with one site or more.");
 
     internal async Task<Problem?> Rounds(HttpContext context)
     {

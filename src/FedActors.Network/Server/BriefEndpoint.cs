@@ -41,8 +41,17 @@ internal sealed class BriefEndpoint(LaneRouter lanes)
             (body, after) = (null, -1);
         }
 
+        // Asked again afterwards, because a run of analyses may begin while the node waits for news.
+        Problem? Outdated() =>
+            context.Request.Query.ContainsKey(WirePaths.ProtocolQuery) || hub.Tables!.RefusalOfOlder(peer.Identity) is not { } older
+                ? null : Problem.From(older);
+        if (Outdated() is { } outdated)
+        {
+            return outdated;
+        }
+
         (byte[]? brief, Problem? problem) = await hub.Tables!.AnswerAsync(peer.Identity, body, after, context.RequestAborted);
-        return brief is null ? problem : await Send(context, brief);
+        return brief is null ? problem : Outdated() ?? await Send(context, brief);
     }
 
     private bool HasChangedLane(ClientId node, SessionHub hub)

@@ -36,6 +36,18 @@ internal interface ISeedView
     /// <summary>What the rows of all sites of a run are like, as JSON of the seed's own; null where nobody has added them up.</summary>
     JsonDocument? Statistics(string run);
 
+    /// <summary>The result of a run of analyses, as JSON of the seed's own; null if there is no such run.</summary>
+    /// <param name="run">Null for the newest run of analyses.</param>
+    /// <param name="problem">Why the run has none, or none yet; else null.</param>
+    JsonDocument? Result(string? run, out Problem? problem);
+
+    /// <summary>Completes when a run that this seed leads may have ended.</summary>
+    Task RunsChanged { get; }
+
+    /// <summary>Stops a run of analyses and starts it again without those sites; null if there is no such run.</summary>
+    /// <param name="problem">Why it is refused; else null.</param>
+    RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem);
+
     /// <summary>Keeps what a site says of a run's models; false where there is no such run.</summary>
     /// <param name="problem">Why it cannot be true, where the run has no such model yet; else null.</param>
     bool Report(string run, ClientId client, CentreReport report, out Problem? problem);
@@ -67,4 +79,10 @@ internal interface ITableRegistry
     /// <param name="said">What it says; null where it only asks.</param>
     /// <param name="after">The version of the last answer that it knows: a later one is waited for, for a moment.</param>
     Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation);
+
+    /// <summary>The sites that have asked within the last few seconds.</summary>
+    IReadOnlyList<string> Asking { get; }
+
+    /// <summary>Why a node that cannot answer queries gets no brief; null if the run asks none.</summary>
+    Refusal? RefusalOfOlder(PeerIdentity node);
 }

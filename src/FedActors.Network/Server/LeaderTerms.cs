@@ -25,8 +25,12 @@ internal sealed record LeaderTerms
     /// <summary>Whether tasks ask centres for more than to train: for their half of a strategy, for whole models, or to keep an update until it is called for.</summary>
     public bool NamesStrategy { get; init; }
 
+    /// <summary>Whether tasks are queries, each of which says how long its answers are.</summary>
+    public bool AsksQueries { get; init; }
+
     /// <summary>The least version of the protocol whose nodes understand the run's tasks.</summary>
-    public int VersionMin => NamesStrategy ? ProtocolVersion.Strategies : IsEncrypted ? ProtocolVersion.Encrypting : IsMasked ? ProtocolVersion.Masking : 1;
+    public int VersionMin => AsksQueries ? ProtocolVersion.Queries
+        : NamesStrategy ? ProtocolVersion.Strategies : IsEncrypted ? ProtocolVersion.Encrypting : IsMasked ? ProtocolVersion.Masking : 1;
 
     /// <summary>Checks receipts before the aggregator hears of their offers; null where the run keeps none.</summary>
     public OfferedReceipts? Receipts { get; init; }

@@ -55,6 +55,8 @@ internal static class SeedRoutes
         app.MapGet($"{Run}status", Handler(admin.RunStatus)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}rounds", Handler(admin.Rounds)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}statistics", Handler(admin.Statistics)).RequireAuthorization(Access.Operators);
+        app.MapGet(AdminPaths.Results, Handler(admin.Results)).RequireAuthorization(Access.Operators);
+        app.MapPost($"{Run}restart", Handler(admin.Restart)).RequireAuthorization(Access.Operators);
         app.MapPost($"{Run}wish", Handler(admin.Wish)).RequireAuthorization(Access.Operators);
         app.MapGet($"{Run}centres", Handler(admin.Centres)).RequireAuthorization(Access.Operators);
         app.MapPut($"{Run}centres", Handler(admin.Report)).RequireAuthorization(Access.Everyone);

@@ -96,6 +96,9 @@ internal sealed class SessionHub : IClientLinks
         .Select(session => new SessionRow(session.Client, session.Identity.Name, session.Incarnation, session.Software, session.ConnectedAt, session.Examples, session.Centres) { HeardAt = session.HeardAt })
         .OrderBy(row => row.Client)];
 
+    /// <summary>The sites that have a session here or ask for briefs.</summary>
+    public IEnumerable<string> ConnectedSites => _sessions.Values.Select(session => session.Identity.Name).Union(Tables?.Asking ?? []);
+
     /// <summary>What a node is called that has been let in here, also after its session has ended; null for others.</summary>
     public string? NameOf(ClientId client) => _names.GetValueOrDefault(client);
 
@@ -156,6 +159,10 @@ internal sealed class SessionHub : IClientLinks
         if (message is ClientMessage.TrainTask asked)
         {
             _untold[client] = asked.Key.Round.Value;
+            if (asked.Query is { AnswerLength: var length } && Spool.Form?.AnswerLength != length)
+            {
+                Spool.Form = UpdateForm.OfAnswers(length, _limits.UpdateHeadBytesMax);
+            }
         }
 
         if (_sessions.TryGetValue(client, out NodeSession? session) && session.Incarnation == incarnation && MayRead(session, message))

@@ -13,13 +13,19 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
     /// <summary>Whether the sum of a region's centres is taken in the place of one update.</summary>
     public bool TakesSums { get; init; }
 
+    /// <summary>If the round asks a query: how many int64 values an answer has.</summary>
+    public int? AnswerLength { get; private init; }
+
     // Nodes of one release write the same head each time: most are recognised without being read.
     private volatile Seen? _last;
 
     /// <summary>The longest file. What is encrypted is longer than a model, which is a short one then.</summary>
-    public long BytesMax =>
+    public long BytesMax => AnswerLength is { } values ? ((long)values * sizeof(long)) + HeadBytesMax :
         Math.Max(Math.Max((TakesSums ? RegionBody.LengthFor(Shape.Dimension) : Shape.Dimension) * sizeof(float), _plan?.Bytes ?? 0), IsEncrypted ? SecAggSetting.KeyCohortMax * SecAggSetting.SumLengthMax : 0) + HeadBytesMax
         + (IsMasked ? MetricElements * sizeof(float) : 0);
+
+    public static UpdateForm OfAnswers(int length, int headBytesMax) =>
+        new(ModelShape.Flat(2 * length), UpdateCompression.None, headBytesMax) { AnswerLength = length };
 
     /// <summary>The head's length by the first eight bytes.</summary>
     public Problem? HeadLength(ReadOnlySpan<byte> prefix, long total, out int length)
@@ -61,6 +67,11 @@ internal sealed record UpdateForm(ModelShape Shape, UpdateCompression Compressio
 
     private UpdateLayout ReadLayout(ReadOnlySpan<byte> head, long total)
     {
+        if (AnswerLength is not null)
+        {
+            return SafetensorsLayout.ReadRing(head, total, Shape.Dimension, Shape.Dimension);
+        }
+
         SafetensorsException refused;
         try
         {

@@ -4,7 +4,7 @@ namespace FedActors.Network.Wire;
 internal static class ProtocolVersion
 {
     /// <summary>The version this program was written for.</summary>
-    public const int Current = 4;
+    public const int Current = 5;
 
     /// <summary>The first version whose nodes mask their updates where a task says so; older ones would pass over it and send them in the clear.</summary>
     public const int Masking = 2;
@@ -24,11 +24,14 @@ internal static class ProtocolVersion
     /// <summary>The first version in which a session says certificates of receipts once, and of a receipt only what the node does not know.</summary>
     public const int ShortReceipts = 4;
 
+    /// <summary>The first version whose nodes answer queries; older ones would take a query for a model to train.</summary>
+    public const int Queries = 5;
+
     /// <summary>The WebSocket sub-protocol of sessions; it changes only where <c>open</c> itself cannot be read any more.</summary>
     public const string SubProtocol = "fedactors.v1";
 
     /// <summary>All versions this program speaks.</summary>
-    public static IReadOnlyList<int> Supported { get; } = [1, 2, 3, Current];
+    public static IReadOnlyList<int> Supported { get; } = [1, 2, 3, 4, Current];
 
     /// <summary>The greatest version that both sides speak, or null where there is none.</summary>
     public static int? Negotiate(IReadOnlyList<int> offered)

@@ -14,6 +14,8 @@ internal static class Reasons
     public const string Superseded = "superseded";
     public const string DialReplaced = "dial-replaced";
     public const string RunEnded = "run-ended";
+    public const string NotInCohort = "not-in-cohort";
+    public const string NoResult = "no-result";
     public const string UnknownRun = "unknown-run";
     public const string Overloaded = "overloaded";
     public const string ShuttingDown = "shutting-down";
@@ -56,16 +58,18 @@ internal static class Reasons
     /// for a leader before this one, as happens each day where nodes are slow and seeds are restarted; or the run has ended, and nodes ask for the next;
     /// or a connection that a node has given up reaches the seed after the one that took its place. A node that was held up asks for a model that is not kept any more.
     /// </summary>
-    public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced or UnknownBlob;
+    public static bool IsOrdinary(string reason) => reason is NotLeader or NoLeader or ColumnsFirst or ScoresFirst or NotInCohort or NoResult
+        or NoRound or ShuttingDown or StaleRound or RunEnded or Superseded or DialReplaced or UnknownBlob;
 
     public static int StatusOf(string reason) => reason switch
     {
         Malformed or UnknownType or UnsupportedVersion or DigestMismatch or Truncated or TrailingBytes or BadLength => 400,
-        CertificateExpired or CertificateNotYetValid or CertificateRevoked or WrongRole or WrongFederation or NotSelected or SiteNumberTaken => 403,
+        CertificateExpired or CertificateNotYetValid or CertificateRevoked or WrongRole or WrongFederation or NotSelected or NotInCohort
+            or SiteNumberTaken => 403,
         NotFound or UnknownBlob or UnknownRun => 404,
         MethodNotAllowed => 405,
         TooSlow => 408,
-        Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced or TooManyRuns => 409,
+        Superseded or DialReplaced or OffsetMismatch or FutureRound or SecondUpdate or UploadReplaced or TooManyRuns or NoResult => 409,
         StaleRound or RunEnded or ModelNotKept => 410,
         TooLarge => 413,
         RangeNotSatisfiable => 416,

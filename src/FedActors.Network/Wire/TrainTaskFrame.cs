@@ -19,6 +19,7 @@ internal sealed record TrainTaskFrame(
     RecordLink? After,
     [property: MaxLength(TrainTaskFrame.TraceMax)] string? Trace,
     RegionTerms? Region,
+    QueryTerms? Query,
     [property: MaxLength(EnclosedBody.BytesMax)] EnclosedBody? Enclosed) : IFrame
 {
     // The longest time in milliseconds that both sides can hold: TimeSpan.MaxValue, rounded down.
@@ -27,11 +28,15 @@ internal sealed record TrainTaskFrame(
 
     public static TrainTaskFrame Of(ClientMessage.TrainTask task, EnclosedBody? enclosed) => new(
         task.Key, task.Model, task.RunSeed, task.Local, Milliseconds(task.TimeLeft), task.TrainFor is { } time ? Milliseconds(time) : null, task.LastCounted,
-        task.Masked is null ? null : MaskedTerms.Of(task), task.Terms, task.Deferred, task.IsKept, task.After, task.Trace, task.Region is { } region ? RegionTerms.Of(region) : null, enclosed);
+        task.Masked is null ? null : MaskedTerms.Of(task), task.Terms, task.Deferred, task.IsKept, task.After, task.Trace, task.Region is { } region ? RegionTerms.Of(region) : null,
+        task.Query is { } query ? QueryTerms.Of(query) : null, enclosed);
 
     public WireMessage ToMessage() => new WireMessage.FromSeed(
         new ClientMessage.TrainTask(
-            Task, Model, RunSeed, Training, Time(TimeLeftMs), TrainForMs is { } time ? Time(time) : null, Masked?.Of(Task, Model), Terms, HandIn, IsKept, LastCounted) { After = After, Trace = Trace, Region = Region?.ToOrder() },
+            Task, Model, RunSeed, Training, Time(TimeLeftMs), TrainForMs is { } time ? Time(time) : null, Masked?.Of(Task, Model), Terms, HandIn, IsKept, LastCounted)
+        {
+            After = After, Trace = Trace, Region = Region?.ToOrder(), Query = Query?.ToTask(),
+        },
         Enclosed);
 
     private static long Milliseconds(TimeSpan time) => Math.Clamp((long)time.TotalMilliseconds, 0, TimeMax);

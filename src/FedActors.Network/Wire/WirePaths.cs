@@ -17,6 +17,9 @@ internal static class WirePaths
 
     /// <summary>The query that names a concurrent run's lane; empty for the queue.</summary>
     public const string RunQuery = "run";
+
+    /// <summary>The query in which a node that asks for a brief names its protocol version; absent before version 5.</summary>
+    public const string ProtocolQuery = "protocol";
     public const string ConcurrentRuns = "/v1/concurrent-runs";
     public const string Blobs = "/v1/blobs/";
     public const string Updates = "/v1/updates/";

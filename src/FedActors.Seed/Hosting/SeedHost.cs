@@ -22,7 +22,7 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly SeedState _state;
     private readonly string _name;
     private readonly SeedServices _services;
-    private readonly SeedTask _task;
+    private readonly SeedTask? _task;
     private readonly RunAbove? _above;
     private readonly LeadershipDriver _leadership;
     private readonly PeerTransport _transport;
@@ -37,7 +37,7 @@ internal sealed class SeedHost : ILeadershipHost
     private volatile bool _isStopping;
 
     private SeedHost(
-        SeedOptions options, SeedTask task, FederationStore store, SeedNetwork network, SeedState state, SeedView view, WallClock clock,
+        SeedOptions options, SeedTask? task, FederationStore store, SeedNetwork network, SeedState state, SeedView view, WallClock clock,
         SiteKit kit, ILogger log, StopRequest stop, IOwnActors? actors, RunAbove? above)
     {
         (_network, _state, _log, _stop, _task, _above) = (network, state, log, stop, task, above);
@@ -71,7 +71,7 @@ internal sealed class SeedHost : ILeadershipHost
     }
 
     /// <summary>Serves until it is asked to stop. A store that is not reached keeps it from leading, not from answering.</summary>
-    public static HostExit Run(SeedOptions options, SeedTask task, StoreConnection store, SiteKit kit, HostLog log, StopRequest stop, IOwnActors? actors = null)
+    public static HostExit Run(SeedOptions options, SeedTask? task, StoreConnection store, SiteKit kit, HostLog log, StopRequest stop, IOwnActors? actors = null)
     {
         using RunAbove? above = UpstreamKit.Open(options) is { } aboveKit ? new RunAbove(options, aboveKit, log, stop) : null;
 
@@ -104,6 +104,7 @@ internal sealed class SeedHost : ILeadershipHost
         state.Queue.Begin(options.Federation.Run);
         var host = new SeedHost(options, task, store.Store, network, state, view, clock, kit, log, stop, actors, above);
         (view.WishMade, view.Cluster) = (host.LookForWishes, () => host._cluster?.Members());
+        view.TermChanged = () => host._term?.Changed;
         host._leadership.Start();
         Task warmUp = options.IsRehearsal ? Task.CompletedTask
             : WarmUp.Begin(options, store.Store, () => LeaderWatch.GreetAsync(host._transport, new Uri(network.Address)), log, stop.Token);

@@ -82,8 +82,16 @@ internal static class SeedProgram
             throw new MalformedInputException(options.Kit, $"this is the kit of {kit.Identity}, not of a seed. Name a seed's kit in seed-node.kit.");
         }
 
-        SeedTask task = FederatedTaskFactory.CreateForSeed(options.Federation);
-        ModelSize.Require(options.Federation.Run, task);
+        SeedTask? task = options.Federation.Study is null ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
+        if (task is null)
+        {
+            InstalledMethods.NeedsOf(options.Federation);
+        }
+        else
+        {
+            ModelSize.Require(options.Federation.Run, task);
+        }
+
         using var look = new DailyCheck(kit.Warnings, log, TimeProvider.System);
 
         if (kit.Anchors.Forgetfulness is { } forgetfulness)

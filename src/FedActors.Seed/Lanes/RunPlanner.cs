@@ -3,8 +3,8 @@ namespace FedActors.Seed.Lanes;
 /// <summary>
 /// Reads from the store which runs a leader has to lead, and in which order the queue has them. It serves one term.
 /// </summary>
-/// <param name="ownTask">The model and strategy of the run in the seed's own file.</param>
-internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
+/// <param name="ownTask">The model and strategy of the run in the seed's own file; null if that computes analyses.</param>
+internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
 {
     // The queue's runs that have been led in this term, or found finished.
     private readonly HashSet<string> _passed = [];
@@ -34,7 +34,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
     {
         try
         {
-            return Plan(StartedRuns.Read(known.Settings, $"settings of run {known.RunId}", seed.Store.Blobs), known);
+            FederationOptions options = StartedRuns.Read(known.Settings, $"settings of run {known.RunId}", seed.Store.Blobs);
+            return Plan(options with { Methods = Own.Methods }, known);
         }
         catch (Exception error) when (error is not StoreException)
         {
@@ -42,7 +43,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
             (RunEndReason reason, string detail) = known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoredEnds.StoppedDetail)
                 : (RunEndReason.Failed, $"it cannot be opened: {HostFailure.MessageOf(error).TrimEnd('.')}");
             RunEnd end = StoredEnds.AtLastRound(seed.Store, known.RunId, reason, detail);
-            return new PlannedRun(Own with { Name = known.RunId, Run = named }) { End = end };
+            return new PlannedRun(Own with { Name = known.RunId, Run = named, Study = null }) { End = end };
         }
     }
 
@@ -100,7 +101,8 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask ownTask)
 
     private PlannedRun Plan(FederationOptions options, RegisteredRun known)
     {
-        FederationOptions begun = options.SitesAgreeOnColumns && known.HasBegun ? TableTraining.AsBegun(options, known) : options;
+        FederationOptions begun = options is { SitesAgreeOnColumns: true, Study: null } && known.HasBegun
+            ? TableTraining.AsBegun(options, known) : options;
         RunEnd? end = StoredEnds.Of(seed.Store, known, begun.Run, seed.Clock());
         return new PlannedRun(end is null ? options : begun) { End = end, HasBegun = known.HasBegun };
     }

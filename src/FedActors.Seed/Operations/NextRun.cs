@@ -17,7 +17,7 @@ internal static class NextRun
     });
 
     /// <summary>trial-2 follows trial, and trial-3 follows trial-2.</summary>
-    private static string NameAfter(string name, IReadOnlySet<string> taken)
+    public static string NameAfter(string name, IReadOnlySet<string> taken)
     {
         int dash = name.LastIndexOf('-');
         (string stem, int last) = dash > 0 && ushort.TryParse(name.AsSpan(dash + 1), NumberStyles.None,

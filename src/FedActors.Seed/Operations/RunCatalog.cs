@@ -63,7 +63,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
             return status;
         }
 
-        if (OptionsOf(run)?.Run is not { } options)
+        if (OptionsOf(run) is not { Run: var options, Study: var study })
         {
             return null;
         }
@@ -71,17 +71,18 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         RoundRecord? last = Journal().Last(run);
         RunEnd? end = Store.ConcurrentRuns.EndOf(run);
         bool isActive = Store.ConcurrentRuns.Active().Contains(run);
-        RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true);
+        RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true, IsStudy: study is not null);
         (string phase, string? detail) = isActive || led is not null ? ("waiting", null)
             : Queued().Contains(run) ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
             : ("ended", notice?.Cause);
         return new RunStatus(
-            run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, options.RoundsMax, null,
+            run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, study is null ? options.RoundsMax : 0, null,
                 last?.Metrics.Loss,
             last?.Metrics.Accuracy, last?.Privacy?.Epsilon, options.Privacy?.EpsilonMax, options.Privacy?.Delta, detail,
                 last?.Metrics.MeasuredOn)
         {
             Measured = last?.Metrics,
+            IsStudy = study is not null,
             Next = notice is null ? null : ConcurrentAdvice.For(run, notice.Next, end),
             IsFailing = notice is { IsFailure: true },
             IsConcurrent = isActive || end is not null,
@@ -98,6 +99,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     private static string WishOf(RunWish wish) => wish.ToString().ToLowerInvariant();
 
-    private FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
+    /// <summary>Null if there is no such run.</summary>
+    public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
         : Find(run) is { } known ? StartedRuns.Read(known.Settings, $"settings of run {run}", Store.Blobs) : null;
 }

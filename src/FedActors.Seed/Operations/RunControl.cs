@@ -32,6 +32,35 @@ internal sealed class RunControl(
         return started;
     }
 
+    /// <inheritdoc cref="ISeedView.Restart"/>
+    public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem)
+    {
+        if ((problem = Problems.NotLeading(state)) is not null || FindOrRegister(run) is not { } known)
+        {
+            return null;
+        }
+
+        try
+        {
+            string settings = new StudyStart(state, runs).Without(known, without);
+
+            // The present run is stopped only once the new one is accepted.
+            bool isConcurrent = runs.Store.ConcurrentRuns.All().Contains(run);
+            RunRow? started = Start(settings, by, isConcurrent, out problem);
+            if (started is not null && !(runs.Journal().Last(run) is { } last && QueryBlob.IsResult(last)))
+            {
+                SetWish(run, RunWish.Stop, by, out _);
+            }
+
+            return started;
+        }
+        catch (MalformedInputException error)
+        {
+            problem = Problems.BadSettings(error.Message);
+            return null;
+        }
+    }
+
     /// <inheritdoc cref="ISeedView.Resume"/>
     public bool Resume(string run, QuorumChange change, string by, out Problem? problem)
     {
@@ -41,10 +70,11 @@ internal sealed class RunControl(
             return false;
         }
 
+        FederationOptions options = FederationReader.ReadText(known.Settings, $"settings of run {run}");
         string? error = parent is not null && change.UploadsMin is not null
             ? "The quorum of a region protects its sites from the run above, and cannot change during a run."
-            : FewerSites.Refusal(
-                FederationReader.ReadText(known.Settings, $"settings of run {run}").Run, runs.Store.Quorums.Of(run), change);
+            : options.Study is not null ? new StudyStart(state, runs).QuorumRefusal(known, options, change)
+            : FewerSites.Refusal(options.Run, runs.Store.Quorums.Of(run), change);
         problem = Refusal(known, RunWish.Run)
             ?? (error is null ? null : new Problem(409, Reasons.BadSettings, error, Retryable: false));
         if (problem is not null)
@@ -119,8 +149,9 @@ internal sealed class RunControl(
         bool isOfQueue = run.RunId == state.Queue.RunId, hasFailed = end?.Reason == RunEndReason.Failed;
         string? advice = run.Wish == RunWish.Stop ? null
             : hasFailed && !isOfQueue ? $"To continue, {ConcurrentAdvice.For(run.RunId, "", end)}."
+            : runs.OptionsOf(run.RunId)?.Study is not null ? hasFailed ? RunNotice.Ended.StudyAgain : null
             : RunNotice.Ended.GoOn(end!, StartedRuns.IsStarted(run));
-        string how = advice is null && end?.Reason != RunEndReason.Stopped
+        string how = advice is null && (end is null || (run.Wish == RunWish.Stop && end.Reason != RunEndReason.Stopped))
             ? "it was stopped by an operator" : end!.Detail.TrimEnd('.');
         string refusal = advice is null
             ? $"Run {run.RunId} is over: {how}. That is not taken back; give the run's configuration another name to start another run."

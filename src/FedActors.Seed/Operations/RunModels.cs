@@ -34,6 +34,14 @@ internal sealed class RunModels(RunCatalog runs)
             return null;
         }
 
+        if (StoredColumns.OptionsOf(known)?.Study is not null)
+        {
+            problem = new Problem(409, Reasons.NoResult,
+                $"Run {run} computes analyses, whose rounds make no models. `fedactors results --to DIR` writes the fitted models.",
+                Retryable: false);
+            return null;
+        }
+
         IRoundJournal journal = runs.Journal();
         RoundRecord? last = round is null ? journal.Last(run) : null;
         if (last?.Best is { } best)

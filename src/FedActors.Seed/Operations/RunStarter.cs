@@ -14,7 +14,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         RegisteredRun run;
         try
         {
-            run = StartedRuns.Check(runs.Store.Blobs, settings, by, log);
+            run = StartedRuns.Check(runs.Store.Blobs, settings, by, log, new StudyStart(state, runs).Complete);
         }
         catch (MalformedInputException error)
         {
@@ -35,7 +35,10 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         string when = isConcurrent ? "it is led now, beside the others" : "it is led when those before it have ended";
         log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; {when}", ("run", run.RunId),
             ("by", by));
-        return RunCatalog.RowOf(runs.Find(run.RunId)!, committed: 0) with { IsConcurrent = isConcurrent };
+        return RunCatalog.RowOf(runs.Find(run.RunId)!, committed: 0) with
+        {
+            IsConcurrent = isConcurrent, Sites = StoredColumns.OptionsOf(run)?.Run.Sites is [_, ..] sites ? sites : null,
+        };
     }
 
     /// <summary>Has a concurrent run that has failed led again.</summary>

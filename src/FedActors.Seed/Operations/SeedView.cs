@@ -20,6 +20,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         Catalog = new RunCatalog(state, store, kit.Identity.Name);
         var participation = new ParticipationBooks(state, Catalog);
         Results = new RunResults(state, Catalog, participation, log);
+        Studies = new StudyResults(state, Catalog, kit.Identity.Federation);
         _members = new MemberList(state, Catalog, participation);
         _models = new RunModels(Catalog);
         _starter = new Lazy<RunStarter>(() => new RunStarter(state, Catalog, RunsMax, log));
@@ -30,6 +31,13 @@ internal sealed class SeedView : ISeedView, IRunResults
     public RunCatalog Catalog { get; }
 
     public RunResults Results { get; }
+
+    public StudyResults Studies { get; }
+
+    /// <summary>Gives <see cref="RunsChanged"/> while this seed leads.</summary>
+    public Func<Task?>? TermChanged { get; set; }
+
+    public Task RunsChanged => TermChanged?.Invoke() ?? new TaskCompletionSource().Task;
 
     /// <summary>The most runs under way.</summary>
     public int RunsMax { get; init; } = new ServerLimits().RunsMax;
@@ -86,7 +94,7 @@ internal sealed class SeedView : ISeedView, IRunResults
         _models.Model(run, round, site, out problem);
 
     /// <inheritdoc cref="RunModels.HoldsRawTotals"/>
-    public bool HoldsRawTotals(Sha256Digest blob) => _models.HoldsRawTotals(blob);
+    public bool HoldsRawTotals(Sha256Digest blob) => _models.HoldsRawTotals(blob) || Studies.IsIntermediate(blob);
 
     public IReadOnlyList<RoundRow>? Rounds(string run, int from, int countMax) => Results.Rounds(run, from, countMax);
 
@@ -95,6 +103,11 @@ internal sealed class SeedView : ISeedView, IRunResults
     public JsonDocument? Schema(string run) => Results.Schema(run);
 
     public JsonDocument? Statistics(string run) => Results.Statistics(run);
+
+    public JsonDocument? Result(string? run, out Problem? problem) => Studies.Document(run, out problem);
+
+    public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem) =>
+        Control.Restart(run, without, by, out problem);
 
     public bool Report(string run, ClientId client, CentreReport report, out Problem? problem) =>
         Results.Report(run, client, report, out problem);

@@ -5,7 +5,9 @@ internal static class StartedRuns
 {
     /// <summary>Validates the settings of a run that an operator starts, and returns it as the store is to keep it.</summary>
     /// <exception cref="MalformedInputException">It cannot be led: the message says why, and what to change.</exception>
-    public static RegisteredRun Check(IBlobStore blobs, string settings, string by, ILogger? log = null)
+    /// <param name="completeStudy">Validates and completes a run of analyses.</param>
+    public static RegisteredRun Check(
+        IBlobStore blobs, string settings, string by, ILogger? log = null, Func<FederationOptions, FederationOptions>? completeStudy = null)
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
@@ -29,8 +31,16 @@ internal static class StartedRuns
 
         options = options with { Run = options.Run with { StartedBy = by } };
 
-        // A model that the settings do not allow is refused now, and not when its turn comes.
-        ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
+        // What the settings do not allow is refused now, and not when the run's turn comes.
+        if (options.Study is null)
+        {
+            ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
+        }
+        else
+        {
+            options = completeStudy?.Invoke(options) ?? options;
+        }
+
         return new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default);
     }
 

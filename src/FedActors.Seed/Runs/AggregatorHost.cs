@@ -25,7 +25,8 @@ internal sealed class AggregatorHost
         (_options, _epoch) = (options, new LeaderEpoch(epoch));
         FederationOptions federation = options.Federation;
         int dimension = options.Task.Shape.Dimension;
-        RunOptions run = options.Asking(federation.Run.ForModel(dimension)) with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
+        RunOptions run = options.Queries is not null ? options.Asking(federation.Run)
+            : options.Asking(federation.Run.ForModel(dimension)) with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
         AggregatorPorts ports = Ports();
@@ -96,7 +97,9 @@ internal sealed class AggregatorHost
     {
         FederationStore store = _options.Store;
         FederationOptions federation = _options.Federation;
-        IModelStore OpenModels() => store.OpenModels(federation.Run.RunId, _options.Task.Shape, _options.Self, Epoch, _options.ModelsKept);
+        ModelShape? shape = _options.Queries is null ? _options.Task.Shape : null;
+        ModelShape? kept = shape is null ? null : SharedLayout.ServerOf(SharedLayout.ModelOf(shape).Dimension, _options.Task.Strategy);
+        IModelStore OpenModels() => store.OpenModels(federation.Run.RunId, shape, _options.Self, Epoch, _options.ModelsKept);
         var run = new RunInStore(
             store.Runs, federation, _options.Task, OpenModels, _options.Self, Epoch, hasRounds: () => store.LastEntry(federation.Run.RunId) is not null,
             whole => store.KeepWhole(whole, _options.Self, Epoch));
@@ -115,8 +118,9 @@ internal sealed class AggregatorHost
             Journal = region ?? store.OpenJournal(_options.Self),
             Closed = region,
             Models = models,
-            ServerVectors = SharedLayout.ServerOf(SharedLayout.ModelOf(_options.Task.Shape).Dimension, _options.Task.Strategy) is { } own
-                ? new FencedModels(() => store.OpenServerVectors(federation.Run.RunId, own, _options.Self, Epoch), (_, _) => { })
+            Queries = _options.Queries,
+            ServerVectors = kept is not null || _options.Queries is not null
+                ? new FencedModels(() => store.OpenServerVectors(federation.Run.RunId, kept, _options.Self, Epoch), (_, _) => { })
                 : null,
             Ledger = store.OpenLedger(_options.Self),
             Secrets = SystemRandomness.Instance,
@@ -207,7 +211,10 @@ internal sealed record AggregatorHostOptions
     /// <summary>Where a region meets the run above; null where there is none.</summary>
     public RegionBridge? Above { get; init; }
 
-    /// <summary>How a region asks its centres where that is not as the run's settings have it.</summary>
+    /// <summary>Chooses the queries of a computation; null for training.</summary>
+    public IQuerySource? Queries { get; init; }
+
+    /// <summary>How a region or a computation asks its sites, which differs from the run's settings.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
     /// <summary>Reads from the store how operators have changed the quorum of a run.</summary>

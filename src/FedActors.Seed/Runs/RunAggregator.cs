@@ -30,6 +30,16 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         Fenced = term.Seed.Resign,
     };
 
+    /// <summary>The same for a computation. Its first query takes the place of a first model.</summary>
+    public AggregatorHostOptions OptionsFor(FederationOptions rounds, IQuerySource source, QueryOptions cohort)
+    {
+        ModelVector first = QueryBlob.Pack(source.Ask(source.Start())!.Body);
+        return OptionsFor(rounds, new SeedTask(first.Shape, () => first, new FedAvg(), Evaluator: null)) with
+        {
+            Queries = source, Asking = options => options.ForQueries(cohort),
+        };
+    }
+
     /// <summary>Starts an aggregator and lets nodes in.</summary>
     /// <param name="refuse">Why a node must wait, or null if it may join. Without it all may.</param>
     public AggregatorHost Start(AggregatorHostOptions options, Func<PeerIdentity, Refusal?>? refuse = null)
@@ -40,7 +50,8 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
             _ = StopAsync("the run's next step begins");
             started = new AggregatorHost(options, term.Epoch);
             _gate.Read(() => _host = started);
-            lane.Sessions.Lead(TermsOf(started, options) with { Refusal = refuse });
+            lane.Sessions.Lead(options.Queries is null ? TermsOf(started, options) with { Refusal = refuse }
+                : TermsOfQueries(TermsOf(started, options), options.Asking(options.Federation.Run).Queries!));
         });
         return started!;
     }
@@ -59,6 +70,16 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
             return _work;
         }
     }
+
+    private static LeaderTerms TermsOfQueries(LeaderTerms terms, QueryOptions cohort) => terms with
+    {
+        AsksQueries = true,
+        MembersMin = cohort.Cohort.Count,
+        StalenessMax = 0,
+        Welcome = terms.Welcome with { Tensors = [], Design = null },
+        Refusal = node => cohort.Cohort.Contains(node.Client!.Value) ? null : new Refusal(Reasons.NotInCohort,
+            $"run {terms.Welcome.RunId} computes analyses over other sites; connect again.", Retryable: true, RetryAfterMilliseconds: 2000),
+    };
 
     private LeaderTerms TermsOf(AggregatorHost host, AggregatorHostOptions options)
     {

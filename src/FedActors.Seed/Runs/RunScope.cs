@@ -48,6 +48,9 @@ internal sealed class RunScope
     /// <summary>What the sites have agreed on; null if the run needs no agreement.</summary>
     public AgreedColumns? Columns { get; set; }
 
+    /// <summary>The sites of a run of analyses; null until they are fixed.</summary>
+    public FixedCohort? Cohort { get; set; }
+
     /// <summary>Whether an aggregator trains the run. It then follows the operators' requests itself.</summary>
     public bool IsTraining { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
@@ -80,7 +83,7 @@ internal sealed class RunScope
     public void Present(FederationOptions options) => Term.WhileLeading(() =>
     {
         Options = options;
-        Lane.Progress.Begin(options.Run);
+        Lane.Progress.Begin(options.Run, isStudy: options.Study is not null);
         Lane.Progress.Exports.Begin(new ExportedRun
         {
             Options = options,
@@ -95,8 +98,14 @@ internal sealed class RunScope
         Lane.Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
 
     /// <summary>Tells the sites what the run asks and promises, so that they can decide on it.</summary>
-    public void DescribeToSites(FederationOptions options) =>
-        Term.WhileLeading(() => Lane.Tables.Describe(RunDescription.Of(options with { Run = Plan.Asking(options.Run) })));
+    /// <remarks>What a run of analyses promises depends on its sites, so its first step describes it.</remarks>
+    public void DescribeToSites(FederationOptions options)
+    {
+        if (options.Study is null)
+        {
+            Term.WhileLeading(() => Lane.Tables.Describe(RunDescription.Of(options with { Run = Plan.Asking(options.Run) })));
+        }
+    }
 
     /// <summary>Tells the nodes what the run wants of them now.</summary>
     public void Brief(RunBrief brief) => Term.WhileLeading(() => Lane.Tables.Tell(brief));
@@ -119,10 +128,13 @@ internal sealed class RunScope
             : end.Reason == RunEndReason.Stopped ? RunOutcome.Stopped : RunOutcome.Done;
         Lane.Progress.Exports.End(outcome, $"{end.Model}");
         string rounds = end.Reason == RunEndReason.RoundsDone ? "" : $"{end.CommittedRounds} rounds are committed, ";
+        string made = Options.Study is null ? $"; {rounds}model {end.Model}"
+            : end.Reason == RunEndReason.TargetReached ? "; `fedactors results` shows them" : "";
         Log.Event(isFailed ? LogLevel.Error : LogLevel.Information, "run-ended",
-            $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail}; {rounds}model {end.Model}",
+            $"the run {(isFailed ? "has failed" : "has ended")}: {end.Detail.TrimEnd('.')}{made}",
             ("rounds", end.CommittedRounds), ("model", end.Model.ToString()), ("reason", end.Reason.ToString()),
             ("detail", end.Detail));
+        Term.NotifyChanged();
     });
 
     /// <summary>
@@ -215,7 +227,7 @@ internal sealed class RunScope
     private void Announce(RunEnd end) => Term.WhileLeading(() =>
     {
         string detail = end.Reason == RunEndReason.Failed ? RunNotice.Ended.FailureForSites : end.Detail;
-        _evaluating = ScoresRun.Follows(Options) ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
+        _evaluating = Options.Study is not null || ScoresRun.Follows(Options) ? [] : [.. Lane.Connected.Where(Lane.Tables.IsAsking)];
         Term.Seed.Router.SetNeedsSites(Lane.Sessions, false);
         Lane.Tables.Judge(new RunBrief(Name, RunStage.Ended) { Detail = $"the run has ended: {detail}" });
         Lane.Sessions.StepDown(

@@ -3,7 +3,7 @@ namespace FedActors.Seed.Runs;
 /// <summary>Finds out from the store whether and how a run has ended, without starting its aggregator.</summary>
 internal static class StoredEnds
 {
-    public const string StoppedDetail = "an operator stopped the run";
+    public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
 
     /// <summary>
     /// How the run has ended under these options; null if it has rounds to train. A run that has failed is tried again.
@@ -11,7 +11,9 @@ internal static class StoredEnds
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
         RoundRecord? last = store.LastEntry(known.RunId)?.Open(store.Name);
-        (RunEndReason, string)? end = last is null ? null : run.CreateRules().EndAfter(last);
+        (RunEndReason, string)? end = last is null ? null
+            : last.Strategy != QueryBlob.RecordKind ? run.CreateRules().EndAfter(last)
+            : QueryBlob.IsResult(last) ? (RunEndReason.TargetReached, ComputedDetail) : null;
         end ??= known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : null;
         end ??= last is null ? null : SpentBudget(store, run, now);
         return end is var (reason, detail)

@@ -16,6 +16,6 @@ internal static partial class ConcurrentAdvice
     private static string Quoted(string run) =>
         run.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.') ? run : $"\"{run}\"";
 
-    [GeneratedRegex("`fedactors (resume|stop|members|model export)(?! --run)")]
+    [GeneratedRegex("`fedactors (resume|stop|members|results|model export)(?! --run)")]
     private static partial Regex CommandOfRun();
 }

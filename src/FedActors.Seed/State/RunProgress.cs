@@ -9,7 +9,8 @@ internal sealed class RunProgress
     private int _roundsMax;
     private RunOptions _run;
     private int? _needed;
-    private bool _isStarted;
+    private bool _isStarted, _isStudy;
+    private QueryOptions? _cohort;
     private ClientPrivacy? _privacy;
     private readonly Dictionary<ClientId, TaskKey> _working = [];
     private readonly Dictionary<ClientId, string> _unfit = [], _empty = [];
@@ -82,11 +83,13 @@ internal sealed class RunProgress
     /// <summary>The run whose rounds may be told centre by centre; null where sampling is secret, so that nobody may learn who was drawn.</summary>
     public string? OpenlySampledRun => _privacy?.Mechanism == PrivacyMechanism.Central ? null : _runId;
 
-    public void Begin(RunOptions run)
+    /// <param name="isStudy">Whether the run computes analyses.</param>
+    public void Begin(RunOptions run, bool isStudy = false)
     {
         lock (_gate)
         {
-            (_runId, _roundsMax, _run, _privacy, _needed) = (run.RunId, run.RoundsMax, run, run.Privacy, null);
+            (_runId, _roundsMax, _run, _privacy, _needed) = (run.RunId, isStudy ? 0 : run.RoundsMax, run, run.Privacy, null);
+            (_isStudy, _cohort) = (isStudy, null);
             (_phase, _wish, _end, _open, _committed, _notice, _metrics, _epsilon) = ("waiting", "run", null, null, null, null, null, null);
             (_members, IsQuorumGiven) = (_members is null ? null : 0, false);
             (IsAsynchronous, _isStarted) = (run.Versions is not null, run.StartedBy is not null);
@@ -95,6 +98,9 @@ internal sealed class RunProgress
             ForgetNodes();
         }
     }
+
+    /// <summary>These sites answer every query of the present run.</summary>
+    public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
 
     public void Lead(Epoch epoch)
     {
@@ -162,7 +168,7 @@ internal sealed class RunProgress
     {
         lock (_gate)
         {
-            (_phase, _open, _committed, _end, _notice) = ("ended", null, end.CommittedRounds, end, new RunNotice.Ended(end, _isStarted));
+            (_phase, _open, _committed, _end, _notice) = ("ended", null, end.CommittedRounds, end, new RunNotice.Ended(end, _isStarted, _isStudy));
             _wish = end.Reason == RunEndReason.Stopped ? "stop" : _wish;
             _notTaken = null;
             _working.Clear();
@@ -189,6 +195,9 @@ internal sealed class RunProgress
                 case RunEvent.MemberUnfit unfit: _unfit[unfit.Client] = unfit.Reason; break;
                 case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
                 case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
+                case RunEvent.WaitingForMembers { Missing: { } missing } when _cohort is not null:
+                    (_phase, _notice) = ("waiting", new RunNotice.SitesMissing(_cohort.NamesOf(missing), IsFixed: true));
+                    break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
                 case RunEvent.WaitingForAbove waiting: (_phase, _needed, _notice) = ("waiting", null, new RunNotice.AboveIsBusy(waiting.Round?.Value)); break;
                 case RunEvent.RoundStarted started: Open(started.Plan); break;
@@ -278,6 +287,9 @@ internal sealed class RunProgress
                 IsFailing = notice is { IsFailure: true },
                 IsConcurrent = IsConcurrent,
                 Members = _end is null ? _members : null,
+                IsStudy = _isStudy,
+                Purpose = _open?.Query?.Purpose,
+                Sites = _cohort?.Names,
             };
         }
     }
@@ -325,7 +337,7 @@ internal sealed class RunProgress
         _needed = null;
 
         // Why the attempt before failed is told until the round is committed; that nodes were missing is over.
-        (_phase, _counted, _notice) = ("collecting", 0, plan.Attempt > 1 ? _notice : null);
+        (_phase, _counted, _notice) = ("collecting", 0, plan.Attempt > 1 && _notice is not RunNotice.SitesMissing ? _notice : null);
         if (plan.Slots.Count > 0 && plan.Slots[0].Deferred is null)
         {
             // Where versions take the place of rounds nobody is asked yet, or only who is done, and who is at work goes on.

@@ -12,7 +12,7 @@ internal sealed class ScoreStep : IRunStep
 
     /// <summary>Whether a run that has ended so has scores to add up which the store lacks.</summary>
     public static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
-        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && ScoresRun.Follows(run)
+        end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && run.Study is null && ScoresRun.Follows(run)
         && NamedScores(store, run.Name) is null
         && StoredScores.Of(run.Name, end.CommittedRounds, store.Runs.All(), store) is null;
 

@@ -45,6 +45,9 @@ internal sealed class SiteDecisions(TimeProvider time)
     /// <summary>How many sites are there and refuse the run by their policy. They count for <c>run.members-min</c>, because waiting would not help.</summary>
     public int RefusedByPolicy => Current().Count(said => said.Decision == Acceptance.Declined && said.Reason.StartsWith("policy: ", StringComparison.Ordinal));
 
+    /// <summary>The sites that wait for a person's decision or decline.</summary>
+    public IEnumerable<string> Objecting => Current().Where(said => said.Decision != Acceptance.Considering).Select(said => said.Site);
+
     public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
 
     /// <summary>A sentence for each site that waits, declines or still reads its data; those that wait come first.</summary>

@@ -17,6 +17,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private readonly SortedDictionary<ClientId, ReportedTable> _told = [];
     private readonly HashSet<ClientId> _askers = [];
     private readonly SortedDictionary<ClientId, JudgedModel> _judged = [];
+    private readonly Dictionary<string, long> _askedAt = [];
     private TaskCompletionSource _news = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private RunBrief? _brief;
     private bool _isBriefExpected;
@@ -47,6 +48,23 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     /// <summary>Whether that node asks here what a run wants of it; others train as their own file says.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));
+
+    public IReadOnlyList<string> Asking =>
+        _gate.Read<string[]>(() => [.. _askedAt.Where(site => time.GetElapsedTime(site.Value) < GoneAfter).Select(site => site.Key)]);
+
+    public Refusal? RefusalOfOlder(PeerIdentity node)
+    {
+        if (_gate.Read(() => _brief) is not { Stage: not RunStage.Ended, Description.Study: not null } brief)
+        {
+            return null;
+        }
+
+        _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
+        Decisions.Hear(node, Acceptance.Declined, "its node is of an earlier release, which cannot compute analyses; upgrade it");
+        return new Refusal(Reasons.UnsupportedVersion,
+            $"run {brief.Run} computes analyses, which need protocol version {ProtocolVersion.Queries}. Upgrade this node to take part; "
+            + "until then it waits for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
+    }
 
     /// <summary>A run has ended whose last model every node judges now.</summary>
     public void Judge(RunBrief brief)
@@ -147,6 +165,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public async Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation)
     {
         ClientId client = node.Client!.Value;
+        _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
         if (said is not null && Read(said, AgreementJson.Default.SiteDecision) is { Decision: { } decision } position)
         {
             // A site that is told of the run's end has nothing left to decide.
@@ -200,7 +219,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
                 // What training has begun with stands.
                 if (flaw is null || IsOpen || _brief!.Stage == RunStage.Sum || !_told.ContainsKey(client))
                 {
-                    _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Flaw = flaw, HasOwnData = hasOwnData };
+                    _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Client = client, Flaw = flaw, HasOwnData = hasOwnData };
                 }
             }
 
@@ -298,6 +317,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 /// <param name="ReadsSchema">Whether it reads its table by the run's schema; a node of an earlier release, or one without a table, only knocks.</param>
 internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt, bool ReadsSchema)
 {
+    /// <summary>The site's number, if it has described itself.</summary>
+    public ClientId Client { get; init; }
+
     public long SinceAt { get; init; }
 
     /// <summary>Whether it asks for briefs although it has no table, as a script with its own data does.</summary>

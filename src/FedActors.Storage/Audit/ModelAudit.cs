@@ -57,7 +57,9 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
             last = newer;
         }
 
-        notes.Require(hasModel, last.RunId, last.Round, $"its model {last.NextModel.Short} is not in the store or damaged; the run cannot go on.");
+        notes.Require(hasModel, last.RunId, last.Round, QueryBlob.IsResult(last)
+            ? $"its result {last.NextModel.Short} is not in the store or damaged; restore the store, or start the run again."
+            : $"its model {last.NextModel.Short} is not in the store or damaged; the run cannot go on.");
         notes.Require(
             hasMemory, last.RunId, last.Round, $"what its strategy {last.Strategy} remembers ({last.ServerVectors?.Short}) is not in the store or damaged; the run cannot go on.");
     }
@@ -65,7 +67,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     /// <summary>Measures the change of a round's model again where both models are there.</summary>
     public void Recompute(RoundRecord record)
     {
-        if (!_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
+        if (record.Strategy == QueryBlob.RecordKind || !_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
         {
             return;
         }

@@ -12,6 +12,8 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
     private Sha256Digest? _model = registered?.InitialModel;
     private Sha256Digest? _configuration = registered?.Configuration;
     private JournalEntry? _before;
+    private IReadOnlyList<ClientId>? _cohort;
+    private bool _hasResult;
 
     /// <summary>Checks the next entry.</summary>
     /// <returns>The record; null where its bytes are none.</returns>
@@ -24,6 +26,7 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
             CheckColumns(entry, record);
             CheckSequence(record);
             CheckUpdates(record);
+            CheckAnswers(record);
         }
 
         (_expected, _previous, _before) = (entry.Round.Next, entry.Hash, entry);
@@ -79,6 +82,22 @@ internal sealed class RunAudit(string runId, RegisteredRun? registered, IReadOnl
         {
             notes.Warning(runId, record.Round, "it closed before it started.");
         }
+    }
+
+    /// <summary>A computation is exact only if the same sites have answered each of its queries.</summary>
+    private void CheckAnswers(RoundRecord record)
+    {
+        if (record.Strategy != QueryBlob.RecordKind)
+        {
+            return;
+        }
+
+        _cohort ??= record.Cohort;
+        notes.Require(
+            record.Accepted.Select(answer => answer.Client).Order().SequenceEqual(_cohort.Order()), runId, record.Round,
+            $"its sum is not that of the run's {_cohort.Count} sites, each of which must answer every query.");
+        notes.Require(!_hasResult, runId, record.Round, "it follows the round that made the run's result.");
+        _hasResult = QueryBlob.IsResult(record);
     }
 
     private void CheckUpdates(RoundRecord record)

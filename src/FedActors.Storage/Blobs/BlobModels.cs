@@ -12,7 +12,7 @@ internal sealed class BlobModels : IModelStore
 
     private readonly Lock _lock = new();
     private readonly IBlobStore _blobs;
-    private readonly ModelShape _shape;
+    private readonly ModelShape? _shape;
     private readonly RecentModels _recent;
 
     /// <summary>The models of a run that starts now.</summary>
@@ -23,11 +23,12 @@ internal sealed class BlobModels : IModelStore
     {
     }
 
-    internal BlobModels(IBlobStore blobs, ModelShape shape, RecentModels recent) => (_blobs, _shape, _recent) = (blobs, shape, recent);
+    /// <param name="shape">Null for the blobs of a computation, whose lengths differ.</param>
+    internal BlobModels(IBlobStore blobs, ModelShape? shape, RecentModels recent) => (_blobs, _shape, _recent) = (blobs, shape, recent);
 
     public Sha256Digest Put(ModelVector model)
     {
-        if (!model.Shape.Equals(_shape))
+        if (_shape is not null && !model.Shape.Equals(_shape))
         {
             throw new ArgumentException($"The store holds models of {_shape}; the model given has {model.Shape}.", nameof(model));
         }
@@ -68,7 +69,7 @@ internal sealed class BlobModels : IModelStore
         }
 
         string path = file.Name;
-        ModelVector model = SafetensorsReader.ReadModel(file, _shape, path);
+        ModelVector model = _shape is null ? SafetensorsReader.ReadModel(file, path) : SafetensorsReader.ReadModel(file, _shape, path);
         Sha256Digest found = ModelFile.Digest(model);
         return found == digest
             ? model

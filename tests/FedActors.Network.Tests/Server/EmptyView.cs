@@ -14,6 +14,27 @@ namespace FedActors.Network.Tests.Server;
 /// <summary>A seed with one run and nothing in it.</summary>
 internal sealed class EmptyView : ISeedView, ITableRegistry
 {
+    public IReadOnlyList<string> Asking => [];
+
+    public Task RunsChanged => Task.CompletedTask;
+
+    /// <summary>What nodes before protocol version 5 are told instead of a brief.</summary>
+    public Refusal? ToOlder { get; init; }
+
+    public Refusal? RefusalOfOlder(PeerIdentity node) => ToOlder;
+
+    public JsonDocument? Result(string? run, out Problem? problem)
+    {
+        problem = null;
+        return null;
+    }
+
+    public RunRow? Restart(string run, IReadOnlyList<string> without, string by, out Problem? problem)
+    {
+        problem = null;
+        return null;
+    }
+
     public List<(string Run, RunWish Wish, string By)> Wishes { get; } = [];
 
     public List<(string Run, ClientId Client, CentreReport Report)> Reports { get; } = [];

@@ -93,6 +93,10 @@ internal static class WireSamples
         {
             Region = new RegionOrder(FixedPointScale.For(1024, 9000, 100_000), 60_000, 60_000),
         }),
+        ["train-task.query"] = FromSeed(new ClientMessage.TrainTask(Key, Model, 7, new LocalTraining(), TimeSpan.FromSeconds(30))
+        {
+            Query = new Core.Queries.QueryTask(180, 1801, IsMasked: true, Keys: Model) { Purpose = "glm: iteration 3" },
+        }),
         ["train-task.sgd"] = Private(new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 1.1, Delta = 1e-6 }),
         ["train-task.ftrl"] = Private(
             new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 6, Delta = 1e-6, Mechanism = ExampleMechanism.Ftrl, RestartEpochs = 2 }),

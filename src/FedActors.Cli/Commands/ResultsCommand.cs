@@ -1,0 +1,59 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Cli.Commands;
+
+/// <summary><c>fedactors results</c>: the result of a cluster's run of analyses, as <c>fedactors run</c> prints it.</summary>
+internal static class ResultsCommand
+{
+    public static Command Build()
+    {
+        Option<string?> run = Options.Text("--run", "NAME", "The run; the newest run of analyses unless given.");
+        Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and say what it waits for meanwhile.");
+        Option<string?> report = Options.Text("--report", "DIR", "Write the report there: one page, and its tables as CSV.");
+        Option<string?> to = Options.Text("--to", "DIR", "Write there what fedactors run leaves: the JSON, the fitted models and the report.");
+        return new DocumentedCommand(
+            "results", "Fetch the result of a run of analyses from a cluster: estimates, tables, the report and the fitted models.",
+            "fedactors results --kit kits/olga", "fedactors results --run heart --wait --to results --kit kits/olga")
+        {
+            run, wait, report, to,
+        }.Asks((connection, parsed) =>
+        {
+            (string? page, string? directory) = (parsed.GetValue(report), parsed.GetValue(to));
+            if (page is not null)
+            {
+                OutputPlace.RequireReport("--report", page);
+            }
+
+            if (directory is not null)
+            {
+                OutputPlace.RequireDirectory("--to", directory);
+            }
+
+            StoredStudy study = ClusterResults.Fetch(connection, parsed.GetValue(run), parsed.GetValue(wait));
+            StudyFacts facts = study.Facts with { Command = CommandText.Of("results", "--run", study.Facts.Run, "--report", page ?? "report") };
+            string[] written =
+            [
+                .. directory is null ? [] : StudyFiles.Write(directory, study.Result, facts),
+                .. page is null ? [] : (string[])[StudyReport.Write(page, study.Result, facts)],
+            ];
+            Print(parsed, study, written);
+        });
+    }
+
+    /// <param name="written">The files that were written.</param>
+    public static void Print(ParseResult parsed, StoredStudy study, string[] written)
+    {
+        JsonObject Json()
+        {
+            JsonObject json = StudyJson.ToObject(study.Result);
+            json.Insert(0, "run", study.Facts.Run);
+            return json.And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
+                .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
+        }
+
+        string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
+            : $"The report and the fitted models: {CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
+        IEnumerable<string> lines = [$"run {study.Facts.Run}", .. StudyText.Lines(study.Result), "", last];
+        JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
+    }
+}

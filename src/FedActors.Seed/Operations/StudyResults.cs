@@ -1,0 +1,92 @@
+namespace FedActors.Seed.Operations;
+
+/// <summary>Reads the results of runs of analyses from the store, so that every seed can give them at any time.</summary>
+internal sealed class StudyResults(SeedState state, RunCatalog runs, string federation)
+{
+    /// <summary>Null if the run has no result.</summary>
+    public StoredStudy? Find(string run)
+    {
+        if (runs.Find(run) is not { } known || runs.Journal().Last(run) is not { } last || !QueryBlob.IsResult(last))
+        {
+            return null;
+        }
+
+        byte[] json = QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
+            ?? throw new IOException($"the result of run {run} is missing from the store; `fedactors verify` checks it."));
+        return new StoredStudy(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!, FactsOf(known, last, json));
+    }
+
+    /// <inheritdoc cref="ISeedView.Result"/>
+    public JsonDocument? Document(string? run, out Problem? problem)
+    {
+        problem = null;
+        run ??= Newest();
+        if (run is null)
+        {
+            problem = new Problem(404, Reasons.NotFound,
+                "The cluster has no run of analyses. `fedactors start FILE.conf` starts one; docs/ANALYSES.md shows such a file.",
+                Retryable: false);
+            return null;
+        }
+
+        // Read first: a run that had ended by then has its result in the store. Only a leader that has opened the queue knows.
+        RunStatus? status = state.Queue.Status() is null ? null : runs.StatusOf(run);
+        if (Find(run) is { } found)
+        {
+            return JsonSerializer.SerializeToDocument(found, StoredStudyJson.Default.StoredStudy);
+        }
+
+        problem = runs.OptionsOf(run) is { } options ? WhyNone(options, status) : null;
+        return null;
+    }
+
+    /// <summary>Whether a blob is a query or state of a computation. These hold totals before the disclosure threshold.</summary>
+    public bool IsIntermediate(Sha256Digest blob)
+    {
+        IRoundJournal journal = runs.Journal();
+        return runs.Store.JournalRuns().Where(run => journal.Last(run)?.Strategy == QueryBlob.RecordKind)
+            .SelectMany(run => journal.Read(run))
+            .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record)));
+    }
+
+    private string? Newest() => runs.Store.Runs.All().Reverse().FirstOrDefault(run => StoredColumns.OptionsOf(run)?.Study is not null)?.RunId
+        ?? (runs.OwnRun is { Study: not null } own ? own.Name : null);
+
+    private Problem WhyNone(FederationOptions run, RunStatus? status)
+    {
+        if (run.Study is null)
+        {
+            return Problems.BadSettings($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches the "
+                + "model, and `fedactors centres` shows how good it is.");
+        }
+
+        string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
+        string? end = status is { Phase: "ended" } ? status.Detail ?? "it has ended early, and the leading seed's log says why"
+            : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;
+        return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
+            : new Problem(409, Reasons.NoResult,
+                $"Run {run.Name} has no result yet: {status?.Detail ?? "it is under way"}{advice}.", Retryable: false);
+    }
+
+    private StudyFacts FactsOf(RegisteredRun known, RoundRecord last, byte[] result)
+    {
+        FederationOptions? run = StoredColumns.OptionsOf(known);
+        FixedCohort? cohort = FixedCohort.Find(runs.Store, known.RunId, known.Configuration);
+        return new StudyFacts(known.RunId, StudyHost.Cluster)
+        {
+            Purpose = run?.Description is { Length: > 0 } purpose ? purpose : null,
+            Federation = federation,
+            RequestedBy = run?.Run.StartedBy,
+            Plan = run?.Study,
+            Data = run?.Data.RequestForSites,
+            Permissions = cohort?.Permissions ?? default,
+            Rounds = last.Round.Value,
+            Receipts = runs.Journal().Read(known.RunId).Sum(record => record.ReceiptsRoot is not { } root ? 0
+                : runs.Store.Receipts.Find(known.RunId, record.Round, root)?.Count ?? 0),
+            Finished = runs.Store.LastEntry(known.RunId)!.CommittedAt,
+            DescriptionDigest = cohort?.Description,
+            ResultDigest = Sha256Digest.Of(result).ToString(),
+            RecordDigest = last.Hash.ToString(),
+        };
+    }
+}

@@ -1,0 +1,65 @@
+namespace FedActors.Seed.Operations;
+
+/// <summary>Decides which sites a run of analyses has when an operator starts it, or starts it again.</summary>
+internal sealed class StudyStart(SeedState state, RunCatalog runs)
+{
+    /// <summary>The run with this seed's methods. If it says neither which sites it needs nor how many, it gets all known ones.</summary>
+    /// <exception cref="MalformedInputException">It cannot be led.</exception>
+    public FederationOptions Complete(FederationOptions run)
+    {
+        run = run with { Methods = runs.OwnRun?.Methods ?? run.Methods };
+        InstalledMethods.NeedsOf(run);
+        if (run.Run is { Sites.Count: 0, MembersMin: 1, UploadsMin: 1 })
+        {
+            string[] known = KnownSites();
+            run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
+                "run.sites", $"the run does not say which sites take part, and this seed knows {(known is [var one] ? $"only {one}" : "none")}. "
+                    + "Name them, as in run.sites = [north, south, west], or set run.members-min to their number.");
+        }
+
+        return run.Run is { Encryption: not null, Sites.Count: > 0 and < SecAggSetting.CohortMin } ? throw new MalformedInputException(
+            "aggregation.encryption", $"masks need {SecAggSetting.CohortMin} or more sites, and the run has only "
+                + $"{string.Join(", ", run.Run.Sites)}. Add a site, or start a run with aggregation.encryption = none.") : run;
+    }
+
+    /// <summary>The settings of a new run that computes the same without those sites.</summary>
+    /// <exception cref="MalformedInputException">There can be no such run.</exception>
+    public string Without(RegisteredRun known, IReadOnlyList<string> without)
+    {
+        FederationOptions run = StartedRuns.Read(known.Settings, $"settings of run {known.RunId}", runs.Store.Blobs);
+        IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
+        string[] left = [.. sites.Except(without)];
+        string? error = run.Study is null ? "it trains a model, and continues without a site by `fedactors resume --members-min N`."
+            : sites.Count == 0 ? "its sites are not fixed yet. `fedactors resume --members-min N` lets it begin with N sites."
+            : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is none of its sites, which are {string.Join(", ", sites)}."
+            : left.Length == 0 ? "no site would be left." : null;
+        if (error is not null)
+        {
+            throw new MalformedInputException($"run {known.RunId}", error);
+        }
+
+        string name = NextRun.NameAfter(known.RunId, runs.Store.Runs.All().Select(each => each.RunId).ToHashSet());
+        return EffectiveConfiguration.Json(run with
+        {
+            Name = name, Export = new ExportOptions(), Run = run.Run with { Sites = left, MembersMin = 1, UploadsMin = 1, StartedBy = null },
+        });
+    }
+
+    /// <summary>Why a quorum has no effect on this run, as a sentence; null if it has.</summary>
+    public string? QuorumRefusal(RegisteredRun known, FederationOptions run, QuorumChange change) =>
+        run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
+            ? $"Run {known.RunId} computes analyses over fixed sites, each of which answers every query. "
+                + "`fedactors resume --without SITE` starts it again without one."
+        : change.UploadsMin is not null ? "Every site answers every query of an analysis, so --uploads-min has no effect. Use --members-min."
+        : change.MembersMin < run.Run.UploadsMin ? $"The run's file promises sums of {run.Run.UploadsMin} or more sites (run.uploads-min)."
+        : run.Run.Encryption is not null && change.MembersMin < SecAggSetting.CohortMin
+            ? $"Masks (aggregation.encryption) hide an answer only among {SecAggSetting.CohortMin} or more sites."
+        : null;
+
+    /// <summary>A site that is away at this moment is still meant, so those that have ever joined count too.</summary>
+    private string[] KnownSites() =>
+    [
+        .. state.Runs.SelectMany(run => run.Sessions?.ConnectedSites ?? []).Union(runs.Store.Sites.All().Select(site => site.Site.Name))
+            .Order(StringComparer.Ordinal),
+    ];
+}

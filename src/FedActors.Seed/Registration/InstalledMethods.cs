@@ -1,0 +1,18 @@
+namespace FedActors.Seed.Registration;
+
+/// <summary>Validates a run's analyses against the methods that this seed has installed.</summary>
+internal static class InstalledMethods
+{
+    /// <exception cref="MalformedInputException">A method is not installed, or refuses its settings.</exception>
+    public static AnalysisNeeds NeedsOf(FederationOptions run)
+    {
+        try
+        {
+            return StudyNeeds.Of(run.Study!, run.Methods);
+        }
+        catch (AnalysisException error)
+        {
+            throw new MalformedInputException($"run {run.Name}", error.Message);
+        }
+    }
+}

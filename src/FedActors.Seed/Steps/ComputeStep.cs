@@ -1,0 +1,22 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>Leads the rounds of a run of analyses, from the first query or the journal's last record to the result.</summary>
+internal sealed class ComputeStep : IRunStep
+{
+    public Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        (Study study, QueryOptions cohort) = (run.Cohort!.Study, run.Cohort.ToQueryOptions());
+        var source = new StudySource(run.Options.Study!, run.Options.Methods, study);
+        var rounds = new SupervisedRounds(run);
+        run.Lane.Progress.Fix(cohort);
+        return rounds.RunAsync(async () =>
+        {
+            AggregatorHostOptions options =
+                rounds.Observed(run.Aggregator.OptionsFor(run.Options, source, cohort), new StudyLines(run, cohort).Observe);
+            AggregatorHost host = run.Aggregator.Start(options);
+            run.Brief(new RunBrief(run.Name, RunStage.Compute) { Sites = study.Sites, IsMasked = study.IsMasked });
+            RunEnd end = await host.Result.WaitAsync(cancellation);
+            return end.Reason == RunEndReason.TargetReached ? end with { Detail = StoredEnds.ComputedDetail } : end;
+        }, cancellation);
+    }
+}

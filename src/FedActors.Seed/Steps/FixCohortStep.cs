@@ -1,0 +1,143 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>
+/// Waits until the sites of a run of analyses have accepted it and described their columns, and then fixes the cohort. A run never
+/// begins with fewer sites than its file, its start or an operator has named.
+/// </summary>
+internal sealed class FixCohortStep : IRunStep
+{
+    // A connected site that has not spoken yet is waited for so long, even if the run has enough without it.
+    private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromMilliseconds(500);
+
+    private readonly SemaphoreSlim _heard = new(0);
+    private readonly long _began = TimeProvider.System.GetTimestamp();
+    private RunNotice? _logged;
+    private int _promised;
+
+    // The sites that were ready when the description last changed; they describe their columns again afterwards.
+    private int _readyBefore;
+
+    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, run.Options.Configuration);
+        if (cohort is null)
+        {
+            run.CloseSessions(Lane.NotYet("the sites agree on the columns of their tables first", retryMilliseconds: 300));
+            run.Lane.Tables.Heard = () => _heard.Release();
+            AnalysisNeeds needs = InstalledMethods.NeedsOf(run.Options);
+            while ((cohort = TryAgree(run, needs)) is null)
+            {
+                await _heard.WaitAsync(PollInterval, cancellation);
+            }
+
+            // A formula that does not fit the columns fails the run here, before any site computes.
+            _ = new StudySource(run.Options.Study!, run.Options.Methods, cohort.Study);
+            cohort = cohort.Fix(run.Store, run.Options);
+            LogFixed(run, cohort.Study);
+        }
+
+        run.Cohort = cohort;
+        run.Term.WhileLeading(() => run.Lane.Tables.Describe(FixedCohort.DescriptionOf(run.Options, cohort.Promised)));
+    }
+
+    /// <returns>Null if the run has to wait.</returns>
+    private FixedCohort? TryAgree(RunScope run, AnalysisNeeds needs)
+    {
+        IReadOnlyList<string> named = run.Options.Run.Sites;
+        int? needed = Needed(run);
+        ReportedTable[] ready = [.. run.Lane.Tables.Present
+            .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
+
+        // Masks are the default from three sites on, so a third site changes what all sites decide on.
+        int masksMin = SecAggSetting.CohortMin;
+        _readyBefore = Math.Min(_readyBefore, Connected(run).Distinct().Count());
+        bool isMasked = run.Options.Run.Encryption is not null
+            || (run.Options.MasksByDefault && (needed is null || Math.Max(_readyBefore, ready.Length) >= masksMin));
+        int promised = Math.Max(needed ?? 1, isMasked ? masksMin : 1);
+        if (promised != _promised)
+        {
+            Describe(run, promised);
+            (_readyBefore, ready) = (needed is null ? 0 : ready.Length, []);
+        }
+
+        string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
+        RunNotice? notice = needed is null ? new RunNotice.SitesNotCounted(here)
+            : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, IsFixed: false)
+            : here.Length < promised ? new RunNotice.TooFewSites(here, promised)
+            : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare()
+            : null;
+        return notice is null ? Merge(run, needs, ready) : Wait(run, notice);
+    }
+
+    /// <summary>How many sites the run waits for; null if nobody has said it.</summary>
+    private static int? Needed(RunScope run)
+    {
+        (int membersMin, int uploadsMin) = run.Lane.Progress.Quorum;
+        int count = Math.Max(membersMin, uploadsMin);
+        return run.Options.Run.Sites.Count > 0 ? run.Options.Run.Sites.Count
+            : count > 1 || run.Lane.Progress.IsQuorumGiven ? count : null;
+    }
+
+    private void Describe(RunScope run, int promised) => run.Term.WhileLeading(() =>
+    {
+        RunDescription description = FixedCohort.DescriptionOf(run.Options, promised);
+        run.Lane.Tables.Describe(description);
+        run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = description.Protection.IsMasked });
+        _promised = promised;
+    });
+
+    private bool OthersMayCome(RunScope run, string[] here) => run.Lane.Tables.Decisions.Any(Acceptance.Considering)
+        || (TimeProvider.System.GetElapsedTime(_began) < SilenceMax
+            && Connected(run).Except(here).Except(run.Lane.Tables.Decisions.Objecting).Any());
+
+    private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Router.Hubs.SelectMany(hub => hub.ConnectedSites);
+
+    private FixedCohort? Merge(RunScope run, AnalysisNeeds needs, ReportedTable[] sites)
+    {
+        try
+        {
+            Study study = StudyMerge.Run(run.Options.Study!, needs, [.. sites.Select(site => (site.Site, site.Table!))]) with
+            {
+                IsMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null, Seed = run.Options.Seed,
+            };
+            Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
+            return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
+            {
+                Description = $"{run.Lane.Tables.DescriptionDigest}", Permissions = needs.Permissions,
+            };
+        }
+        catch (AgreementException error)
+        {
+            return Wait(run, new RunNotice.TablesDiffer(error.Message));
+        }
+    }
+
+    private FixedCohort? Wait(RunScope run, RunNotice notice)
+    {
+        run.Wait(notice);
+
+        // Sites that are there answer within moments, and each answer changes the notice.
+        bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_began) > PollInterval;
+        if (isLasting && notice.Cause != _logged?.Cause)
+        {
+            _logged = notice;
+            StudyLines.LogWait(run, notice);
+        }
+
+        return null;
+    }
+
+    private static void LogFixed(RunScope run, Study study)
+    {
+        string sites = string.Join(", ", study.Sites);
+        run.Log.Event(LogLevel.Information, "cohort",
+            $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "under" : "without")} masks",
+            ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
+        if (run.Options.Run.Sites.Count == 0 && string.Join(", ", Connected(run).Except(study.Sites).Order()) is { Length: > 0 } others)
+        {
+            run.Log.Event(LogLevel.Warning, "cohort",
+                $"run {run.Name} has enough sites and begins without {others}. To wait for certain sites, name them in run.sites",
+                ("run", run.Name), ("without", others));
+        }
+    }
+}

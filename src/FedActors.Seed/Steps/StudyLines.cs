@@ -1,0 +1,44 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>Logs the rounds of a run of analyses, which have a purpose instead of a loss. Called on the aggregator's turn.</summary>
+internal sealed class StudyLines(RunScope run, QueryOptions cohort)
+{
+    private readonly RunLines _others = new(run.Log, run.Lane.NameOf, roundsMax: 0);
+    private string? _purpose;
+
+    public static void LogWait(RunScope run, RunNotice notice)
+    {
+        string next = run.Lane.Progress.IsConcurrent ? ConcurrentAdvice.For(run.Name, notice.Next, end: null) : notice.Next;
+        run.Log.Event(LogLevel.Warning, "waiting", $"run {run.Name}: {notice.Cause.TrimEnd('.')}. What to do: {next}",
+            ("run", run.Name), ("reason", notice.Cause));
+    }
+
+    public void Observe(Instant now, RunEvent happened)
+    {
+        switch (happened)
+        {
+            case RunEvent.WaitingForMembers { Missing: { } missing } when _purpose is null:
+                // The sites are connecting for this leader's first round.
+                string names = string.Join(", ", cohort.NamesOf(missing));
+                run.Log.Event(LogLevel.Information, "connecting", $"waiting for {names} to connect", ("sites", names));
+                break;
+            case RunEvent.WaitingForMembers { Missing: { } missing }:
+                LogWait(run, new RunNotice.SitesMissing(cohort.NamesOf(missing), IsFixed: true));
+                break;
+            case RunEvent.RoundStarted started:
+                _purpose = started.Plan.Query!.Purpose;
+                _others.Observe(now, happened);
+                break;
+            case RunEvent.RoundCommitted { Record: var record }:
+                double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
+                run.Log.Event(LogLevel.Information, "round",
+                    $"round {record.Round}  {_purpose}  {Figures.Count(record.Accepted.Count, "answer")}  {Figures.Seconds(seconds)}",
+                    ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
+                    ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value));
+                break;
+            default:
+                _others.Observe(now, happened);
+                break;
+        }
+    }
+}
