@@ -37,6 +37,7 @@ internal static class Catalogue
         new("regions", "ten regions of 100 centres beside 1,000 centres on one seed: the same bits, a tenth of the bytes", RegionsBench.Run),
         new("chaos", "worlds of random faults a second on one core", ChaosBench.Run),
         new("secagg", "secure aggregation of 50 clients on one core; the server's part of 1,000", SecAggBench.AllParties, SecAggBench.Server),
+        new("cohort-masks", "what masks add to a round of an analysis of 10 sites in one process", CohortMasksBench.Run),
         new("paillier", "a round of 10 clients whose 1,000 parameters are encrypted by Paillier", PaillierBench.Run),
         new("compression", "compressing an update of 10 million floats and reading it back, one core", CompressionBench.Run),
         new("safetensors", "writing and reading a model of 25 million floats", SafetensorsBench.Run),

@@ -1,0 +1,51 @@
+using FedActors.Bench.Harness;
+using FedActors.Federation.InProcess;
+
+namespace FedActors.Bench.SecureAggregation;
+
+/// <summary>
+/// What masks add to the rounds of a computation in one process. The sites compute nothing, and there is no network and no disk, so no
+/// real round has a higher ratio.
+/// </summary>
+internal static class CohortMasksBench
+{
+    private const int Sites = 10;
+
+    public static void Run(BenchReport report)
+    {
+        // A regression's score, information and deviance, at 15 integers a value.
+        foreach (int terms in (int[])[10, 50])
+        {
+            int length = 15 * (terms + (terms * (terms + 1) / 2) + 1), rounds = report.IsQuick ? 100 : 500;
+            double Best(bool isMasked) => Enumerable.Range(0, 3).Min(_ => Milliseconds(length, rounds, isMasked));
+            double plain = Best(isMasked: false), masked = Best(isMasked: true);
+            report.Ours($"processor time of a plain round, {Sites} sites, {terms} terms", plain, "ms");
+            report.Ours("the same with masks", masked, "ms", note: $"{(masked - plain) / Sites:0.000} ms more for each site");
+        }
+    }
+
+    private static double Milliseconds(int length, int rounds, bool isMasked)
+    {
+        RunOptions run = new RunOptions { RunId = "masks", Seed = 1, RoundsMax = 1, CohortSize = 1 }
+            .ForQueries(new QueryOptions([.. Enumerable.Range(0, Sites).Select(site => new ClientId(site))], isMasked));
+        TimeSpan before = Environment.CpuUsage.TotalTime;
+        QueryOutcome outcome = InProcessQueries.Run(
+            run, default, new Idle(length, rounds), _ => new Idle(length, rounds), threads: 1, new MemoryJournal(), new MemoryModelStore(),
+            observe: null, CancellationToken.None);
+        return outcome.Result is null ? throw new InvalidOperationException(outcome.End.Detail)
+            : (Environment.CpuUsage.TotalTime - before).TotalMilliseconds / rounds;
+    }
+
+    private sealed class Idle(int length, int rounds) : IQuerySource, IQueryAnswerer
+    {
+        public byte[] Start() => BitConverter.GetBytes(0);
+
+        public Query? Ask(ReadOnlyMemory<byte> state) => BitConverter.ToInt32(state.Span) < rounds ? new Query(state.ToArray(), length) : null;
+
+        public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total) => BitConverter.GetBytes(BitConverter.ToInt32(state.Span) + 1);
+
+        public byte[] Finish(ReadOnlyMemory<byte> state) => [];
+
+        public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation) => new long[length];
+    }
+}
