@@ -1,4 +1,7 @@
 using FedActors.Bench.Harness;
+using FedActors.Core.Identity;
+using FedActors.Core.Queries;
+using FedActors.Core.Rounds;
 using FedActors.Federation.InProcess;
 
 namespace FedActors.Bench.SecureAggregation;
@@ -16,7 +19,7 @@ internal static class CohortMasksBench
         // A regression's score, information and deviance, at 15 integers a value.
         foreach (int terms in (int[])[10, 50])
         {
-            int length = 15 * (terms + (terms * (terms + 1) / 2) + 1), rounds = report.IsQuick ? 100 : 500;
+            int length = 15 * (terms + (terms * (terms + 1) / 2) + 1), rounds = report.IsQuick ? 300 : 1000;
             double Best(bool isMasked) => Enumerable.Range(0, 3).Min(_ => Milliseconds(length, rounds, isMasked));
             double plain = Best(isMasked: false), masked = Best(isMasked: true);
             report.Ours($"processor time of a plain round, {Sites} sites, {terms} terms", plain, "ms");

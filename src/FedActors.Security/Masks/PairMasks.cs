@@ -12,6 +12,7 @@ internal sealed class PairMasks : IDisposable
     private readonly ISiteTrust _trust;
     private readonly int _sites;
     private byte[][]? _secrets;
+    private MaskScratch? _scratch;
     private bool _isDisposed;
 
     // What was masked last. Rounds only rise, and a round covers one answer, so no mask is ever used for two.
@@ -58,7 +59,7 @@ internal sealed class PairMasks : IDisposable
 
     /// <summary>The masked answer, followed by the tag of the keys; null if the site must not send one.</summary>
     /// <param name="admit">Called once with the verified sites. Returns why this site must not answer among them, or null.</param>
-    public long[]? Mask(RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
+    public float[]? Mask(RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
     {
         lock (_gate)
         {
@@ -72,8 +73,11 @@ internal sealed class PairMasks : IDisposable
             }
 
             _last = asked;
-            long[] body = [.. MemoryMarshal.Cast<float, long>(answer.Values), QueryTask.TagOf(Keys!.Value)];
-            AddMasks(MemoryMarshal.AsBytes(body.AsSpan(..^1)), [.. CohortContext.Bytes(round.Value), .. query.ToArray()]);
+            float[] body = GC.AllocateUninitializedArray<float>(answer.Values.Length + RegionBody.PerElement);
+            answer.Values.CopyTo(body, 0);
+            Span<long> values = MemoryMarshal.Cast<float, long>(body.AsSpan());
+            values[^1] = QueryTask.TagOf(Keys!.Value);
+            AddMasks(MemoryMarshal.AsBytes(values[..^1]), [.. CohortContext.Bytes(round.Value), .. query.ToArray()]);
             return body;
         }
     }
@@ -84,18 +88,24 @@ internal sealed class PairMasks : IDisposable
         {
             _isDisposed = true;
             _key.Dispose();
+            _scratch?.Dispose();
             Array.ForEach(_secrets ?? [], secret => CryptographicOperations.ZeroMemory(secret));
         }
     }
 
     private void AddMasks(Span<byte> ring, ReadOnlySpan<byte> label)
     {
-        using var scratch = new MaskScratch(ring.Length);
+        if (!(_scratch?.Mask.Length >= MaskStream.BlocksLength(ring.Length)))
+        {
+            _scratch?.Dispose();
+            _scratch = new MaskScratch(ring.Length);
+        }
+
         Span<byte> key = stackalloc byte[MaskStream.KeyLength];
         for (int other = 0; other < _secrets!.Length; other++)
         {
             HMACSHA256.HashData(_secrets[other], label, key);
-            using var mask = new MaskStream(key, scratch);
+            using var mask = new MaskStream(key, _scratch);
             mask.Apply(ring, firstChunk: 0, ringBits: 64, isSubtracted: other < Task.Slot);
         }
 

@@ -114,6 +114,6 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
         LocalUpdate.Ready Update, ClientMessage.TrainTask Task, PairMasks Masks, Func<ClientId[], string?> Admit) : MaskingOrder(Update, 1)
     {
         public override LocalUpdate.Ready? Run(out string? refusal) => Masks.Mask(Task.Key.Round, Task.Model, Update, Admit, out refusal)
-            is { } body ? QueryWork.UpdateOf(body) with { IsHidden = true } : null;
+            is { } body ? new LocalUpdate.Ready(body, Update.Note with { Body = Sha256Digest.Of(body) }) { IsHidden = true } : null;
     }
 }
