@@ -1,3 +1,5 @@
+using FedActors.Analyses.Models;
+
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors model show</c>: what is in a model file.</summary>
@@ -34,6 +36,12 @@ internal static class ModelCommand
             throw new MalformedInputException(path, $"the model file cannot be read{(File.Exists(path) ? "" : "; there is no such file")}. {Fix}");
         }
 
+        if (FittedModelFile.Open(path) is { } fitted)
+        {
+            Show(fitted, model);
+            return;
+        }
+
         var table = new FittedTable(("tensor", 0), ("shape", 0), ("elements", 5), ("min", 2), ("mean", 1), ("max", 2), ("not finite", 4));
         foreach (TensorSummary tensor in tensors)
         {
@@ -57,6 +65,20 @@ internal static class ModelCommand
         }
 
         CoefficientTable.Print(path, card);
+    }
+
+    private static void Show(FittedModel model, Sha256Digest? digest)
+    {
+        string columns = string.Join(", ", model.Schema.Columns.Select(column => column.Name));
+        string[] use =
+        [
+            $"{(model.Card.RunId is { } run ? $"run {run}, " : "")}model {digest}",
+            $"predicts {model.Meaning}{(columns.Length > 0 ? $", from {columns}" : "")}",
+        ];
+        foreach (string line in use.Concat(StudyText.Lines(model.Result)))
+        {
+            Console.Out.WriteLine(Screen.Printable(line));
+        }
     }
 
     // The reader names the file too; once is enough.

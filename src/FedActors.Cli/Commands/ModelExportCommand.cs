@@ -1,3 +1,4 @@
+using FedActors.Analyses.Models;
 using FedActors.Learning.Onnx;
 
 namespace FedActors.Cli.Commands;
@@ -35,6 +36,12 @@ internal static class ModelExportCommand
 
             OutputPlace.RequireFile("--to", file);
             bool isOnnx = (parsed.GetValue(format) ?? Path.GetExtension(file).TrimStart('.').ToLowerInvariant()) == Onnx;
+            if (ModelSource.IsNamed(parsed) && ModelSource.OpenFitted(parsed) is { } fitted)
+            {
+                Export(fitted, file, isOnnx, parsed.WantsJson);
+                return;
+            }
+
             if (ModelSource.IsNamed(parsed) && !isOnnx && ModelSource.Look(parsed) is var (path, _) && new WeightsFile(path) is { Roles: not null } own)
             {
                 // A script's model: FedActors does not compute with it.
@@ -61,6 +68,19 @@ internal static class ModelExportCommand
 
             Say(parsed.WantsJson, place, file, isOnnx);
         });
+    }
+
+    private static void Export(FittedModel model, string file, bool isOnnx, bool wantsJson)
+    {
+        byte[] bytes = isOnnx ? FittedOnnx.Write(model) : FittedModelFile.Write(model);
+        DurableFile.Replace(file, stream => stream.Write(bytes), isDurable: false);
+        if (isOnnx && string.Join(", ", FittedOnnx.WideInputs(model)) is { Length: > 0 } wide)
+        {
+            Console.Error.WriteLine(Screen.Printable($"note: these inputs are float64, because float32 is too coarse for them: {wide}"));
+        }
+
+        string digest = $"{ModelFile.Digest(FittedModelFile.TensorOf(model))}";
+        Say(wantsJson, new ModelPlace(wantsJson ? model.Card.RunId ?? "" : "", 0, digest, ""), file, isOnnx);
     }
 
     /// <summary>Fetches the tensors that a run has trained, and completes them with the others of its first model.</summary>

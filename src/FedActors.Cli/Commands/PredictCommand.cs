@@ -1,3 +1,5 @@
+using FedActors.Analyses.Models;
+
 namespace FedActors.Cli.Commands;
 
 /// <summary><c>fedactors predict</c>: what a trained model says of the rows of a table.</summary>
@@ -29,8 +31,16 @@ internal static class PredictCommand
                 ModelSource.Require("--data", answers.Data);
             }
 
-            return OfTable(ModelSource.Open(parsed), said, parsed.GetValue(keep)!, answers);
+            return ModelSource.OpenFitted(parsed) is { } fitted ? OfTable(fitted, said, parsed.GetValue(keep)!, answers)
+                : OfTable(ModelSource.Open(parsed), said, parsed.GetValue(keep)!, answers);
         });
+    }
+
+    private static int OfTable(FittedModel model, TableOptions said, string[] kept, Answers answers)
+    {
+        answers.RequirePlace();
+        Table table = TablePredictor.OpenTable(answers.Data, model.Schema, said);
+        return answers.Write(new FittedPredictor(model, table, kept), model.Card, kept, "row");
     }
 
     private static int OfTable(TrainedModel model, TableOptions said, string[] kept, Answers answers)

@@ -39,7 +39,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         if (WantsJson)
         {
             using Stream output = Console.OpenStandardOutput();
-            using var answer = new PredictionJson(output, classes, kept);
+            using var answer = new PredictionJson(output, classes, kept) { IsFloat64 = predictor.IsFloat64 };
             answer.Begin(card);
             if (To is null)
             {
@@ -67,7 +67,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     {
         // Without the mark Excel takes "München" for "MÃ¼nchen"; programs that read lines would take it for a part of the first name.
         using var text = new StreamWriter(file, new UTF8Encoding(encoderShouldEmitUTF8Identifier: HasDecimalCommas && To is not null), leaveOpen: true);
-        var csv = new PredictionCsv(text, HasDecimalCommas);
+        var csv = new PredictionCsv(text, HasDecimalCommas) { IsFloat64 = predictor.IsFloat64 };
         csv.WriteHeader(kept, classes);
         foreach (Prediction row in predictor.Run())
         {
@@ -105,6 +105,8 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 
     private readonly char _delimiter = hasDecimalCommas ? ';' : ',';
 
+    public bool IsFloat64 { get; init; }
+
     /// <param name="classes">The classes; empty where a value is predicted.</param>
     public void WriteHeader(IEnumerable<string> kept, IReadOnlyList<string> classes) =>
         WriteLine([.. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), "problem"]);
@@ -125,8 +127,7 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 
     private string Number(double value)
     {
-        // A model computes in float32; more digits would say nothing.
-        string text = $"{(float)value}";
+        string text = IsFloat64 ? $"{value}" : $"{(float)value}";
         return hasDecimalCommas ? text.Replace('.', ',') : text;
     }
 

@@ -1,3 +1,5 @@
+using FedActors.Analyses.Models;
+
 namespace FedActors.Cli.Predictions;
 
 /// <summary>Opens the model that a command line names, with a schema from elsewhere where its own file has none.</summary>
@@ -24,11 +26,19 @@ internal static class ModelSource
     /// <exception cref="MalformedInputException">It is no model that can be used.</exception>
     public static TrainedModel Open(ParseResult parsed) => TrainedModel.Open(PathOf(parsed), Other(parsed));
 
+    /// <summary>The model of an analysis; null if the file has a trained model.</summary>
+    public static FittedModel? OpenFitted(ParseResult parsed) => FittedModelFile.Open(PathOf(parsed)) is not { } fitted ? null
+        : parsed.GetValue(Given) is null ? fitted
+        : throw new UsageException("--schema does not apply to the model of an analysis, whose file has its formula. Remove it.");
+
     private static string PathOf(ParseResult parsed)
     {
         string named = parsed.GetValue(Model) ?? throw new UsageException("say which model predicts: --model FILE.safetensors.");
         string inRun = Path.Combine(named, "model.safetensors");
-        return File.Exists(inRun) ? inRun : Require("--model", named);
+        return File.Exists(inRun) ? inRun
+            : Directory.Exists(named) && Directory.GetFiles(named, "model-*.safetensors") is { Length: > 1 } several
+            ? throw new UsageException($"{named} has several models. Name one: {string.Join(", ", several.Order(StringComparer.Ordinal))}.")
+            : Require("--model", named);
     }
 
     private static ModelCard? Other(ParseResult parsed) => parsed.GetValue(Given) is { } other ? ModelCard.ReadJson(File.ReadAllText(Require("--schema", other)), other) : null;

@@ -8,6 +8,8 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
 {
     private readonly Utf8JsonWriter _json = new(output, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
+    public bool IsFloat64 { get; init; }
+
     public void Begin(ModelCard card)
     {
         _json.WriteStartObject();
@@ -79,7 +81,7 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
         }
         else if (classes.Count == 0)
         {
-            _json.WriteNumber("prediction", (float)row.Scores[0]);
+            WriteScore("prediction", row.Scores[0]);
         }
         else
         {
@@ -87,13 +89,25 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
             _json.WriteStartObject("probabilities");
             foreach ((string name, double score) in classes.Zip(row.Scores))
             {
-                _json.WriteNumber(name, (float)score);
+                WriteScore(name, score);
             }
 
             _json.WriteEndObject();
         }
 
         _json.WriteEndObject();
+    }
+
+    private void WriteScore(string name, double score)
+    {
+        if (IsFloat64)
+        {
+            _json.WriteNumber(name, score);
+        }
+        else
+        {
+            _json.WriteNumber(name, (float)score);
+        }
     }
 
     [JsonSourceGenerationOptions(JsonSerializerDefaults.Web)]

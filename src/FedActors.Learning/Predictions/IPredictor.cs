@@ -8,6 +8,9 @@ internal interface IPredictor
 
     long Unscored { get; }
 
+    /// <summary>Whether the scores have the precision of float64. Otherwise only the digits of float32 are written.</summary>
+    bool IsFloat64 => false;
+
     /// <summary>What makes the answers doubtful and is known before the first, as sentences.</summary>
     IReadOnlyList<string> Warnings => [];
 

@@ -1,0 +1,73 @@
+using FedActors.Analyses.Formulas;
+using FedActors.Analyses.Glm;
+
+namespace FedActors.Analyses.Models;
+
+/// <summary>A regression or Cox model that is ready to predict.</summary>
+internal sealed class FittedModel
+{
+    public FittedModel(FittedNote note, string? run, IReadOnlyList<string> missingWords)
+    {
+        FittedCoefficients fitted = note.Result.Model!.Value.Deserialize(FittedJson.Default.FittedCoefficients)!;
+        (Note, Coefficients) = (note, fitted.Coefficients);
+        Design = new Design(FrameOf(note.Analysis, new Study(note.Columns, [])), fitted.Coding);
+        if (Coefficients.Length != Design.Columns.Count || fitted.Coding.Centres.Length != Coefficients.Length)
+        {
+            throw new AnalysisException($"the formula has {Design.Columns.Count} coefficients, and the model {Coefficients.Length}.");
+        }
+
+        Family = Frame.Time is null ? GlmOptions.Read(new AnalysisSettings(note.Analysis.Settings)).Family : null;
+        var schema = new Schema
+        {
+            Columns = [.. Frame.Variables.Concat(Frame.Offsets).Select(variable => variable.Column).Distinct().Select(InputOf)],
+            Label = new SchemaLabel(Frame.Response.Variable.Column.Name) { Classes = Family == Family.Binomial ? Classes() : [] },
+            MissingWords = missingWords,
+        };
+        Card = new ModelCard { RunId = run, Schema = schema };
+    }
+
+    public FittedNote Note { get; }
+
+    public AnalysisResult Result => Note.Result;
+
+    public Design Design { get; }
+
+    public ModelFrame Frame => Design.Frame;
+
+    /// <summary>Of the design's centred columns.</summary>
+    public double[] Coefficients { get; }
+
+    /// <summary>Null for a Cox model.</summary>
+    public Family? Family { get; }
+
+    /// <summary>Its schema has the columns that a prediction needs, with the levels that the model was fitted to.</summary>
+    public ModelCard Card { get; }
+
+    public Schema Schema => Card.Schema!;
+
+    /// <summary>What a prediction is, as a phrase.</summary>
+    public string Meaning => Family is null ? "the log hazard ratio against a row with mean numbers and reference levels"
+        : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
+        : $"the mean of {Frame.OutcomeLabel}";
+
+    public static ModelFrame FrameOf(AnalysisSpec analysis, Study study)
+    {
+        var settings = new AnalysisSettings(analysis.Settings);
+        return analysis.Kind == "glm" ? GlmOptions.Read(settings).FrameIn(study) : new ModelFrame(
+            Formula.Parse(settings.Text("formula"), isSurvival: true), study, OutcomeKind.Binary,
+            settings.Has("event") ? settings.Text("event") : null);
+    }
+
+    /// <summary>How the cells of a study's column are read.</summary>
+    public static SchemaColumn ReadingOf(StudyColumn column, IReadOnlyList<string>? levels) => levels is null
+        ? new(column.Name, column.IsDate ? ColumnKind.Date : ColumnKind.Number) { Unit = column.Unit }
+        : new(column.Name, Wording.AreYesNo(levels) ? ColumnKind.YesNo : ColumnKind.Category) { Categories = levels };
+
+    private SchemaColumn InputOf(StudyColumn column) => ReadingOf(column, Frame.Variables.Zip(Design.Coding.Levels)
+        .Where(each => each.First.Column == column && each.First.Levels is not null)
+        .Select(each => each.Second.Select(level => column.Levels![level]).ToArray()).FirstOrDefault() ?? column.Levels);
+
+    private string[] Classes() => Frame.Response.Event is not { } name ? ["0", "1"]
+        : Frame.Response.Variable.Column.Levels is { Count: 2 } levels && levels.Contains(name)
+        ? [levels.First(level => level != name), name] : [$"not {name}", name];
+}

@@ -1,0 +1,84 @@
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Models;
+
+/// <summary>What a fitted model's file holds in its note <c>fedactors.analysis</c>.</summary>
+/// <param name="Columns">The study's columns that the formula reads.</param>
+internal sealed record FittedNote(AnalysisSpec Analysis, IReadOnlyList<StudyColumn> Columns, AnalysisResult Result);
+
+/// <summary>The part that all methods' <see cref="AnalysisResult.Model"/> share.</summary>
+internal sealed record FittedCoefficients(Coding Coding, double[] Coefficients);
+
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSerializable(typeof(FittedNote))]
+[JsonSerializable(typeof(FittedCoefficients))]
+internal sealed partial class FittedJson : JsonSerializerContext;
+
+/// <summary>
+/// Fitted models as safetensors files. The tensor has the estimates in float32 for other readers; predictions use the float64
+/// values in the note.
+/// </summary>
+internal static class FittedModelFile
+{
+    public const string Note = "fedactors.analysis";
+
+    /// <summary>A file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are several.</summary>
+    /// <param name="missingWords">What stood for a missing value in the tables, beside the usual words.</param>
+    public static IReadOnlyList<(string FileName, byte[] Bytes)> All(
+        StudyPlan plan, StudyResult result, string? run = null, IReadOnlyList<string>? missingWords = null)
+    {
+        var fits = plan.Analyses.Zip(result.Analyses)
+            .Where(each => each is { First.Kind: "glm" or "cox", Second: { Model: not null, Terms.Count: > 0 } }).ToList();
+        return [.. fits.Select(fit => (
+            fits.Count == 1 ? "model.safetensors" : $"model-{fit.First.Name}.safetensors",
+            Write(new FittedModel(NoteOf(fit.First, result.Study, fit.Second), run, missingWords ?? []))))];
+    }
+
+    /// <summary>The fitted model in a file; null if the file has another kind of model.</summary>
+    /// <exception cref="MalformedInputException">The file is damaged.</exception>
+    public static FittedModel? Open(string path)
+    {
+        using FileStream file = File.OpenRead(path);
+        IReadOnlyDictionary<string, string> notes = SafetensorsReader.ReadNotes(file, path);
+        if (!notes.TryGetValue(Note, out string? json))
+        {
+            return null;
+        }
+
+        var card = ModelCard.Read(notes, path);
+        try
+        {
+            return new FittedModel(JsonSerializer.Deserialize(json, FittedJson.Default.FittedNote)!, card.RunId, card.Schema?.MissingWords ?? []);
+        }
+        catch (Exception error) when (error is JsonException or AnalysisException or ArgumentException or InvalidOperationException
+            or IndexOutOfRangeException or NullReferenceException)
+        {
+            throw new MalformedInputException(
+                path, $"its note {Note} is damaged or of a newer release: {error.Message} Write the file again from the run's result.");
+        }
+    }
+
+    public static ModelVector TensorOf(FittedModel model) => new(
+        ModelShape.Flat(model.Result.Terms!.Count, "coefficients"), [.. model.Result.Terms.Select(term => (float)(term.Estimate ?? 0))]);
+
+    public static Dictionary<string, string> NotesOf(FittedModel model) =>
+        new(model.Card.ToNotes()) { [Note] = JsonSerializer.Serialize(model.Note, FittedJson.Default.FittedNote) };
+
+    public static byte[] Write(FittedModel model) => SafetensorsWriter.ToArray(TensorOf(model), NotesOf(model));
+
+    private static FittedNote NoteOf(AnalysisSpec analysis, Study study, AnalysisResult result)
+    {
+        ModelFrame frame = FittedModel.FrameOf(analysis, study);
+        HashSet<StudyColumn> used = [
+            .. frame.Variables.Select(variable => variable.Column),
+            .. frame.Formula.LeftColumns.Concat(frame.Formula.Right.Columns).Select(column => study.Column(column.Text))];
+
+        // A column that only another analysis has made a category must accept any number.
+        bool NeedsLevels(StudyColumn column) => (column == frame.Response.Variable.Column && frame.Response.Event is not null)
+            || frame.Strata.Contains(column) || frame.Variables.Any(variable => variable.Column == column && variable.Levels is not null);
+        IEnumerable<StudyColumn> columns = study.Columns.Where(used.Contains)
+            .Select(column => column.HoldsNumbers && !NeedsLevels(column) ? column with { Levels = null, HoldsNumbers = false } : column);
+        return new FittedNote(analysis, [.. columns], result with { Validation = null, Tables = null });
+    }
+}

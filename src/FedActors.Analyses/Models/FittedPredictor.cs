@@ -1,0 +1,136 @@
+using FedActors.Analyses.Formulas;
+
+namespace FedActors.Analyses.Models;
+
+/// <summary>Applies a fitted model to a table, in float64. It fills in nothing: the model was fitted to complete rows.</summary>
+internal sealed class FittedPredictor : IPredictor
+{
+    private const int BlockRows = 1024, WordsNamedMax = 5;
+
+    private readonly FittedModel _model;
+    private readonly Table _table;
+    private readonly FeatureEncoder _encoder;
+    private readonly ColumnEncoder? _outcome;
+    private readonly int[] _kept;
+    private readonly ScoreCounts? _counts;
+    private long _emptyRows;
+
+    /// <param name="kept">Columns whose cells are copied beside the predictions.</param>
+    /// <exception cref="MalformedInputException">The table lacks a column.</exception>
+    public FittedPredictor(FittedModel model, Table table, IReadOnlyList<string> kept)
+    {
+        (_model, _table) = (model, table);
+        var advice = new ColumnAdvice(table);
+        _encoder = new FeatureEncoder(table, model.Schema, advice.MissingFeature, (_, _, _) => false);
+        _encoder.RequireClear(_encoder.Columns, encoder => encoder.Column.Kind != ColumnKind.Date ? encoder.Profile?.NumberDoubt
+            : encoder.Profile?.DateDoubt ?? (encoder.Serials is null ? null : encoder.Profile?.NumberDoubt));
+        _kept = [.. kept.Select(name => table.PlaceOf(name) ?? throw advice.MissingKept(name))];
+        StudyColumn outcome = model.Frame.Response.Variable.Column;
+        if (model.Family is not null && table.PlaceOf(outcome.Name) is { } place)
+        {
+            _outcome = new(place, FittedModel.ReadingOf(outcome, outcome.Levels), table.Readings[place], new(table.Options.MissingWords), table.Options);
+            _counts = model.Schema.Label.IsClass ? ScoreCounts.ForClasses(2) : ScoreCounts.ForValues();
+        }
+    }
+
+    public long Rows { get; private set; }
+
+    public long Unscored { get; private set; }
+
+    public bool IsFloat64 => true;
+
+    public IReadOnlyList<string> Warnings => _model.Result.Terms!.Any(term => term.Note == "separation")
+        ? ["the model was fitted under separation, so its predictions near 0 or 1 are too certain"] : [];
+
+    public IReadOnlyList<string> Notes =>
+    [
+        $"the model gives {_model.Meaning}", .. _table.Profile.Surprises, .. _encoder.Notes, .. _encoder.Columns.SelectMany(UnknownLevels),
+        .. _emptyRows > 0 ? [$"empty rows skipped: {_emptyRows}"] : (string[])[],
+    ];
+
+    public ModelMetrics? Metrics =>
+        _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _model.Schema.Label.IsClass ? _model.Schema.Label.Classes : null) : null;
+
+    public IEnumerable<Prediction> Run()
+    {
+        using CellRows rows = _table.OpenRows();
+        for (int count = BlockRows; count == BlockRows;)
+        {
+            Dictionary<string, double[]> columns = _model.Note.Columns.ToDictionary(
+                column => column.Name, _ => Enumerable.Repeat(double.NaN, BlockRows).ToArray());
+            List<Prediction> block = [];
+            for (count = 0; count < BlockRows && TableScan.ReadRow(rows, _table.Layout, ref _emptyRows); count++)
+            {
+                block.Add(Read(rows, columns, count));
+            }
+
+            var data = new SiteData(BlockRows, columns);
+            double[] predictors = _model.Design.LinearPredictor(data, _model.Coefficients);
+            for (int row = 0; row < count; row++)
+            {
+                Prediction answer = block[row].Problem is null ? Score(block[row], predictors[row], data, row) : block[row];
+                (Rows, Unscored) = (Rows + 1, Unscored + (answer.Problem is null ? 0 : 1));
+                yield return answer;
+            }
+        }
+    }
+
+    private static string ProblemOf(ColumnEncoder encoder, int found, string cell) => encoder.Column.Name + (
+        found == ColumnEncoder.Missing ? " is missing"
+        : encoder.Column.HasCategories ? $": the model does not know \"{Cells.Shorten(cell)}\""
+        : $": \"{Cells.Shorten(cell)}\" is not a {(encoder.Column.Kind == ColumnKind.Date ? "date" : "number")}");
+
+    private static IEnumerable<string> UnknownLevels(ColumnEncoder encoder)
+    {
+        string[] words = !encoder.Column.HasCategories ? [] : [.. (encoder.Profile?.Categories ?? []).Select(word => word.Value)
+            .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(WordsNamedMax).Select(Cells.Shorten)];
+        return words.Length == 0 ? [] : [$"{encoder.Column.Name} has values that the model does not know. If it knows them by other words, "
+            + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
+    }
+
+    private Prediction Read(CellRows rows, Dictionary<string, double[]> columns, int row)
+    {
+        List<string> problems = [];
+        foreach (ColumnEncoder encoder in _outcome is null ? _encoder.Columns : _encoder.Columns.Append(_outcome))
+        {
+            int found = encoder.Decode(rows[encoder.Place], out double number);
+            if (found >= 0)
+            {
+                columns[encoder.Column.Name][row] = !encoder.Column.HasCategories ? number
+                    : _model.Frame.Study.Column(encoder.Column.Name).Levels!.TakeWhile(level => level != encoder.Column.Categories[found]).Count();
+            }
+            else if (encoder != _outcome)
+            {
+                problems.Add(ProblemOf(encoder, found, rows[encoder.Place].ToString()));
+            }
+        }
+
+        return new Prediction(rows.Line, [.. _kept.Select(place => rows[place].ToString())])
+        {
+            Problem = problems.Count == 0 ? null : string.Join("; ", problems),
+        };
+    }
+
+    private Prediction Score(Prediction answer, double predictor, SiteData data, int row)
+    {
+        double value = _model.Family?.Mean(predictor) ?? predictor, truth = _model.Frame.Outcome(data)[row];
+        if (!double.IsFinite(predictor) || !double.IsFinite(value))
+        {
+            Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets).FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
+            return answer with { Problem = cause is null ? "the row's numbers are too large" : $"{cause.Name}: {Transform.Requirement(cause.Node)}" };
+        }
+
+        bool isClass = _model.Schema.Label.IsClass;
+        double[] scores = isClass ? [_model.Family!.Mean(-predictor), value] : [value];
+        if (isClass && truth is 0 or 1)
+        {
+            _counts?.Add((int)truth, scores);
+        }
+        else if (!isClass && ModelFrame.IsUsable(truth))
+        {
+            _counts?.Add([(float)truth], [(float)value]);
+        }
+
+        return answer with { Scores = scores, Class = !isClass ? -1 : predictor > 0 ? 1 : 0 };
+    }
+}
