@@ -27,6 +27,9 @@ internal sealed class ResultDocument
     public void Paragraph(string text, string style = "") =>
         Append($"<p{(style.Length > 0 ? $" class=\"{style}\"" : "")}>{Text(text)}</p>\n");
 
+    public void Warnings(IEnumerable<string> sentences) =>
+        _html.AppendJoin("", sentences.Select(text => $"<p class=\"warning\"><b>Warning.</b> {Text(text)}</p>\n"));
+
     public void Definitions(string style, IEnumerable<(string Name, string Html)> entries) =>
         _html.Append($"<dl class=\"{style}\">\n")
             .AppendJoin("", entries.Select(entry => $"<div><dt>{Text(entry.Name)}</dt><dd>{entry.Html}</dd></div>\n"))

@@ -15,6 +15,7 @@ internal static class ParticipantsSection
         string excluded = rows.Incomplete == 0 ? "" : $"<div class=\"box out\">Excluded as incomplete {Size(rows.Incomplete)}"
             + $"{(missing.Length > 0 ? $"<ul>{missing}</ul>" : "")}</div>\n";
         page.Heading(2, "Participants");
+        page.Warnings(StudyWarnings.Of(result.Study, rows));
         page.Figure(
             rows.Incomplete == 0 ? "Flow of participants. No row lacks a needed value."
             : $"Flow of participants. All analyses use the same rows.{(rows.Missing.Count > 1 ? " A row can lack several values." : "")}",

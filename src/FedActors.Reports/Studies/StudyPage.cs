@@ -61,7 +61,8 @@ internal static class StudyPage
             page.Paragraph(facts.Purpose, "lead");
         }
 
-        int warnings = result.Analyses.Sum(analysis => analysis.Warnings?.Count ?? 0);
+        int warnings = result.Analyses.Sum(analysis => analysis.Warnings?.Count ?? 0)
+            + StudyWarnings.Of(result.Study, result.Participants).Count();
         page.Paragraph(
             $"{Count(result.Participants.Analysed)} rows analysed at {Figures.Count(result.Study.Sites.Count, "site")}."
             + (facts.Finished is { } finished ? $" Finished on {finished.UtcDateTime:d MMMM yyyy}." : "")
@@ -76,11 +77,7 @@ internal static class StudyPage
             page.Paragraph(formula, "formula");
         }
 
-        foreach (string warning in analysis.Warnings ?? [])
-        {
-            page.Append($"<p class=\"warning\"><b>Warning.</b> {Text(warning)}</p>\n");
-        }
-
+        page.Warnings(analysis.Warnings ?? []);
         TermTable.Draw(page, analysis);
         SurvivalSection.Draw(page, analysis, study);
         foreach (ResultTable table in analysis.Tables ?? [])
