@@ -22,6 +22,7 @@ public static class FedActorsPage
         RouteGroupBuilder group = app.MapGroup(pattern);
         group.MapGet("/", page.ShowAsync);
         group.MapGet(Network.Admin.AdminPaths.PageData, page.TellAsync);
+        group.MapGet(Network.Admin.AdminPaths.PageReport, page.ReportAsync);
         foreach (string path in SitePage.Paths)
         {
             group.MapGet(path, context => page.ShowSiteAsync(context, path));

@@ -35,6 +35,9 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
 
     public Task TellAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageData}{context.Request.QueryString}");
 
+    /// <summary>The seed refuses this to a node's certificate.</summary>
+    public Task ReportAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageReport}{context.Request.QueryString}");
+
     /// <summary>The site's own page, its CSV file or its version; a seed has none.</summary>
     public async Task ShowSiteAsync(HttpContext context, string path)
     {

@@ -110,7 +110,7 @@ internal sealed class PageRelay : IDisposable
 
     private static bool IsOfPage(string method, string path) => method switch
     {
-        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun,
+        "GET" => path is AdminPaths.PageData or AdminPaths.PageNextRun or AdminPaths.PageReport,
         "POST" => path is AdminPaths.Runs or AdminPaths.StartNow
             || (path.StartsWith($"{AdminPaths.Runs}/", StringComparison.Ordinal) && path.EndsWith("/wish", StringComparison.Ordinal)),
         _ => false,

@@ -22,6 +22,9 @@ internal static class AdminPaths
 
     /// <summary>The configuration that the page offers for the next run.</summary>
     public const string PageNextRun = "/v1/page/next-run";
+
+    /// <summary>The files of a finished study's report.</summary>
+    public const string PageReport = "/v1/page/report";
     public const string Health = "/healthz";
     public const string Metrics = "/metrics";
 

@@ -12,6 +12,7 @@ internal sealed class PageEndpoint(IPageSource source)
         app.MapGet(AdminPaths.Page, Html).RequireAuthorization(Access.Everyone);
         app.MapGet(AdminPaths.PageData, Data).RequireAuthorization(Access.Everyone);
         app.MapGet(AdminPaths.PageNextRun, NextRun).RequireAuthorization(Access.Operators);
+        app.MapGet(AdminPaths.PageReport, Report).RequireAuthorization(Access.Operators);
     }
 
     private Task Html(HttpContext context)
@@ -53,6 +54,25 @@ internal sealed class PageEndpoint(IPageSource source)
         await Tell(context, JsonSerializer.SerializeToUtf8Bytes(new RunOrder(settings), AdminJson.Default.RunOrder), "application/json");
     }
 
+    private async Task Report(HttpContext context)
+    {
+        byte[]? files;
+        try
+        {
+            string run = context.Request.Query["run"].ToString();
+            files = await Task.Run(() => source.Report(run), context.RequestAborted);
+        }
+        catch (IOException)
+        {
+            await context.Refuse(
+                new Problem(503, Reasons.StoreUnavailable, "The seed cannot reach its store, which has the result.", Retryable: true));
+            return;
+        }
+
+        await (files is not null ? Tell(context, files, "application/json")
+            : context.Refuse(new Problem(404, Reasons.NotFound, "No finished run of analyses has this name.", Retryable: false)));
+    }
+
     private static bool TryRead(string? text, long most, out long number)
     {
         number = 0;
@@ -80,6 +100,9 @@ internal interface IPageSource
     /// <summary>The configuration that the page offers an operator for the next run. Asks the store.</summary>
     /// <param name="run">The run whose settings it repeats; null for the present one of the queue.</param>
     string NextSettings(string? run);
+
+    /// <summary>The report's files by name, as JSON; null unless that is a finished run of analyses. Asks the store.</summary>
+    byte[]? Report(string run);
 
     /// <summary>What the page shows to somebody now, as JSON.</summary>
     /// <param name="who">Who looks: an operator or a seed sees all, a node its own site and what all sites may know.</param>

@@ -10,13 +10,18 @@ internal sealed record PageFile(byte[] Html, string Policy)
         using var copy = new MemoryStream();
         stream.CopyTo(copy);
         string text = Encoding.UTF8.GetString(copy.ToArray());
-        return new PageFile(copy.ToArray(),
-            $"default-src 'none'; script-src {HashOf("script")}; style-src {HashOf("style")}; connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
 
-        string HashOf(string element)
+        // The frame that shows a study's report inherits the policy.
+        return new PageFile(copy.ToArray(),
+            $"default-src 'none'; script-src {Hash(Content("script"))}; style-src {Hash(Content("style"))} {Hash(StudyStyle.Css)}; "
+            + "connect-src 'self'; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
+
+        string Content(string element)
         {
             int begin = text.IndexOf($"<{element}>", StringComparison.Ordinal) + element.Length + 2, end = text.IndexOf($"</{element}>", begin, StringComparison.Ordinal);
-            return $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text[begin..end])))}'";
+            return text[begin..end];
         }
     }
+
+    private static string Hash(string text) => $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text)))}'";
 }

@@ -15,6 +15,9 @@ internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) 
 
     public string NextSettings(string? run) => view.Catalog.NextSettings(run);
 
+    public byte[]? Report(string run) => view.Studies.Find(run) is not { } study ? null : JsonSerializer.SerializeToUtf8Bytes(
+        new PageReport(StudyReport.Files(study.Result, study.Facts).ToDictionary()), PageJson.Default.PageReport);
+
     public async Task<byte[]> ReadAsync(PeerIdentity who, PageQuery query, CancellationToken cancellation)
     {
         RunProgress shown = (query.Show is null ? null : view.State.Find(query.Show)) ?? view.State.Queue;

@@ -19,6 +19,7 @@ window.answer = async (path, { body }) => {
   askedAt.push(performance.now());
   if (body) posted = `${path} ${body}`;
   const query = new URLSearchParams(path.split('?')[1]), run = seed.runs?.find(each => each.runId === query.get('show')) ?? seed.run, isKnown = query.get('run') === run.runId;
+  if (path.startsWith('v1/page/report')) return { ok: !!seed.files, status: seed.files ? 200 : 503, json: async () => ({ files: seed.files }) };
   const told = path.endsWith('next-run') ? { settings: `name = ${seed.run.runId}-2\n` } : { ...seed, run, ...(isKnown && { rounds: { numbers: [] } }) };
   return { ok: true, json: async () => structuredClone(told) };
 };
@@ -41,6 +42,26 @@ const scenes = {
     seed.sites[1].examples = 230;
     await look();
     says('#slowest', 'Look at its machine');
+  },
+  async 'a study says for whom it waits, has no training charts, and ends with its report'() {
+    Object.assign(seed, { measures: [], measure: null, judged: [], sitesHidden: 'masked', delay: null });
+    Object.assign(seed.run, { isStudy: true, roundsMax: 0, round: { round: 13, counted: 2, wanted: 3, secondsLeft: 20 } });
+    seed.sites[1].state = 'working';
+    await look();
+    says('#state', 'computes');
+    says('#detail', '2 of 3 answers are in; it waits for ben');
+    lacks('#facts', 'of 0');
+    equal('true,true,true,true', ['#curve', '#pace', '#rounds', '#report'].map(id => find(id).hidden).join());
+    Object.assign(seed.run, { phase: 'ended', round: null });
+    await look();
+    equal(true, find('#report').hidden);
+    seed.files = { 'coefficients.csv': 'term\nage\n', 'index.html': '<h1>Odds ratios</h1>' };
+    await look();
+    equal('Odds ratios', find('#report iframe').contentDocument.body.innerText);
+    equal('trial-report.html,trial-coefficients.csv', [...find('#files').children].map(link => link.download).join());
+    seed.run = { ...usual().run, runId: 'next' };
+    await look();
+    equal(true, find('#report').hidden);
   },
   async 'the page asks again when the seed says'() {
     seed.askInMillis = 700;
