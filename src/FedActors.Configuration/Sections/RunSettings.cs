@@ -110,7 +110,8 @@ internal static class RunSettings
         .Set("members-min", Whole(1, Roster.PopulationMax), o => o.MembersMin,
             "No round starts with fewer free members. Raise it to make the first rounds of a real cluster wait for all centres.").CountsAlways()
             .In(RunOrRegion)
-        .Set("sites", Texts.Unless(names => names.Distinct().Count() == names.Count ? null : "a site is named twice."), o => o.Sites,
+        .Set("sites", Texts.Unless(names => names.Distinct().Count() == names.Count ? null : "a site is named twice."),
+            o => o.Sites, (o, v) => o with { Sites = v },
             "The sites of a run of analyses, by the names of their kits. The run waits for all of them and takes no others. "
             + "Without it, members-min says how many to wait for; without either, \"fedactors start\" names all sites that the seed knows.")
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses", o => o.Study is not null))
