@@ -10,6 +10,7 @@ global using FedActors.Cli.Predictions;
 global using FedActors.Cli.Running;
 global using FedActors.Cli.Screens;
 global using FedActors.Cli.Site;
+global using FedActors.Cli.Studies;
 global using FedActors.Learning.Models;
 global using FedActors.Learning.Predictions;
 global using System.CommandLine;

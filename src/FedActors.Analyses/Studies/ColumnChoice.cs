@@ -1,10 +1,11 @@
 namespace FedActors.Analyses.Studies;
 
 /// <summary>Finds the columns of a site's table that a study reads.</summary>
-internal sealed class ColumnChoice(Table table, AnalysisNeeds needs)
+internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingColumn? key)
 {
-    private readonly ColumnProfile[] _offered =
-        [.. table.Profile.Columns.Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))];
+    private readonly ColumnProfile[] _offered = [.. table.Profile.Columns
+        .Where(column => !DataRequest.Names(table.Options.Ignored.Concat(table.Options.Owners()), column.Name))
+        .Where(column => !(key is { NamesSites: true } && StudyNeeds.IsSite(key.Name) && StudyNeeds.IsSite(column.Name)))];
 
     /// <summary>The columns in the table's order, and whether a row needs a value in each.</summary>
     /// <exception cref="DataRequestException">The table does not offer a column that the study names.</exception>
@@ -16,7 +17,7 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs)
             throw NotOffered(absent, offered);
         }
 
-        ColumnProfile[] rest = [.. _offered.Where(column => !DataRequest.Names(named, column.Name) && !StudyNeeds.IsSite(column.Name))];
+        ColumnProfile[] rest = [.. _offered.Where(column => !DataRequest.Names([.. named, Study.SiteColumn, key?.Name ?? ""], column.Name))];
         if (needs.UsesAllColumns && rest.FirstOrDefault(column => column.PassedOver is not null) is { } identifier)
         {
             const string Fix = "Add it to data.ignored, or name it in the formula if it is a covariate.";
@@ -37,9 +38,7 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs)
     private DataRequestException NotOffered(string name, string[] offered)
     {
         string near = Wording.Nearest(name, offered) is { } nearest ? $" Is it \"{nearest}\"?" : "";
-        string problem = table.Options.Key is { } key && DataRequest.Names([key], name)
-                ? $"which divides the rows among the sites (data.csv.key). Write \"{Study.SiteColumn}\" for a row's site."
-            : table.Profile.Find(name) is not null ? "which the settings of data exclude (ignored, columns or group). Remove it there."
+        string problem = table.Profile.Find(name) is not null ? "which the settings of data exclude (ignored, columns, key or group). Remove it there."
             : $"and there is no such column.{near} The table has {Cells.List(offered)}.";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",
@@ -49,3 +48,7 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs)
         };
     }
 }
+
+/// <summary>The column by which one process divides a table among sites. Only an analysis that names it reads it.</summary>
+/// <param name="NamesSites">Whether each of its values is a site of its own.</param>
+internal sealed record DividingColumn(string Name, bool NamesSites);

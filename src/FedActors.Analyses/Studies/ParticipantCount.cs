@@ -6,8 +6,8 @@ namespace FedActors.Analyses.Studies;
 /// </summary>
 internal static class ParticipantCount
 {
-    // What a site sends in its own slot for a count that it withholds.
-    private const long Withheld = -1;
+    // What a site adds to its own slot for a count that it withholds. The other sites of its region cannot make that positive.
+    private const long Withheld = -(1L << 40);
 
     public static SumLayout Layout(Study study) => new SumLayout()
         .Fixed(StudyComputations.SitesField)
@@ -42,7 +42,7 @@ internal static class ParticipantCount
     {
         RequireListed(study, total.Integers("unlisted"));
         long?[] Totals(string name) => [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
-        long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count == Withheld ? (long?)null : count)];
+        long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count < 0 ? (long?)null : count)];
 
         long analysed = total.Integers("analysed")[0];
         long? incomplete = Shown(Totals("incomplete")[0], study.CellMin);
@@ -60,7 +60,7 @@ internal static class ParticipantCount
         };
         return analysed > 0 ? participants : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
             + $"need. Rows lack {string.Join(", ", participants.Missing.OrderByDescending(each => each.Value).Take(8).Select(each =>
-                $"\"{each.Key}\" ({each.Value?.ToString(CultureInfo.InvariantCulture) ?? "withheld"})"))}. Leave out the columns that are mostly empty.");
+                $"\"{each.Key}\" ({each.Value?.ToString(provider: null) ?? "withheld"})"))}. Leave out the columns that are mostly empty.");
     }
 
     /// <summary>

@@ -97,7 +97,9 @@ internal sealed class StudySource : IQuerySource
     private SumReader Complete(SumLayout layout, ReadOnlyMemory<long> total)
     {
         var sums = new SumReader(layout, total);
-        return sums.Integers(StudyComputations.SitesField)[0] == _study.Sites.Count ? sums : throw new MalformedInputException(
+
+        // A region answers for several sites.
+        return sums.Integers(StudyComputations.SitesField)[0] is var sites and <= int.MaxValue && sites >= _study.Sites.Count ? sums : throw new MalformedInputException(
             "study", $"the total is not that of the study's {_study.Sites.Count} sites: an answer is damaged. Start the run again.");
     }
 

@@ -42,18 +42,17 @@ internal sealed class StudyTable
     /// <summary>The table's own settings.</summary>
     public required TableOptions Options { get; init; }
 
-    /// <param name="visit">Sees each row, for what else the caller needs of it.</param>
     /// <exception cref="DataRequestException">A column is not offered, or cannot be read.</exception>
-    public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, Action<CellRows>? visit = null)
+    public static StudyTable Read(SiteRows rows, StudyPlan plan, AnalysisNeeds needs, DividingColumn? key = null)
     {
         Table table = rows.Table;
-        (ColumnProfile Column, bool IsRequired)[] chosen = new ColumnChoice(table, needs).Run();
+        (ColumnProfile Column, bool IsRequired)[] chosen = new ColumnChoice(table, needs, key).Run();
         GroupColumn? groups = table.Options.Group is not { } group ? null
             : new(table.PlaceOf(SchemaFit.Require(table.Profile, group).Name)!.Value, new Cells(table.Options.MissingWords));
         var reader = new ValueReader(table, [.. chosen.Select(each => (each.Column, StudyNeeds.For(plan.Levels, each.Column.Name)))]);
         bool IsCategory(string name) =>
             StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name) || StudyNeeds.For(plan.References, name) is not null;
-        ValueColumn[] columns = [.. reader.Run(groups is null ? visit : visit + groups.Add)
+        ValueColumn[] columns = [.. reader.Run(groups is null ? null : groups.Add)
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
         return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(), new(() => rows.Fingerprints))
         {

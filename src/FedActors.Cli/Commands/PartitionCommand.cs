@@ -27,7 +27,9 @@ internal static class PartitionCommand
             OutputPlace.RequireFile("--svg", svg);
         }
 
-        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, ConfigurationLoader.Load(path, settings));
+        ConfigSection root = ConfigurationLoader.Load(path, settings);
+        FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root);
+        StudyRun.RequireTraining(root, options);
         if (FederatedTaskFactory.PictureOf(options, data) is not { } picture)
         {
             Console.Out.WriteLine($"{Screen.Printable(options.Name)} has no data to hold: {(options.Model.IsOfScript ? "its script has its own" : "its centres deliver updates without training")}.");

@@ -12,13 +12,21 @@ internal static class RunCommand
         Option<string?> progress = Options.Text(
             "--progress", "FILE", "Write a line of JSON there for each round as it is committed, for programs that follow the run.");
         var changes = new ChangeOptions("The run seed instead of the file's.");
-        return new DocumentedCommand("run", "Train in real time with an aggregator and all centres in one process.",
+        return new DocumentedCommand("run", "Train a model or compute analyses in real time, with all sites in one process.",
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",
             "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume")
         {
             file, output, store, resume, progress, changes.Chosen, Options.Json, Options.Report, Options.Contributions, Options.TensorBoard,
-        }.Does(parsed => new TrainingSession(parsed, parsed.GetValue(progress)).Execute(() => FederationJob.Load(new FederationRequest(
-            ConfigurationFile.Require(parsed.GetValue(file)!), changes.Of(parsed), parsed.GetValue(output), parsed.GetValue(store), parsed.GetValue(resume),
-            parsed.GetValue(Options.Report), parsed.GetValue(Options.Contributions)))));
+        }.Does(parsed =>
+        {
+            var training = new TrainingSession(parsed, parsed.GetValue(progress));
+            var request = new FederationRequest(
+                ConfigurationFile.Require(parsed.GetValue(file)!), changes.Of(parsed), parsed.GetValue(output), parsed.GetValue(store),
+                parsed.GetValue(resume), parsed.GetValue(Options.Report), parsed.GetValue(Options.Contributions));
+            ConfigSection root = ConfigurationLoader.Load(request.File, request.Settings);
+            return !StudySettings.AreIn(root) ? training.Execute(() => FederationJob.Load(request, root))
+                : parsed.GetValue(progress) is null ? new LocalStudySession(parsed).Execute(request, root)
+                : throw new UsageException("--progress follows the scores of a training run, and a run of analyses has none. Use --json.");
+        });
     }
 }

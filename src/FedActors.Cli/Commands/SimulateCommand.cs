@@ -19,6 +19,12 @@ internal static class SimulateCommand
         {
             string path = ConfigurationFile.Require(parsed.GetValue(file)!);
             ScenarioOverrides overrides = changes.Of(parsed);
+            ConfigSection root = ConfigurationLoader.Load(path, Scenario.SettingsOf(overrides));
+            if (StudySettings.AreIn(root))
+            {
+                return new SimulatedStudySession(parsed).Execute(path, overrides, root);
+            }
+
             ScenarioTable? table = ScenarioTable.Find(path, overrides);
             if (table is not null && parsed.GetValue(Options.TensorBoard) is { } directory)
             {
@@ -27,7 +33,7 @@ internal static class SimulateCommand
 
             string repeat = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
             return table is not null ? new ComparisonSession(parsed).Execute(table, path, overrides, repeat)
-                : ConfigurationLoader.Load(path, overrides.Settings).SectionList("concurrent.runs").Count > 0
+                : root.SectionList("concurrent.runs").Count > 0
                 ? new ConcurrentSession(parsed).Execute(() => Load(path, overrides), repeat)
                 : new TrainingSession(parsed).Execute(() => Load(path, overrides, parsed.GetValue(Options.Contributions)));
         });

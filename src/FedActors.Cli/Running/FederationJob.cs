@@ -3,16 +3,14 @@ namespace FedActors.Cli.Running;
 /// <summary>Prepares an in-process federation on the real scheduler: configuration, data, and the directory that keeps rounds and models.</summary>
 internal static class FederationJob
 {
-    public static TrainingJob Load(FederationRequest request)
+    public static TrainingJob Load(FederationRequest request, ConfigSection root)
     {
-        List<string> settings = [.. request.Changes.Settings, .. request.Changes.Seed is { } seed ? [$"seed={seed}"] : Array.Empty<string>(), .. request.Changes.Rounds is { } most ? [$"run.rounds={most}"] : Array.Empty<string>()];
-        ConfigSection root = ConfigurationLoader.Load(request.File, settings);
         FederationOptions options = SettingWarnings.Read(SettingPlace.Run, root);
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
         if (directory.EpochsBefore is { } epochs && epochs != options.Run.Local.Epochs && !root.Section("training").HasValue("epochs"))
         {
             // Begun by a release with another default, it goes on as it began.
-            root = ConfigurationLoader.Load(request.File, [.. settings, $"training.epochs={epochs}"]);
+            root = ConfigurationLoader.Load(request.File, [.. request.Settings, $"training.epochs={epochs}"]);
             options = FederationReader.ReadAlone(root);
         }
 
@@ -75,7 +73,7 @@ internal static class FederationJob
         }
     }
 
-    private static void SayWhatIsIgnored(FederationRequest request, ConfigSection root)
+    public static void SayWhatIsIgnored(FederationRequest request, ConfigSection root)
     {
         string[] ignored = [.. FederationReader.SimulatorSections.Where(root.HasValue)];
         if (ignored.Length > 0)
@@ -98,4 +96,8 @@ internal static class FederationJob
 /// <param name="Store">The address of a store that runs share; null for one in <see cref="OutputDirectory"/>.</param>
 /// <param name="IsResumed">Whether rounds that are there are continued; without it they are not touched.</param>
 /// <param name="ReportDirectory">Where the report goes, apart from <see cref="OutputDirectory"/>; null for none.</param>
-internal sealed record FederationRequest(string File, ScenarioOverrides Changes, string? OutputDirectory, string? Store, bool IsResumed, string? ReportDirectory, bool WantsContributions);
+internal sealed record FederationRequest(string File, ScenarioOverrides Changes, string? OutputDirectory, string? Store, bool IsResumed, string? ReportDirectory, bool WantsContributions)
+{
+    /// <summary>What the command line sets, as <c>path=value</c>.</summary>
+    public IReadOnlyList<string> Settings => Scenario.SettingsOf(Changes with { Threads = null });
+}

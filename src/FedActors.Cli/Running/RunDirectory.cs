@@ -71,7 +71,7 @@ internal sealed class RunDirectory
     }
 
     /// <param name="columns">How the run reads its table; null where it has none.</param>
-    public StoredRun Open(FederationOptions options, ModelShape shape, Schema? columns) => new(Store, options, shape, System.IO.Path.Combine(Path, CentresName))
+    public StoredRun Open(FederationOptions options, ModelShape? shape, Schema? columns) => new(Store, options, shape, System.IO.Path.Combine(Path, CentresName))
     {
         Begun = () =>
         {

@@ -15,7 +15,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
     private readonly Epoch _epoch;
 
     /// <summary>Opens the store and leads.</summary>
-    public StoredRun(StoreAddress.Sqlite address, FederationOptions options, ModelShape shape, string centres)
+    public StoredRun(StoreAddress.Sqlite address, FederationOptions options, ModelShape? shape, string centres)
     {
         (_options, _centres) = (options, centres);
         _store = StoreFactory.Open(address, new StoreOptions { Trouble = Console.Error.WriteLine });
@@ -34,7 +34,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
 
     public IReceiptStore Receipts => _store.Receipts;
 
-    public IModelStore OpenServerVectors(ModelShape? shape) => _store.OpenServerVectors(_options.Run.RunId, shape!, _self, _epoch);
+    public IModelStore OpenServerVectors(ModelShape? shape) => _store.OpenServerVectors(_options.Run.RunId, shape, _self, _epoch);
 
     public ICentreMemory MemoryOf(ClientId client) =>
         _memories.GetOrAdd(client, id => new FileCentreMemory(Path.Combine(_centres, $"{id.Value}"), Console.Error.WriteLine));

@@ -27,7 +27,7 @@ internal sealed class StudyMerge
         _notes.AddRange(notes.Where(note => !columns.Any(column =>
             (StudyNeeds.IsSite(column.Name) || StudyLevels.AreNumbers(column.Levels) || StudyNeeds.For(_plan.Levels, column.Name) is not null)
             && note.StartsWith($"column \"{column.Name}\":", StringComparison.Ordinal))));
-        string[] names = [.. _sites.Select(each => each.Site)];
+        string[] names = [.. _sites.Select(each => each.Site).Distinct()];
         if (Named.FirstOrDefault(StudyNeeds.IsSite) is { } site && !columns.Exists(column => StudyNeeds.IsSite(column.Name)))
         {
             columns.Add(new StudyColumn(site, StudyLevels.Arrange(_plan, site, names)) { IsAuxiliary = true });
@@ -67,7 +67,7 @@ internal sealed class StudyMerge
         foreach (string name in Named.Concat(described).DistinctBy(Wording.Key))
         {
             string[] without = [.. _sites.Select(each => each.Site).Except(Found(name).Select(found => found.Site))];
-            if (without.Length > 0 && !(without.Length == _sites.Length && StudyNeeds.IsSite(name)))
+            if (without.Length > 0 && !(Found(name).Length == 0 && StudyNeeds.IsSite(name)))
             {
                 throw new AgreementException($"{SchemaMerge.Have(without)} no column \"{name}\". If it has another name there, map that with "
                     + $"data.csv.spellings at the site. Otherwise add \"{name}\" to data.ignored"

@@ -24,6 +24,25 @@ internal sealed record PartitionOptions
     public double Correlation { get; init; } = 0.9;
 
     public double TestShare { get; init; }
+
+    public IPartitioner CreatePartitioner() => Kind switch
+    {
+        PartitionKind.Dirichlet => new DirichletPartitioner(Alpha, ExamplesMin),
+        PartitionKind.InnerDirichlet => new InnerDirichletPartitioner(Alpha),
+        PartitionKind.Pathological => new PathologicalPartitioner(ClassesPerCentre, Assignment),
+        PartitionKind.Shards => new ShardPartitioner(ShardsPerCentre),
+        PartitionKind.Quantity => Distribution switch
+        {
+            SizeDistribution.PowerLaw => QuantitySkewPartitioner.PowerLaw(Exponent, ExamplesMin),
+            SizeDistribution.Linear => QuantitySkewPartitioner.Growing(1, ExamplesMin),
+            SizeDistribution.Square => QuantitySkewPartitioner.Growing(2, ExamplesMin),
+            SizeDistribution.Exponential => QuantitySkewPartitioner.Exponential(ExamplesMin),
+            _ => QuantitySkewPartitioner.LogNormal(Sigma, ExamplesMin),
+        },
+        PartitionKind.Natural => new NaturalKeyPartitioner(),
+        PartitionKind.Continuous => new ContinuousPartitioner(Correlation),
+        _ => new IidPartitioner(),
+    };
 }
 
 internal enum PartitionKind { Iid, Dirichlet, InnerDirichlet, Pathological, Shards, Quantity, Natural, Continuous }

@@ -73,6 +73,17 @@ internal static class StudyRun
         };
     }
 
+    /// <summary>For a command that only knows training runs.</summary>
+    /// <exception cref="HoconException">The file describes analyses.</exception>
+    public static void RequireTraining(ConfigSection root, FederationOptions options)
+    {
+        if (options.Study is not null)
+        {
+            throw root.Error(root.HasValue(StudySettings.Several) ? StudySettings.Several : StudySettings.One,
+                "this command is for runs that train a model. Analyses are computed by fedactors run, simulate or start.");
+        }
+    }
+
     /// <summary>Why a setting has no effect in a run of analyses; null if it may have one.</summary>
     public static string? WhyIgnored(string path)
     {

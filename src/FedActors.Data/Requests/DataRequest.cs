@@ -30,6 +30,10 @@ internal sealed record DataRequest
     [JsonIgnore]
     public bool IsEmpty => Equals(None with { Shuffled = Shuffled });
 
+    /// <summary>The request with further columns, if it lists the only ones to use.</summary>
+    public DataRequest With(IEnumerable<string> columns) =>
+        Columns.Count == 0 ? this : this with { Columns = [.. Columns.Concat(columns).DistinctBy(Wording.Key)] };
+
     /// <summary>The setting that is wrong whatever the table holds, and why; null if there is none.</summary>
     public (string Setting, string Problem)? Validate()
     {

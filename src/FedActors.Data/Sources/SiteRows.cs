@@ -45,14 +45,14 @@ internal sealed class SiteRows : IDisposable
     {
         RequireValid(request);
         source = WithoutLabel(source, columns);
-        return Select(SourceRows.Snapshot(source, isReadNext: false), source, request with { Label = null, Regression = null }, false);
+        return Select(SourceRows.Snapshot(source, isReadNext: false), source, ForStudy(request, columns), isForTraining: false);
     }
 
     /// <summary>The same for a process that analyses its own table at once.</summary>
     /// <inheritdoc cref="OpenLocal"/>
     public static SiteRows OpenLocalForStudy(DataOptions source, string? directory, IReadOnlyList<string> columns)
     {
-        source = WithoutLabel(source, columns);
+        source = WithoutLabel(source with { Request = ForStudy(source.Request, columns) }, columns);
         return Select(SourceRows.ForTraining(source, directory, isReadNext: false), source, DataRequest.None, isForTraining: false);
     }
 
@@ -103,6 +103,10 @@ internal sealed class SiteRows : IDisposable
             throw new DataRequestException($"data.{setting}", problem, $"data.{setting}: {problem}");
         }
     }
+
+    /// <summary>A column named <c>site</c> need not exist, so it is used only if the request lists it.</summary>
+    private static DataRequest ForStudy(DataRequest request, IReadOnlyList<string> columns) =>
+        request.With(columns.Where(column => Wording.Key(column) != "site")) with { Label = null, Regression = null };
 
     private static DataOptions WithoutLabel(DataOptions source, IReadOnlyList<string> analysed) => source with
     {

@@ -23,6 +23,6 @@ internal sealed record ValueColumn(ColumnProfile Profile, double[] Values, IRead
         return this with { Values = values, Words = [.. positions.Keys.Select(WordFor)] };
     }
 
-    private string WordFor(double value) => Profile.Kind != ColumnKind.Date ? value.ToString("R", CultureInfo.InvariantCulture)
-        : DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", CultureInfo.InvariantCulture);
+    private string WordFor(double value) => Profile.Kind != ColumnKind.Date ? $"{value:R}"
+        : DateTime.UnixEpoch.AddDays(value).ToString(double.IsInteger(value) ? "yyyy-MM-dd" : "s", provider: null);
 }

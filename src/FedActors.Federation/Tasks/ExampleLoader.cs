@@ -85,25 +85,7 @@ internal static class ExampleLoader
     private static (int[][] Train, int[][] Test) Divide(FederationOptions options, PartitionInput input)
     {
         PartitionOptions partition = options.Partition;
-        IPartitioner partitioner = partition.Kind switch
-        {
-            PartitionKind.Dirichlet => new DirichletPartitioner(partition.Alpha, partition.ExamplesMin),
-            PartitionKind.InnerDirichlet => new InnerDirichletPartitioner(partition.Alpha),
-            PartitionKind.Pathological => new PathologicalPartitioner(partition.ClassesPerCentre, partition.Assignment),
-            PartitionKind.Shards => new ShardPartitioner(partition.ShardsPerCentre),
-            PartitionKind.Quantity => partition.Distribution switch
-            {
-                SizeDistribution.PowerLaw => QuantitySkewPartitioner.PowerLaw(partition.Exponent, partition.ExamplesMin),
-                SizeDistribution.Linear => QuantitySkewPartitioner.Growing(1, partition.ExamplesMin),
-                SizeDistribution.Square => QuantitySkewPartitioner.Growing(2, partition.ExamplesMin),
-                SizeDistribution.Exponential => QuantitySkewPartitioner.Exponential(partition.ExamplesMin),
-                _ => QuantitySkewPartitioner.LogNormal(partition.Sigma, partition.ExamplesMin),
-            },
-            PartitionKind.Natural => new NaturalKeyPartitioner(),
-            PartitionKind.Continuous => new ContinuousPartitioner(partition.Correlation),
-            _ => new IidPartitioner(),
-        };
-        return LocalTests.HoldOut(partitioner.Partition(input, options.Data.Centres, options.Seed), partition.TestShare, options.Seed);
+        return LocalTests.HoldOut(partition.CreatePartitioner().Partition(input, options.Data.Centres, options.Seed), partition.TestShare, options.Seed);
     }
 
     private static ExampleSet First(ExampleSet all, int countMax) =>

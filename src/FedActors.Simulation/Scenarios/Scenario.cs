@@ -126,12 +126,14 @@ internal sealed class Scenario
     private static ScenarioRunOptions Read(string path, ConfigSection root, TimeSpan startsAt)
     {
         FederationOptions options = FederationReader.Read(root);
+        StudyRun.RequireTraining(root, options);
         ClusterOptions cluster = ScenarioReader.Read(root, options, Path.GetDirectoryName(Path.GetFullPath(path)) ?? ".");
         HostSettings.RejectUnknown(root);
         return new ScenarioRunOptions(root, options, cluster with { Run = cluster.Run.Validated() }, startsAt);
     }
 
-    private static List<string> SettingsOf(ScenarioOverrides overrides)
+    /// <summary>The overrides as <c>path=value</c>.</summary>
+    public static List<string> SettingsOf(ScenarioOverrides overrides)
     {
         (string Name, string Value)[] own = [("seed", $"{overrides.Seed}"), ("run.rounds", $"{overrides.Rounds}"), ("threads", $"{overrides.Threads}")];
         return [.. overrides.Settings, .. own.Where(setting => setting.Value != "").Select(setting => $"{setting.Name}={setting.Value}")];

@@ -1,0 +1,97 @@
+using System.Text.RegularExpressions;
+using FedActors.Computations.InProcess;
+
+namespace FedActors.Cli.Studies;
+
+/// <summary>A run of analyses for one process, with its tables read. Errors that only the tables show are placed in the file too.</summary>
+internal sealed class StudyFile
+{
+    private readonly LocalTables _sites;
+
+    /// <param name="place">The command that reads it: run or simulate.</param>
+    public StudyFile(ConfigSection root, SettingPlace place, string? dataDirectory)
+    {
+        FederationOptions options = FederationReader.ReadLocalStudy(Root = root);
+        HostSettings.RejectUnknown(root);
+        SettingWarnings.Print(IneffectiveSettings.In(place, root, options, place == SettingPlace.Simulate ? ScenarioSettings.Reference : null));
+        Needs = StudyNeeds.Of(options.Study!, options.Methods);
+        try
+        {
+            _sites = LocalTables.Read(options, Needs, CountOf(options), dataDirectory);
+        }
+        catch (DataRequestException error) when (error.Column is { } column && Place(options.Study!, column, error.Message) is { } placed)
+        {
+            throw placed;
+        }
+
+        int count = _sites.Sites.Count;
+        Options = options with { Data = options.Data with { Centres = count }, Run = options.Run with { Population = count } };
+        bool isUndivided = count == 1 && options.Data.Csv is { Files: [], Table.Key: null } && !root.HasValue("data.centres");
+        Notes = [.. _sites.Notes, .. isUndivided ? ["  all rows are one site; data.csv.key = COLUMN or data.centres = N divides them"] : Array.Empty<string>()];
+    }
+
+    public ConfigSection Root { get; }
+
+    /// <summary>The run, with as many sites as the tables give.</summary>
+    public FederationOptions Options { get; private set; }
+
+    public AnalysisNeeds Needs { get; }
+
+    /// <summary>How the tables were read.</summary>
+    public IReadOnlyList<string> Notes { get; }
+
+    /// <summary>Decides on masks, and lets the sites agree on their columns.</summary>
+    /// <param name="regions">Into how many regions the sites are grouped; 0 for none.</param>
+    public LocalStudy Agree(int regions = 0)
+    {
+        int count = _sites.Sites.Count, asked = regions == 0 ? count : Math.Min(regions, count / regions);
+        Options = Options.ForStudyOf(asked);
+        if (Options.Run.Encryption is not null && regions == 0 && count < SecAggSetting.CohortMin)
+        {
+            throw Root.Error("aggregation.encryption", $"masks need {SecAggSetting.CohortMin} or more sites, and the data have {count}: "
+                + "a site's answer would follow from the sum. Remove the setting, or add a site.");
+        }
+
+        string RegionOf(int site) => $"region-{$"{RegionSplit.RegionOf(site, count, regions) + 1}".PadLeft($"{regions}".Length, '0')}";
+        try
+        {
+            return new LocalStudy(Options, Needs, _sites.Sites.Select((each, i) => regions == 0 ? each : (RegionOf(i), each.Table)));
+        }
+        catch (AnalysisFailedException error)
+        {
+            throw StudyReader.Place(StudyReader.SectionOf(Root, error.Analysis), error.Cause);
+        }
+    }
+
+    /// <summary>Into how many sites one table is divided; null for one site for each key.</summary>
+    private int? CountOf(FederationOptions options)
+    {
+        (CsvOptions csv, PartitionKind kind) = (options.Data.Csv, options.Partition.Kind);
+        bool isStated = Root.HasValue("data.centres");
+        string? dividing = csv.Table.Key is not null ? "data.csv.key" : kind != PartitionKind.Iid ? "partition.kind"
+            : isStated && options.Data.Centres != csv.Files.Count ? "data.centres" : null;
+        return csv.Files.Count > 0 && dividing is not null
+                ? throw Root.Error(dividing, $"it divides one table, and data.csv.files gives {csv.Files.Count} sites a file each. Remove one of the two.")
+            : csv.Table.Key is null && kind is PartitionKind.Natural or PartitionKind.Continuous
+                ? throw Root.Error("partition.kind", $"found {SettingType.Kebab(kind)}, which divides by a column; name it in data.csv.key.")
+            : isStated ? options.Data.Centres
+            : kind == PartitionKind.Natural ? null
+            : Root.HasValue("partition.kind") ? options.Data.Centres : 1;
+    }
+
+    /// <summary>The error at the first setting that names the column; null if none does in so many letters.</summary>
+    private HoconException? Place(StudyPlan plan, string column, string problem)
+    {
+        var name = new Regex($@"(?<![\w.]){Regex.Escape(column)}(?![\w.])", RegexOptions.None, TimeSpan.FromSeconds(1));
+        IEnumerable<HoconException> found =
+            from analysis in plan.Analyses
+            from setting in analysis.Settings
+            from text in setting.Value
+            let match = name.Match(text)
+            where match.Success
+            select StudyReader.Place(
+                StudyReader.SectionOf(Root, analysis.Name),
+                new AnalysisException(text == column ? problem : $"at position {match.Index + 1}: {problem}") { Setting = setting.Key });
+        return plan.Validation?.FoldColumn == column ? Root.Error("validation.fold-column", problem) : found.FirstOrDefault();
+    }
+}

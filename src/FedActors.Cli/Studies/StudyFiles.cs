@@ -1,0 +1,29 @@
+using FedActors.Analyses.Models;
+
+namespace FedActors.Cli.Studies;
+
+/// <summary>What a run of analyses leaves in a directory: the result as JSON, the fitted models and the report.</summary>
+internal static class StudyFiles
+{
+    /// <param name="report">Where the report goes; null for a folder in the directory.</param>
+    /// <param name="missingWords">What stood for a missing value in the tables, for <c>predict</c>.</param>
+    /// <returns>The files that a person opens next.</returns>
+    public static IReadOnlyList<string> Write(
+        string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)
+    {
+        (string Name, byte[] Bytes)[] files =
+        [
+            ("result.json", Encoding.UTF8.GetBytes(StudyJson.ToObject(result).ToJsonString())),
+            .. facts.Plan is { } plan ? FittedModelFile.All(plan, result, facts.Run, missingWords) : [],
+        ];
+        Directory.CreateDirectory(directory);
+        foreach ((string name, byte[] bytes) in files)
+        {
+            DurableFile.Replace(Path.Combine(directory, name), file => file.Write(bytes), isDurable: false);
+        }
+
+        report ??= Path.Combine(directory, "report");
+        string page = Path.Combine(report, Path.GetFileName(StudyReport.Write(report, result, facts)));
+        return [.. files.Select(file => Path.Combine(directory, file.Name)), page];
+    }
+}

@@ -1,0 +1,107 @@
+using System.Text.Json.Nodes;
+using FedActors.Computations.InProcess;
+
+namespace FedActors.Cli.Studies;
+
+/// <summary>What <c>run</c> and <c>simulate</c> share for a run of analyses: reading, printing and the report.</summary>
+internal abstract class StudySession : Session
+{
+    /// <exception cref="UsageException">An option of training is given.</exception>
+    protected StudySession(ParseResult parsed)
+        : base(parsed)
+    {
+        if (parsed.GetValue(Options.Contributions))
+        {
+            throw new UsageException("--contributions weighs model updates, and a run of analyses has none. validation.folds compares each site.");
+        }
+    }
+
+    protected StudyFile Load(ConfigSection root, SettingPlace place, string? dataDirectory)
+    {
+        var file = new StudyFile(root, place, dataDirectory);
+        foreach (string note in file.Notes)
+        {
+            (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(note));
+        }
+
+        return file;
+    }
+
+    protected static StudyFacts FactsOf(StudyFile file, StudyHost host, QueryOutcome outcome, string command) => new(file.Options.Name, host)
+    {
+        Purpose = file.Options.Description is { Length: > 0 } purpose ? purpose : null,
+        Plan = file.Options.Study,
+        Data = file.Options.Data.Request,
+        Permissions = file.Needs.Permissions,
+        Rounds = outcome.End.CommittedRounds,
+        ResultDigest = $"{Sha256Digest.Of(outcome.Result!)}",
+        Command = command,
+    };
+
+    /// <summary>The fields that the summary of a training run has too.</summary>
+    protected static JsonObject SummaryOf(FederationOptions options, RunEnd end) => new()
+    {
+        ["scenario"] = options.Name,
+        ["seed"] = options.Seed,
+        ["committedRounds"] = end.CommittedRounds,
+        ["endReason"] = end.Reason == RunEndReason.TargetReached ? "finished" : SettingType.Kebab(end.Reason),
+        ["endDetail"] = end.Detail,
+    };
+
+    /// <summary>Says why there is no result.</summary>
+    /// <returns>The exit code.</returns>
+    protected int Fail(JsonObject summary, RunEnd end, StopRequest stop, string howToGoOn)
+    {
+        if (WantsJson)
+        {
+            Console.Out.WriteLine(summary.ToJsonString());
+        }
+
+        ErrorLine.Print(end.Reason == RunEndReason.Failed ? end.Detail : $"stopped without a result: {end.Detail}\n{howToGoOn}");
+        return stop.IsRequested ? ExitCode.Interrupted : ExitCode.Failed;
+    }
+
+    /// <summary>Prints the result, and then writes its files, so that a full disk does not lose it.</summary>
+    /// <param name="write">Writes the files, and returns lines that name them.</param>
+    /// <returns>The exit code.</returns>
+    protected int Show(JsonObject summary, LocalStudy study, byte[] bytes, Func<StudyResult, IReadOnlyList<string>> write)
+    {
+        StudyResult result = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
+        IReadOnlyList<(string Site, AnalysisResult Result)> kept = study.Kept;
+        if (WantsJson)
+        {
+            Console.Out.WriteLine(JsonOf(summary, result, bytes, kept).ToJsonString());
+        }
+
+        foreach (string line in WantsJson ? [] : StudyText.Lines(result).Prepend("").Append(""))
+        {
+            Say(line);
+        }
+
+        try
+        {
+            write(result).ToList().ForEach(Say);
+            return ExitCode.Done;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException)
+        {
+            ErrorLine.Print($"the result above is complete, but its files could not be written: {error.Message}");
+            return ExitCode.Failed;
+        }
+    }
+
+    private static JsonObject JsonOf(JsonObject summary, StudyResult result, byte[] bytes, IReadOnlyList<(string Site, AnalysisResult Result)> kept)
+    {
+        foreach ((string name, JsonNode? value) in StudyJson.ToObject(result))
+        {
+            summary[name] = value!.DeepClone();
+        }
+
+        return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}").And("comparisons", kept.Count == 0 ? null : JsonAnswer.List(kept, each =>
+        {
+            JsonObject json = JsonSerializer.SerializeToNode(each.Result, ResultJson.Default.AnalysisResult)!.AsObject();
+            json.Insert(0, "site", each.Site);
+            return json;
+        }));
+    }
+}

@@ -1,0 +1,51 @@
+namespace FedActors.Computations.InProcess;
+
+/// <summary>Both halves of a study for a process that has all sites. The sites agree as on a cluster, with no threshold and no policy.</summary>
+internal sealed class LocalStudy
+{
+    private readonly FederationOptions _options;
+    private readonly (string Site, StudyTable Table)[] _sites;
+    private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
+
+    /// <param name="options">The run, with masks decided.</param>
+    /// <param name="sites">The sites of one region have its name.</param>
+    /// <exception cref="MalformedInputException">The tables do not go together, or an analysis does not fit their columns.</exception>
+    public LocalStudy(FederationOptions options, AnalysisNeeds needs, IEnumerable<(string Site, StudyTable Table)> sites)
+    {
+        (_options, _sites) = (options, [.. sites]);
+        try
+        {
+            Study = StudyMerge.Run(options.Study!, needs, [.. _sites.Select(each => (each.Site, StudyDescription.Of(each.Table, cellMin: 1)))]) with
+            {
+                IsMasked = options.Run.Encryption is not null, Seed = options.Seed,
+            };
+        }
+        catch (AgreementException error)
+        {
+            throw new MalformedInputException(options.Name, error.Message);
+        }
+
+        Source = new StudySource(options.Study!, options.Methods, Study);
+    }
+
+    public Study Study { get; }
+
+    public StudySource Source { get; }
+
+    public int SiteCount => _sites.Length;
+
+    /// <summary>The results that would stay at each site of a cluster.</summary>
+    public IReadOnlyList<(string Site, AnalysisResult Result)> Kept =>
+        [.. _kept.OrderBy(each => each.Key.Name, StringComparer.Ordinal).ThenBy(each => each.Key.Site).Select(each => (_sites[each.Key.Site].Site, each.Value))];
+
+    public long RowsOf(ClientId site) => Math.Max(1, _sites[site.Value].Table.Rows);
+
+    public IQueryAnswerer AnswererOf(ClientId site) => new StudyAnswerer(
+        _options.Study!, _options.Methods, _sites[site.Value].Table, new StudySite(_sites[site.Value].Site)
+        {
+            IsMasked = Study.IsMasked,
+            Permissions = Enum.GetValues<SitePermissions>().Aggregate((all, one) => all | one),
+            Keep = result => _kept[(site.Value, result.Name ?? result.Title)] = result,
+            Explain = error => $"{error.GetType().Name}: {error.Message}",
+        });
+}

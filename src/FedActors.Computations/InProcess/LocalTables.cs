@@ -1,0 +1,51 @@
+namespace FedActors.Computations.InProcess;
+
+/// <summary>The tables of all sites of a study, in one process.</summary>
+/// <param name="Sites">In the ordinal order of their names.</param>
+/// <param name="Notes">How the files were read, as lines for people.</param>
+internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)> Sites, IReadOnlyList<string> Notes)
+{
+    /// <summary>Reads each site's file, or divides one table among the sites.</summary>
+    /// <param name="count">Into how many sites one table is divided; null for one site for each key.</param>
+    /// <param name="directory">Where the files are, whatever the configuration says; null to obey it.</param>
+    /// <exception cref="MalformedInputException">A table is missing or damaged, or does not fit the analyses.</exception>
+    public static LocalTables Read(FederationOptions options, AnalysisNeeds needs, int? count, string? directory)
+    {
+        var notes = new List<string>();
+        SiteRows Open(string file)
+        {
+            // The key stays readable, because nobody here has to keep it from the others.
+            CsvOptions csv = options.Data.Csv with { File = file, Table = options.Data.Csv.Table with { Key = null } };
+            SiteRows rows = SiteRows.OpenLocalForStudy(options.Data with { Csv = csv }, directory, needs.Columns);
+            TableProfile profile = rows.Table.Profile;
+            notes.Add($"{Path.GetFileName(profile.Source)}: {profile.Rows} row{(profile.Rows == 1 ? "" : "s")}");
+            notes.AddRange(profile.Notes.Concat(rows.Notes).Select(note => $"  {note}"));
+            return rows;
+        }
+
+        if (options.Data.Csv.Files is [_, ..] files)
+        {
+            return new([.. NamesOf(files).Zip(files).OrderBy(each => each.First, StringComparer.Ordinal).Select(each =>
+            {
+                using SiteRows own = Open(each.Second);
+                return (each.First, StudyTable.Read(own, options.Study!, needs));
+            })], notes);
+        }
+
+        using SiteRows all = Open(options.Data.Csv.File);
+        var division = new SiteDivision(options, all.Table, count);
+        StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys());
+        return new([.. division.Divide(table, needs).Select(site => (site.Site, site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))], notes);
+    }
+
+    /// <summary>A site is named after its file, or after its folder if the files have the same name.</summary>
+    private static string[] NamesOf(IReadOnlyList<string> files)
+    {
+        static string Stem(string file) =>
+            Path.GetFileNameWithoutExtension(Path.TrimEndingDirectorySeparator(file.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? file[..^3] : file));
+        static bool AreNames(string[] names) => !names.Contains("") && names.DistinctBy(CategoryKey.Of).Count() == names.Length;
+        string[] stems = [.. files.Select(Stem)], folders = [.. files.Select(file => Path.GetFileName(Path.GetDirectoryName(file)) ?? "")];
+        return AreNames(stems) ? stems : AreNames(folders) ? folders : throw new MalformedInputException(
+            "data.csv.files", $"each site is named after its file or its folder, and these do not all differ: {Cells.List(files)}. List each file once, or rename it.");
+    }
+}
