@@ -24,6 +24,9 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
     /// <summary>Whether all values are numbers whose fourth powers a sum can hold.</summary>
     public bool IsUsable => Values.Concat(Outcomes).All(value => Math.Abs(value) < 1e16);
 
+    /// <summary>Whether rows are left out because they have no prediction.</summary>
+    public bool HasGaps { get; private init; }
+
     /// <summary>The fewest rows that a cell of an answer may rest on; 1 if masks hide the site's part.</summary>
     public int CellMin { get; init; } = 1;
 
@@ -42,6 +45,16 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
         target, [.. folds.SelectMany(fold => fold.Values)], [.. folds.SelectMany(fold => fold.Outcomes)],
         [.. folds.SelectMany(fold => fold.Times ?? [])],
         [.. folds.SelectMany((fold, at) => Enumerable.Repeat(at, fold.Outcomes.Length))]);
+
+    /// <summary>A model gives NaN for a level that it has not seen, or if it has diverged.</summary>
+    public bool HasPrediction(int row) => double.IsFinite(Values[row * Target.Width]);
+
+    public HeldOut Predictable() => Only([.. Enumerable.Range(0, Rows).Where(HasPrediction)]);
+
+    public HeldOut Only(int[] rows) => rows.Length == Rows ? this : new(
+        Target, [.. rows.SelectMany(row => new ArraySegment<double>(Values, row * Target.Width, Target.Width))],
+        [.. rows.Select(row => Outcomes[row])], Times.Length == 0 ? [] : [.. rows.Select(row => Times[row])],
+        [.. rows.Select(row => Folds[row])]) { HasGaps = true };
 
     /// <summary>The predicted probability of a class.</summary>
     public double Probability(int row, int label) =>

@@ -4,7 +4,8 @@ namespace FedActors.Analyses.Scores;
 /// <param name="Absent">How many have held-out rows that count in no score.</param>
 /// <param name="Unlisted">How many of the scoring sites withhold their own scores.</param>
 /// <param name="Coarse">How many of them replace predictions by the means of small groups.</param>
-internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, long Coarse, HeldOutScores[] Own);
+/// <param name="WithGaps">How many have held-out rows without a prediction.</param>
+internal sealed record ScoringSites(long Scoring, long Absent, long Unlisted, long Coarse, long WithGaps, HeldOutScores[] Own);
 
 /// <param name="Sites">Null before the first round.</param>
 internal sealed record HeldOutState(ScoringSites? Sites, JsonElement Pooled);
@@ -39,7 +40,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         : Pooled().Ask(state.Pooled) is { } query ? new(query, IsExposed(state.Sites)) : null;
 
     public SumLayout Layout(HeldOutQuery query) => query.Pooled is { } pooled ? Pooled().Layout(pooled)
-        : new SumLayout().Fixed("sites", 4).Fixed("own scores", study.Sites.Count * ScoresBySite.SlotLength);
+        : new SumLayout().Fixed("sites", 5).Fixed("own scores", study.Sites.Count * ScoresBySite.SlotLength);
 
     public void Answer(HeldOutQuery query, ISiteData data, SumWriter sum)
     {
@@ -50,8 +51,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
             return;
         }
 
-        bool isListed = data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite);
-        ReadOnlySpan<bool> facts = offered.Rows > 0 ? [true, false, !isListed, offered.CellMin > 1] : [false, all.Rows > 0];
+        bool scores = offered.Rows > 0, isListed = data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite);
+        ReadOnlySpan<bool> facts = [scores, !scores && all.Rows > 0, scores && !isListed, offered.CellMin > 1, all.HasGaps];
         for (int at = 0; at < facts.Length; at++)
         {
             sum.Integers("sites")[at] = facts[at] ? 1 : 0;
@@ -72,7 +73,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
         long[] sites = total.Integers("sites");
         HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), ScoresBySite.Read)];
-        return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], own) };
+        return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own) };
     }
 
     public AnalysisResult Finish(HeldOutState state)
@@ -85,6 +86,11 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         {
             notes.Add($"The rows of {sites.Absent} of {study.Sites.Count} sites are not scored: node.policy.metrics lacks "
                 + "test-scores or adds noise, the site has fewer rows of a class than node.policy.cell-min, or the model has diverged.");
+        }
+
+        if (sites.WithGaps > 0)
+        {
+            notes.Add("Some rows are not scored: the other folds lack their level of a category, or the model has diverged.");
         }
 
         if (result.AucErrorMax is { } error && (isCoarse || error > ErrorWorthANote))

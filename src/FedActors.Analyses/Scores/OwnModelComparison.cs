@@ -19,8 +19,16 @@ internal static class OwnModelComparison
         try
         {
             List<string> warnings = [];
-            result = federated.Rows < 2 ? Without("This site has too few held-out rows for a comparison.")
-                : Of(federated, own(warnings), groups) with { Warnings = warnings.Count == 0 ? null : [.. warnings.Distinct()] };
+            HeldOut alone = own(warnings);
+            int[] rows = [.. Enumerable.Range(0, federated.Rows).Where(row => federated.HasPrediction(row) && alone.HasPrediction(row))];
+            if (rows.Length < federated.Rows)
+            {
+                warnings.Add("Rows that one of the models cannot predict, such as those of a level new to it, are left out.");
+            }
+
+            result = rows.Length < 2 ? Without("This site has too few held-out rows for a comparison.")
+                : Of(federated.Only(rows), alone.Only(rows), [.. rows.Select(row => groups[row])]);
+            result = result with { Warnings = warnings.Count == 0 ? null : [.. warnings.Distinct()] };
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {

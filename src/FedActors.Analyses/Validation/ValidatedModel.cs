@@ -29,7 +29,7 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
                 warnings => HeldOut.Of(Target, [.. folds.Select(each => PredictAlone(scheme, each.Fold, data, warnings))]));
         }
 
-        return federated;
+        return federated.Predictable();
     }
 
     /// <summary>Nothing of this fit leaves the site, so it has no threshold.</summary>

@@ -62,6 +62,11 @@ internal static class SimulateCommand
             PartitionSvg = scenario.PartitionSvg,
             DataLines = scenario.DataLines,
             Run = (log, stop) => ScenarioRun.Run(scenario, log, stop, wantsContributions).Summary,
+            Validate = (report, stop) => FoldValidation.Run(scenario.Options with { Run = scenario.Run }, scenario.Federated, (task, log) =>
+            {
+                SimulationResult fold = ScenarioRun.Run(scenario.With(task), log, stop, surveysCentres: false);
+                return (fold.End, fold.Model);
+            }, report, stop),
             RepeatCommand = summary => Repeat(summary?.Seed),
             HowToGoOn = committed => committed == 0
                 ? $"start again: {Repeat(null)}"

@@ -43,6 +43,7 @@ internal static class SweepCommand
             var session = new SweepSession(parsed, plan, CommandText.Of(["sweep", path, .. parsed.Tokens.SkipWhile(token => token.Value != parsed.GetValue(file)).Skip(1).Select(token => token.Value)]));
             if (cluster is null)
             {
+                SettingWarnings.OfValidation(plan.Options, "a simulated sweep");
                 using var export = new RunExport(plan.Options.Export, trouble => Console.Error.WriteLine($"fedactors: {Screen.Printable(trouble)}"));
                 var simulated = new SimulatedTrials(path, overrides, export);
                 return session.Execute(simulated.Train, simulated.CommandOf);

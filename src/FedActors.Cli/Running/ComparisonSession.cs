@@ -11,6 +11,7 @@ internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
         stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped; a table is not resumed but made again: {repeat}");
         (FederationOptions options, _) = Scenario.ReadOptions(path, overrides);
         SettingWarnings.Print(table.Ineffective(path, overrides));
+        SettingWarnings.OfValidation(options, "a table of runs");
         Say($"{options.Name}: {options.Description}");
         var runs = new List<ComparedRun>();
         PrintRow(table, "", table.Columns.Values);

@@ -25,6 +25,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
             OutputPlace.RequireReport("--report", ReportDirectoryOf(run));
         }
 
+        SettingWarnings.OfValidation((runs.FirstOrDefault(run => run.Options.Validation is not null) ?? scenario).Options, "concurrent runs");
         string slots = Figures.Count(scenario.Cluster.TrainingSlots, "training slot");
         Say($"{scenario.Name}: {runs.Count} runs, {slots} at each site. {scenario.Options.Description}");
         long began = Stopwatch.GetTimestamp();

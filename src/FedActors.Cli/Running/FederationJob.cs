@@ -35,6 +35,12 @@ internal static class FederationJob
             DataLines = task.DataLines,
             ModelPath = directory.ModelPath,
             Run = (log, stop) => Run(options, task, directory, stored, log, request.WantsContributions, stop),
+            Validate = (report, stop) => FoldValidation.Run(options, task, (fold, log) =>
+            {
+                var models = new MemoryModelStore();
+                RunEnd end = InProcessFederation.Run(options, fold, new MemoryJournal(), models, log, stop);
+                return (end, models.Find(log.Best?.Model ?? end.Model));
+            }, report, stop),
             RepeatCommand = _ => Command(request, directory, []),
             HowToGoOn = _ => goOn,
             NextSteps = summary =>

@@ -19,6 +19,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
             (WantsJson ? Console.Error : Console.Out).WriteLine(Screen.Printable(line));
         }
 
+        Func<RunSummary, RunSummary> validated = job.Validate((WantsJson ? Console.Error : Console.Out).WriteLine, stop.Token);
         long began = Stopwatch.GetTimestamp();
         var log = new RunLog(() => Stopwatch.GetElapsedTime(began).TotalSeconds);
         int Last() => log.Rows.Count == 0 ? job.CommittedBefore : log.Rows[^1].Round;
@@ -26,7 +27,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         RunSummary summary = Exported(screen, job, log, () =>
         {
             follower?.Follow(log, job.Rounds);
-            return Run(screen, job, log, () => job.Run(log, stop.Token));
+            return Run(screen, job, log, () => validated(job.Run(log, stop.Token)));
         });
         string? page = WriteReport(job, log, summary, out string? trouble);
         int code = Finish(screen, job, log, summary, page, stop.IsRequested);

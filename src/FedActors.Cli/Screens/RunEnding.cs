@@ -57,6 +57,11 @@ internal static class RunEnding
             }
         }
 
+        if (summary.Validation is { } validation)
+        {
+            ValidationText.Lines(validation).Concat(SiteComparisons.Lines(summary.Comparisons ?? [])).Append("").ToList().ForEach(Say);
+        }
+
         if (summary.UploadedBytes + summary.DownloadedBytes > 0)
         {
             Say($"{Bytes(summary.UploadedBytes)} of updates went up, {Bytes(summary.DownloadedBytes)} of models came down");

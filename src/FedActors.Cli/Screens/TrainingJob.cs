@@ -24,6 +24,10 @@ internal sealed record TrainingJob
 
     public required Func<RunLog, CancellationToken, RunSummary> Run { get; init; }
 
+    /// <summary>Cross-validates the model, if the run asks for that, and reports its progress in lines.</summary>
+    /// <returns>Adds the scores to the run's summary.</returns>
+    public Func<Action<string>, CancellationToken, Func<RunSummary, RunSummary>> Validate { get; init; } = (_, _) => summary => summary;
+
     /// <summary>The command that repeats the run; without a summary, as it was given.</summary>
     public required Func<RunSummary?, string> RepeatCommand { get; init; }
 

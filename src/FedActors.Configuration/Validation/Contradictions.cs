@@ -14,6 +14,7 @@ internal static partial class Contradictions
             RefuseMembers(root, options);
             RefuseUnmeasured(root, options);
             RefuseBest(root, options);
+            RefuseFolds(root, options);
             RefusePrivacy(root, options);
             RefuseEncryption(root, options);
             RefuseExamplePrivacy(root, options);

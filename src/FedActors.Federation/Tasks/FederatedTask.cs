@@ -33,6 +33,9 @@ internal sealed record FederatedTask(ISiteTrainers Sites, ModelVector InitialMod
     /// <summary>The processes that train; null where this one does. Whoever made the task ends them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
+    /// <summary>Its examples, if they are the rows of a table and this process trains on them; otherwise null.</summary>
+    public TableExamples? Table { get; init; }
+
     /// <exception cref="MalformedInputException">The run's strategy does not go with the model.</exception>
     public static FederatedTask Of(FederationOptions options, ISiteTrainers sites, ModelVector first)
     {
@@ -115,6 +118,12 @@ internal sealed record SiteExamples(IReadOnlyList<ExampleSet> Train, ExampleSet 
     public Schema? Schema { get; init; }
 
     public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>The <c>data.csv.group</c> of each site's training examples; null without one.</summary>
+    public IReadOnlyList<int[]>? Groups { get; init; }
+
+    /// <summary>The sites' names, if each site has one value of <c>data.csv.key</c> to itself; otherwise null.</summary>
+    public IReadOnlyList<string>? Names { get; init; }
 
     public PartitionChart Picture()
     {

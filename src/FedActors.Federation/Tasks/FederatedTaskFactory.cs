@@ -67,6 +67,7 @@ internal static class FederatedTaskFactory
             Card = CardOf(options) with { Schema = examples.Schema },
             Picture = examples.Picture(),
             DataLines = examples.Notes,
+            Table = options.Data.IsTable ? new TableExamples(spec, examples) : null,
         };
     }
 

@@ -22,7 +22,7 @@ internal interface ISiteTrainers
 
 /// <param name="kept">What each keeps for testing; sets may be empty.</param>
 /// <param name="part">What is trained of the model; null for all.</param>
-internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> examples, IReadOnlyList<ExampleSet> kept, TrainingSecrets secrets, ModelPart? part) : ISiteTrainers
+internal sealed class TrainedSites(ModelSpec spec, IReadOnlyList<ExampleSet> examples, IReadOnlyList<ExampleSet> kept, TrainingSecrets? secrets, ModelPart? part) : ISiteTrainers
 {
     private readonly ITrainer?[] _trainers = new ITrainer?[examples.Count];
 

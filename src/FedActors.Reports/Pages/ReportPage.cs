@@ -114,6 +114,11 @@ internal sealed class ReportPage(ReportContents contents)
         {
             Section($"How good the model is {On()}", MetricsSection.Draw(metrics));
         }
+
+        if (Summary.Validation is { } validation)
+        {
+            Section("Validation", $"<style>{ResultStyle.Css}</style>\n{ValidationSection.Draw(validation)}");
+        }
     }
 
     private void Fact(string name, string value, string detail) =>

@@ -45,7 +45,11 @@ internal static class ReportWriter
     /// <summary>Writes the report, replacing the files of one that is there.</summary>
     /// <returns>The full path of the page.</returns>
     /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
-    public static string Write(string directory, ReportContents contents) => Write(directory, [.. RunNames.Zip(Draw(contents))]);
+    public static string Write(string directory, ReportContents contents) => Write(directory,
+    [
+        .. ResultCsv.Files([new AnalysisResult("") { Name = "model", Validation = contents.Summary.Validation }]),
+        .. RunNames.Zip(Draw(contents)),
+    ]);
 
     /// <summary>Writes the report of a comparison, replacing the files of a report that is there.</summary>
     /// <returns>The full path of the page.</returns>

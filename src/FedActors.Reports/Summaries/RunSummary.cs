@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace FedActors.Reports.Summaries;
 
 /// <summary>The end of a run in one object: what <c>--json</c> prints.</summary>
@@ -36,6 +38,21 @@ internal sealed record RunSummary
     /// <summary>What is known of the model on these examples beyond accuracy and loss; null where it is not.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
+
+    /// <summary>The cross-validated scores; null without <c>validation.folds</c>.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<ValidationResult>? Validation { get; init; }
+
+    /// <summary>What each site would learn privately from them.</summary>
+    [JsonIgnore]
+    public IReadOnlyList<SiteComparison>? Comparisons { get; init; }
+
+    /// <summary>Written as in the result of an analysis.</summary>
+    [JsonPropertyName("validation"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonNode? ValidationJson => JsonSerializer.SerializeToNode(Validation, ResultJson.Default.IReadOnlyListValidationResult);
+
+    [JsonPropertyName("comparisons"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public JsonNode? ComparisonsJson => Comparisons is null ? null : SiteComparison.ToJson(Comparisons);
 
     /// <summary>The scripts' metrics of the model that the run leaves, and of the round that made it; null for none.</summary>
     [JsonIgnore]

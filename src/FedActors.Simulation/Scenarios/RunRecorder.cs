@@ -62,7 +62,7 @@ internal sealed class RunRecorder
             summary = summary.With(CentreSurvey.Take(task, participation, model, _meter, _scenario.Threads, personal));
         }
 
-        return new SimulationResult(end, summary.WithNotesOn(task.Card, model));
+        return new SimulationResult(end, summary.WithNotesOn(task.Card, model)) { Model = model };
     }
 
     /// <summary>Sites are measured in parallel, and the disk of a site that was never asked is created here.</summary>

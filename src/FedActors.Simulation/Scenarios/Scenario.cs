@@ -80,6 +80,9 @@ internal sealed class Scenario
         return Create(0, [.. Enumerable.Range(1, runs.Count - 1).Select(index => Create(index))]);
     }
 
+    /// <summary>The same world with other examples.</summary>
+    public Scenario With(FederatedTask task) => new(Options, Cluster, task);
+
     /// <summary>All that decides examples, model and measure, as text.</summary>
     private static string DataOf(FederationOptions options)
     {

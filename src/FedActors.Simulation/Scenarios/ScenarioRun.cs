@@ -60,4 +60,8 @@ internal static class ScenarioRun
 /// <summary>How a simulated run ended.</summary>
 /// <param name="End">The run machine's own word.</param>
 /// <param name="Summary">The whole run in one object.</param>
-internal sealed record SimulationResult(RunEnd End, RunSummary Summary);
+internal sealed record SimulationResult(RunEnd End, RunSummary Summary)
+{
+    /// <summary>The model that the run leaves; null if it was interrupted.</summary>
+    public ModelVector? Model { get; init; }
+}

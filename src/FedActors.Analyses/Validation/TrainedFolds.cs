@@ -1,0 +1,81 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>How the sites divide their training rows when a trained model is cross-validated.</summary>
+internal sealed record FoldTerms(int Count, ulong Seed);
+
+/// <summary>A site's training rows in folds, for a model that is trained in rounds.</summary>
+internal sealed class TrainedFolds
+{
+    private const int NeverHeldOut = -1;
+
+    private readonly ModelSpec _spec;
+    private readonly ExampleSet _examples;
+    private readonly int[] _groups, _folds;
+
+    /// <param name="groups">The group of each example; null if each is its own.</param>
+    /// <param name="heldOutMin">
+    /// If a fold would have fewer rows, the site holds none out: its updates with and without them would describe those rows.
+    /// </param>
+    public TrainedFolds(ModelSpec spec, ExampleSet examples, int[]? groups, FoldTerms terms, int heldOutMin = 1)
+    {
+        (_spec, _examples, _groups) = (spec, examples, groups ?? [.. Enumerable.Range(0, examples.Count)]);
+        double[] outcomes = OutcomesOf(examples);
+        ulong[] contents = [.. outcomes.Select((outcome, row) => RowFingerprints.Hash(
+            MemoryMarshal.Cast<float, char>(examples.Features.Slice(row * examples.FeatureCount, examples.FeatureCount)),
+            BitConverter.DoubleToUInt64Bits(outcome)))];
+        _folds = FoldDraw.Of(contents, _groups, examples.IsClassification ? outcomes : null, terms.Count, terms.Seed);
+        int[] sizes = [.. _folds.CountBy(fold => fold).Select(fold => fold.Value)];
+        if (sizes.Length < 2 || sizes.Min() < heldOutMin)
+        {
+            Array.Fill(_folds, NeverHeldOut);
+        }
+    }
+
+    public PredictionTarget Target => TargetOf(_examples.ClassCount);
+
+    /// <param name="classes">0 for a number.</param>
+    public static PredictionTarget TargetOf(int classes) => classes switch
+    {
+        0 => new(PredictionKind.Mean),
+        2 => new(PredictionKind.Probability),
+        _ => new(PredictionKind.Classes, classes),
+    };
+
+    /// <summary>The examples that a fold's model is trained on.</summary>
+    public ExampleSet Without(int fold) => _examples.Subset(RowsOf(fold, isHeldOut: false));
+
+    /// <summary>Predicts each fold by its model, and compares that privately with models that the site trains alone.</summary>
+    public HeldOut Predict(FoldModels models, ISiteData site, CancellationToken cancellation)
+    {
+        int[] folds = [.. Enumerable.Range(0, models.Folds.Count).Where(fold => models.Folds[fold] is not null && _folds.Contains(fold))];
+        HeldOut By(Func<int, float[]> modelOf) => HeldOut.Of(Target, [.. folds.Select(fold => Predict(modelOf(fold), fold))]);
+        HeldOut federated = By(fold => FoldModels.Unpack(models.Folds[fold]!.Weights));
+        int[] groups = [.. folds.SelectMany(fold => RowsOf(fold, isHeldOut: true)).Select(row => _groups[row])];
+        OwnModelComparison.Keep(site, "model", federated, groups, _ => By(fold =>
+            models.Alone.Train(new ManagedTrainer(_spec, Without(fold)), FoldModels.Unpack(models.First), models.Folds[fold]!.Rounds, cancellation)));
+        return federated.Predictable();
+    }
+
+    private static double[] OutcomesOf(ExampleSet examples) => [.. Enumerable.Range(0, examples.Count).Select(row =>
+        examples.IsClassification ? examples.Labels[row] : (examples.Targets[row] * examples.TargetDeviation) + examples.TargetMean)];
+
+    private Predicted Predict(float[] weights, int fold)
+    {
+        ExampleSet rows = _examples.Subset(RowsOf(fold, isHeldOut: true));
+        var model = new TrainedModel(_spec, new ModelVector(_spec.Shape, weights), new ModelCard());
+        var scores = new double[rows.Count * model.AnswerCount];
+        using (var scorer = new Scorer(model))
+        {
+            scorer.Score(rows.Features, scores);
+        }
+
+        return new Predicted(Target.Kind switch
+        {
+            PredictionKind.Mean => Array.ConvertAll(scores, score => (score * rows.TargetDeviation) + rows.TargetMean),
+            PredictionKind.Probability => [.. scores.Where((_, at) => at % 2 == 1)],
+            _ => scores,
+        }, OutcomesOf(rows));
+    }
+
+    private int[] RowsOf(int fold, bool isHeldOut) => [.. Enumerable.Range(0, _folds.Length).Where(row => (_folds[row] == fold) == isHeldOut)];
+}

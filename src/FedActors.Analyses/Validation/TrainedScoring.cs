@@ -1,0 +1,113 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>What a round that scores the folds of a trained model asks of the sites.</summary>
+internal sealed record TrainedScoringQuery(IReadOnlyList<string> Sites, int CellMin, FoldModels Models, HeldOutQuery Scores);
+
+/// <summary>The seed's half of scoring the folds of a trained model. Its result is a <see cref="ValidationResult"/> as JSON.</summary>
+/// <param name="study">The sites that answer, their threshold and their masks; it has no columns.</param>
+/// <param name="notes">What a reader must know about the training of the folds.</param>
+internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes) : IQuerySource
+{
+    private const string Basis = "The folds divide the training rows; test rows are in none.";
+
+    private readonly HeldOutScoring _scoring = new(target, study, _ => throw new InvariantBrokenException("A seed has no rows."));
+
+    public static ValidationResult ResultOf(ReadOnlySpan<byte> json) => JsonSerializer.Deserialize(json, ResultJson.Default.ValidationResult)!;
+
+    /// <summary>The same for sites whose rows are all in this process.</summary>
+    public ValidationResult Run(IReadOnlyList<IQueryAnswerer> sites, CancellationToken cancellation)
+    {
+        byte[] state = Start();
+        while (Ask(state) is { } query)
+        {
+            var total = new long[query.AnswerLength];
+            foreach (IQueryAnswerer site in sites)
+            {
+                System.Numerics.Tensors.TensorPrimitives.Add(total, site.Answer(query.Body, cancellation), total);
+            }
+
+            state = Update(state, total);
+        }
+
+        return ResultOf(Finish(state));
+    }
+
+    public byte[] Start() => Write(_scoring.Start());
+
+    public Query? Ask(ReadOnlyMemory<byte> state) => _scoring.Ask(Read(state)) is not { } scores ? null : new Query(
+        JsonSerializer.SerializeToUtf8Bytes(new(study.Sites, study.CellMin, models, scores), TrainedScoringJson.Default.TrainedScoringQuery),
+        _scoring.Layout(scores).Length) { Purpose = "scoring the held-out rows" };
+
+    public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total)
+    {
+        HeldOutState now = Read(state);
+        return Write(_scoring.Update(now, new SumReader(_scoring.Layout(_scoring.Ask(now)!), total)));
+    }
+
+    public byte[] Finish(ReadOnlyMemory<byte> state)
+    {
+        ValidationResult result = _scoring.Finish(Read(state)).Validation![0];
+        return JsonSerializer.SerializeToUtf8Bytes(
+            result with { Scheme = FoldScheme.DrawnName(models.Folds.Count), Notes = [.. notes, .. result.Notes ?? [], Basis] },
+            ResultJson.Default.ValidationResult);
+    }
+
+    private static HeldOutState Read(ReadOnlyMemory<byte> state) => JsonSerializer.Deserialize(state.Span, TrainedScoringJson.Default.HeldOutState)!;
+
+    private static byte[] Write(HeldOutState state) => JsonSerializer.SerializeToUtf8Bytes(state, TrainedScoringJson.Default.HeldOutState);
+}
+
+/// <summary>A site's half. It scores one set of models, so that a seed cannot probe its rows with others.</summary>
+/// <param name="rules">The site's threshold, masks and permissions, and where its private result goes; it has no rows.</param>
+/// <param name="isApproved">Whether the run's description covers the training that the comparison needs.</param>
+internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, SiteData rules, Func<FoldModels, bool> isApproved) : IQueryAnswerer
+{
+    private readonly Lock _gate = new();
+    private (byte[] Models, HeldOut Rows)? _predicted;
+
+    /// <summary>Sees each answer before it is masked, for the site's log.</summary>
+    public Action<SumLayout, long[]>? Answered { get; init; }
+
+    public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                return Answer(JsonSerializer.Deserialize(query.Span, TrainedScoringJson.Default.TrainedScoringQuery)!, cancellation);
+            }
+        }
+        catch (Exception error) when (error is not (QueryRefusedException or OperationCanceledException or OutOfMemoryException))
+        {
+            throw new QueryRefusedException(error is DisclosureException ? error.Message : "the query does not fit the site's model");
+        }
+    }
+
+    private long[] Answer(TrainedScoringQuery asked, CancellationToken cancellation)
+    {
+        byte[] models = JsonSerializer.SerializeToUtf8Bytes(asked.Models, TrainedScoringJson.Default.FoldModels);
+        var data = new SiteData(0, new Dictionary<string, double[]>())
+        {
+            Site = asked.Sites.ToList().IndexOf(site), CellMin = rules.CellMin, IsMasked = rules.IsMasked,
+            Permissions = rules.Permissions, Keep = rules.Keep,
+        };
+        if (data.Site < 0 || asked.CellMin < rules.CellMin || !isApproved(asked.Models) || _predicted?.Models.SequenceEqual(models) == false)
+        {
+            throw new QueryRefusedException("the query goes beyond the validation that the run describes, or the site's threshold");
+        }
+
+        HeldOut rows = (_predicted ??= (models, folds.Predict(asked.Models, data, cancellation))).Rows;
+        var scoring = new HeldOutScoring(folds.Target, new Study([], asked.Sites) { CellMin = asked.CellMin, IsMasked = rules.IsMasked }, _ => rows);
+        SumLayout layout = scoring.Layout(asked.Scores);
+        var sum = new SumWriter(layout);
+        scoring.Answer(asked.Scores, data, sum);
+        long[] answer = sum.Encode(data);
+        Answered?.Invoke(layout, answer);
+        return answer;
+    }
+}
+
+[JsonSourceGenerationOptions(GenerationMode = JsonSourceGenerationMode.Metadata)]
+[JsonSerializable(typeof(TrainedScoringQuery))]
+[JsonSerializable(typeof(HeldOutState))]
+internal sealed partial class TrainedScoringJson : JsonSerializerContext;

@@ -1,0 +1,65 @@
+namespace FedActors.Federation.SiteEvaluation;
+
+/// <summary>Cross-validates a trained model in a process that has the rows of all sites.</summary>
+internal static class FoldValidation
+{
+    /// <summary>Trains each fold by the run's own procedure, and scores the held-out rows as the sites of a cluster do.</summary>
+    /// <param name="train">Runs the federation on a task, and gives its end and the model that it leaves.</param>
+    /// <param name="report">Receives a line before each fold.</param>
+    /// <returns>Adds the scores to the run's summary.</returns>
+    public static Func<RunSummary, RunSummary> Run(
+        FederationOptions options, FederatedTask task, Func<FederatedTask, RunLog, (RunEnd End, ModelVector? Model)> train,
+        Action<string> report, CancellationToken stop)
+    {
+        if (options.Validation is not { Folds: var count })
+        {
+            return summary => summary;
+        }
+
+        TableExamples table = task.Table!;
+        TrainedFolds[] folds = [.. Enumerable.Range(0, task.Centres).Select(site => table.FoldsOf(site, new FoldTerms(count, options.Seed)))];
+        List<string> notes = [.. NotesOn(options)];
+        var models = new FoldModel?[count];
+        for (int fold = 0; fold < count; fold++)
+        {
+            report($"validation: training without fold {fold + 1} of {count}");
+            var sites = new TrainedSites(table.Spec, [.. folds.Select(site => site.Without(fold))], table.Examples.LocalTest, secrets: null, part: null);
+            var log = new RunLog(() => 0);
+            (RunEnd end, ModelVector? model) = train(task with { Sites = sites }, log);
+            stop.ThrowIfCancellationRequested();
+            models[fold] = ModelOf(fold, end, model, log.Best?.Round.Value, notes);
+        }
+
+        (ValidationResult result, SiteComparison[] comparisons) = Score(
+            folds, table.Examples.Names, new FoldModels(FoldModels.Pack(task.InitialModel), models, TrainingAlone.Of(options.Run)), notes, stop);
+        return summary => summary with { Validation = [result], Comparisons = comparisons };
+    }
+
+    /// <summary>What the run's settings mean for the scores.</summary>
+    public static IEnumerable<string> NotesOn(FederationOptions options) => options.Model.From is null ? []
+        : ["Every fold starts from model.from. If that model was trained on these rows, the scores are too optimistic."];
+
+    /// <summary>The model of a fold; null, with a note, if its training has failed.</summary>
+    public static FoldModel? ModelOf(int fold, RunEnd end, ModelVector? model, int? bestRound, List<string> notes)
+    {
+        if (model is not null && end is { Reason: not (RunEndReason.Failed or RunEndReason.Stopped), CommittedRounds: > 0 })
+        {
+            return new FoldModel(FoldModels.Pack(model), bestRound ?? end.CommittedRounds);
+        }
+
+        notes.Add($"Fold {fold + 1} is not scored, because its training has ended early: {end.Detail.TrimEnd('.')}.");
+        return null;
+    }
+
+    private static (ValidationResult, SiteComparison[]) Score(
+        TrainedFolds[] folds, IReadOnlyList<string>? known, FoldModels models, List<string> notes, CancellationToken stop)
+    {
+        string[] names = [.. known ?? folds.Select((_, site) => $"centre {site}")];
+        List<SiteComparison> comparisons = [];
+        IQueryAnswerer[] sites = [.. folds.Zip(names, (own, name) => new TrainedScoringAnswerer(own, name, new SiteData(0, new Dictionary<string, double[]>())
+        {
+            Permissions = SitePermissions.TestScores | SitePermissions.FiguresBySite, Keep = result => comparisons.Add(new(name, result)),
+        }, _ => true))];
+        return (new TrainedScoring(folds[0].Target, new Study([], names), models, notes).Run(sites, stop), [.. comparisons]);
+    }
+}

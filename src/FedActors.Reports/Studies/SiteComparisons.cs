@@ -1,0 +1,26 @@
+namespace FedActors.Reports.Studies;
+
+/// <summary>The sites' private comparisons, which only a process that holds all their rows can show together.</summary>
+internal static class SiteComparisons
+{
+    private const int SitesShownMax = 40;
+
+    public static IEnumerable<string> Lines(IEnumerable<SiteComparison> all) =>
+        all.GroupBy(each => each.Result.Name).SelectMany(sites => LinesOf([.. sites]));
+
+    private static IEnumerable<string> LinesOf(SiteComparison[] sites)
+    {
+        string[][] rows = [.. sites.Take(SitesShownMax).SelectMany(site => (site.Result.Tables ?? []).SelectMany(table => table.Rows)
+            .Select((row, at) => row.Prepend(at == 0 ? site.Site : "").ToArray()))];
+        ResultTable? first = sites.SelectMany(site => site.Result.Tables ?? []).FirstOrDefault();
+        string Named(IEnumerable<string> names) => names.Count() is > SitesShownMax and var count ? $"{count} sites" : string.Join(", ", names);
+        return
+        [
+            "",
+            $"{sites[0].Result.Title} ({sites[0].Result.Name}; on a cluster each site sees only its own)",
+            .. first is null ? [] : StudyText.Table([["Site", .. first.Header], .. rows]),
+            .. sites.SelectMany(site => (site.Result.Warnings ?? []).Prepend(site.Result.Method).OfType<string>().Select(text => (site.Site, text)))
+                .GroupBy(line => line.text, line => line.Site).SelectMany(same => StudyText.Paragraph($"{Named(same)}: {same.Key}")),
+        ];
+    }
+}

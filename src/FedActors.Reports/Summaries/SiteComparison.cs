@@ -1,0 +1,14 @@
+using System.Text.Json.Nodes;
+
+namespace FedActors.Reports.Summaries;
+
+/// <summary>A result that a site has kept to itself.</summary>
+internal sealed record SiteComparison(string Site, AnalysisResult Result)
+{
+    public static JsonArray ToJson(IEnumerable<SiteComparison> all) => [.. all.Select(each =>
+    {
+        JsonObject result = JsonSerializer.SerializeToNode(each.Result, ResultJson.Default.AnalysisResult)!.AsObject();
+        result.Insert(0, "site", each.Site);
+        return result;
+    })];
+}

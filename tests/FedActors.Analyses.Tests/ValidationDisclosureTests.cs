@@ -1,0 +1,85 @@
+namespace FedActors.Analyses.Tests;
+
+public sealed class ValidationDisclosureTests
+{
+    private const SitePermissions Scores = SitePermissions.TestScores | SitePermissions.FiguresBySite;
+
+    private static ValidationCase Masked => new(ValidationCase.MadeUp(), "y ~ x + z") { CellMin = 5, IsMasked = true };
+
+    [Theory]
+    [InlineData(true, 1e-4)]
+    [InlineData(false, 0.02)]
+    public void No_step_of_a_curve_rests_on_few_cases_or_non_cases(bool isMasked, double aucError)
+    {
+        ValidationResult result = (Masked with { IsMasked = isMasked }).Validation();
+
+        (double cases, double others) = (result.All.Events!.Value, (result.All.Rows - result.All.Events)!.Value);
+        IEnumerable<double> steps = result.Roc!.Zip(result.Roc!.Skip(1)).SelectMany(pair => (double[])
+        [
+            (pair.Second.TruePositiveRate - pair.First.TruePositiveRate) * cases,
+            (pair.Second.FalsePositiveRate - pair.First.FalsePositiveRate) * others,
+        ]).Concat(result.Calibration!.SelectMany(group =>
+            (double[])[group.Rows * group.Observed.Estimate, group.Rows * (1 - group.Observed.Estimate)]));
+        Assert.DoesNotContain(steps, count => count is > 0.5 and < 4.5);
+        Assert.Equal(new RocPoint(1, 1), result.Roc![^1]);
+        Assert.Equal(0.7581125226860, result.All.Auc!.Estimate, aucError);
+        Assert.Equal(isMasked, result.Notes is null);
+    }
+
+    [Fact]
+    public void Without_masks_a_fold_with_few_rows_of_a_category_stops_the_validation_but_not_the_fit()
+    {
+        var table = ValidationCase.MadeUp();
+        table.Index().ToList().ForEach(row => row.Item["ward"] = row.Index < 24 ? "b" : "a");
+
+        AnalysisResult result = (Masked with { Table = table, Formula = "y ~ x + ward", IsMasked = false }).Run();
+
+        Assert.Equal((3, null), (result.Terms!.Count, result.Validation));
+        Assert.Contains(result.Warnings!, warning => warning.Contains("would reveal them", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Given_folds_that_are_the_sites_do_not_get_around_the_permission()
+    {
+        var table = ValidationCase.MadeUp();
+        table.ForEach(row => row["fold"] = row["site"]);
+
+        AnalysisResult result = (Masked with { Table = table }).Run();
+
+        Assert.Null(result.Validation);
+        Assert.Contains(result.Warnings!, warning => warning.Contains("despite the masks", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Leaving_out_a_site_needs_its_permission()
+    {
+        ValidationCase bySite = Masked with { Plan = new() { LeaveOneSiteOut = true } };
+
+        Assert.Throws<DisclosureException>(bySite.Run);
+        Assert.Equal(240, (bySite with { Permissions = _ => Scores | SitePermissions.LeaveOneSiteOut }).Validation().All.Rows);
+    }
+
+    [Fact]
+    public void A_site_that_withholds_its_scores_cannot_be_computed_from_the_total_and_the_others()
+    {
+        ValidationResult result = (Masked with { Permissions = site => site == 1 ? SitePermissions.TestScores : Scores }).Validation();
+
+        Assert.Equal(240, result.All.Rows);
+        Assert.Single(result.Sites!, site => site.Brier is not null);
+    }
+
+    [Fact]
+    public void A_site_without_test_scores_counts_in_no_score_and_still_gets_its_comparison()
+    {
+        ValidationCase logistic = Masked with { Permissions = site => site == 1 ? SitePermissions.None : Scores };
+
+        ValidationResult result = logistic.Validation();
+
+        Assert.Equal(160, result.All.Rows);
+        Assert.Contains(result.Notes!, note => note.Contains("1 of 3 sites are not scored", StringComparison.Ordinal));
+
+        // Masks do not hide the two others from each other, so they send coarse predictions.
+        Assert.Null(result.AucErrorMax);
+        Assert.Equal(80, logistic.Kept[1].Statistics!["rows"]);
+    }
+}
