@@ -70,8 +70,10 @@ internal static class StudyCheck
     /// <summary>The seed knows how many sites there are; a file may not say it.</summary>
     private static RunDescription Describe(FederationOptions run, List<string> warnings)
     {
-        int stated = Math.Max(run.Run.MembersMin, run.Run.UploadsMin), sites = stated > 1 ? stated : SecAggSetting.CohortMin;
-        if (stated <= 1)
+        int least = Math.Max(run.Run.MembersMin, run.Run.UploadsMin);
+        int? stated = run.Run.Sites.Count > 0 ? run.Run.Sites.Count : least > 1 ? least : null;
+        int sites = stated ?? SecAggSetting.CohortMin;
+        if (stated is null)
         {
             warnings.Add($"the run's file does not say how many sites take part, so this check assumes {sites}");
         }

@@ -23,10 +23,12 @@ internal static class StudyRequestSummary
                 : PermissionNames.Explain(PermissionNames.Parse(study.Permissions)));
         }
 
-        if (request.Study?.EarlierSites is { } sites)
+        IReadOnlyList<string>? sites = request.Description.Sites;
+        yield return ("Sites", sites is null ? $"{request.Description.Protection.UploadsMin} or more that accept the run" : string.Join(", ", sites));
+        if (request.Study?.EarlierSites is { } earlier && sites?.SequenceEqual(earlier) != true)
         {
-            yield return ("Caution", $"an earlier masked study of these rows had the sites {string.Join(", ", sites)}. An approval "
-                + "lets this run have one or two sites more or fewer, and the difference then reveals their part");
+            yield return ("Caution", $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run "
+                + "has one or two sites more or fewer, the difference reveals their part. An approval allows that");
         }
     }
 

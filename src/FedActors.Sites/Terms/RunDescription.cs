@@ -19,6 +19,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>The analyses that the run computes instead of training; null if it trains or evaluates a model.</summary>
     public StudyPlan? Study { get; init; }
 
+    /// <summary>The sites of a run of analyses, in ordinal order; null if it takes whichever accept it.</summary>
+    public IReadOnlyList<string>? Sites { get; init; }
+
     public static RunDescription Of(FederationOptions options)
     {
         RunOptions run = options.Run;
@@ -37,6 +40,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             Schema = options.Data.Schema,
             AgreesOnColumns = options.SitesAgreeOnColumns,
             Study = options.Study,
+            Sites = options.Study is null || run.Sites.Count == 0 ? null : [.. run.Sites.Order(StringComparer.Ordinal)],
         };
     }
 
@@ -46,7 +50,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run;
 
     /// <summary>Whether these may be the sites of a run of analyses with this description.</summary>
-    public bool Admits(IReadOnlyList<string> sites) => sites.Count >= Protection.UploadsMin;
+    public bool Admits(IReadOnlyList<string> sites) => sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
 
     /// <summary>How a task goes beyond this description, as a clause; null if it does not.</summary>
     public string? Violation(ClientMessage.TrainTask task)
