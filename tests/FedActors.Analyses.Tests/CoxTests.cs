@@ -8,15 +8,20 @@ public sealed class CoxTests
     private static readonly (string, string)[] Common = [("baseline", "common"), ("grid", "0.1")];
 
     [Theory]
-    [InlineData("arm + age + stamp", "efron", false, -0.0984361467943, 0.288442127559, -175.106449356, 0.548192771084, 0.0441799695412)]
-    [InlineData("arm + age + stamp", "breslow", false, -0.0570871625721, 0.285272014395, -182.165933709, 0.548192771084, 0.0441799695412)]
+    [InlineData(
+        "arm + age + stamp", "efron", false, -0.0984361467943, 0.288442127559, -175.106449356, 0.548192771084, 0.0441799695412)]
+    [InlineData(
+        "arm + age + stamp", "breslow", false, -0.0570871625721, 0.285272014395, -182.165933709, 0.548192771084, 0.0441799695412)]
     [InlineData("arm + age + stamp", "efron", true, 0.011890905689, 0.277520260608, -245.963278233, 0.520042474117, null)]
     [InlineData("arm + age + stamp", "breslow", true, 0.0309826228293, 0.275772051464, -251.654166467, 0.521900716751, null)]
     [InlineData("arm", "efron", true, 0.025428956259, 0.253325638302, -248.37847296, 0.509689408017, 0.0372747443447)]
-    [InlineData("age + offset(log(age)) + strata(arm)", "efron", false, -0.00337985546471, 0.0124600234061, -135.743803049, 0.469283276451, null)]
-    [InlineData("age + offset(log(age)) + strata(arm)", "efron", true, 0.00683014425267, 0.0113954257045, -203.78095638, 0.50650364204, null)]
+    [InlineData("age + offset(log(age)) + strata(arm)", "efron", false, -0.00337985546471, 0.0124600234061, -135.743803049,
+        0.469283276451, null)]
+    [InlineData("age + offset(log(age)) + strata(arm)", "efron", true, 0.00683014425267, 0.0113954257045, -203.78095638,
+        0.50650364204, null)]
     public void Ties_zero_times_and_a_site_without_events_give_the_fit_of_R(
-        string terms, string ties, bool isCommon, double estimate, double error, double logLikelihood, double concordance, double? itsError)
+        string terms, string ties, bool isCommon, double estimate, double error, double logLikelihood, double concordance,
+        double? itsError)
     {
         AnalysisResult result = Fit(SmallTrial.Rows(), terms, [("ties", ties), .. isCommon ? Common : []]);
 
@@ -40,7 +45,8 @@ public sealed class CoxTests
         AnalysisSettings settings = Settings("arm + age", isCommon ? Common : []);
         Cohort cohort = Cohort.Of(SmallTrial.Rows(), new CoxMethod().Needs(settings));
 
-        AnalysisResult result = (cohort with { Sites = [.. cohort.Sites, cohort.Sites[0].Subset([])] }).Run(new CoxMethod(), settings);
+        AnalysisResult result = (cohort with { Sites = [.. cohort.Sites, cohort.Sites[0].Subset([])] })
+            .Run(new CoxMethod(), settings);
 
         Assert.Equal(cohort.Run(new CoxMethod(), settings).Terms, result.Terms);
     }
@@ -70,7 +76,8 @@ public sealed class CoxTests
         TermEstimate limit = Fit([.. rows.Where(row => row["spared"] == "0")], "age", isCommon ? Common : []).Terms![0];
         Assert.Equal([null, "separation"], result.Terms!.Select(term => term.Note));
         Assert.Equal(limit.Estimate!.Value, result.Terms![0].Estimate!.Value, 1e-8);
-        Assert.StartsWith("Monotone likelihood: no finite estimate exists for spared", Assert.Single(result.Warnings!), StringComparison.Ordinal);
+        Assert.StartsWith("Monotone likelihood: no finite estimate exists for spared", Assert.Single(result.Warnings!),
+            StringComparison.Ordinal);
     }
 
     [Theory]
@@ -89,7 +96,8 @@ public sealed class CoxTests
         AnalysisSettings settings = Settings("age + strata(site)");
         Cohort divided = Cohort.Of(SmallTrial.Rows(), new CoxMethod().Needs(settings), (_, row) => $"{row % 2}");
 
-        Assert.StartsWith("Strata are within sites: 3 of", Assert.Single(divided.Run(new CoxMethod(), settings).Warnings!), StringComparison.Ordinal);
+        Assert.StartsWith("Strata are within sites: 3 of", Assert.Single(divided.Run(new CoxMethod(), settings).Warnings!),
+            StringComparison.Ordinal);
         Assert.Null(Fit(SmallTrial.Rows(), "age + strata(site)").Warnings);
     }
 
@@ -113,8 +121,10 @@ public sealed class CoxTests
         AnalysisNeeds needs = new CoxMethod().Needs(settings);
 
         Assert.Equal(SitePermissions.EventTimes, needs.Permissions);
-        Assert.Throws<DisclosureException>(() => Cohort.Of(SmallTrial.Rows(), needs).Permitting(SitePermissions.None).Run(new CoxMethod(), settings));
-        Assert.Equal("baseline", Assert.Throws<AnalysisException>(() => new CoxMethod().Needs(Settings("age", ("baseline", "common")))).Setting);
+        Assert.Throws<DisclosureException>(
+            () => Cohort.Of(SmallTrial.Rows(), needs).Permitting(SitePermissions.None).Run(new CoxMethod(), settings));
+        Assert.Equal("baseline",
+            Assert.Throws<AnalysisException>(() => new CoxMethod().Needs(Settings("age", ("baseline", "common")))).Setting);
     }
 
     [Theory]

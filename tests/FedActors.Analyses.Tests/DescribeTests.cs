@@ -12,25 +12,30 @@ public sealed class DescribeTests
     public void The_heart_table_equals_that_of_R(string by, string groups, bool isRedivided)
     {
         JsonElement expected = Cohort.ReferenceResults.GetProperty("tables").GetProperty("heart");
-        string[] columns = [.. expected.GetProperty("recipe").GetProperty("columns").EnumerateArray().Select(column => $"{column}")];
+        string[] columns =
+            [.. expected.GetProperty("recipe").GetProperty("columns").EnumerateArray().Select(column => $"{column}")];
         AnalysisSettings settings = Settings(by, columns);
-        Cohort cohort = Cohort.Of(Cohort.Read("heart.csv"), new DescribeMethod().Needs(settings), isRedivided ? (_, row) => $"{row % 7}" : null);
+        Cohort cohort = Cohort.Of(
+            Cohort.Read("heart.csv"), new DescribeMethod().Needs(settings), isRedivided ? (_, row) => $"{row % 7}" : null);
 
         AnalysisResult result = cohort.Permitting(SitePermissions.FiguresBySite).Run(new DescribeMethod(), settings);
 
         Assert.Equal(columns.Length * (1 + expected.GetProperty(groups).GetPropertyCount()), result.Summaries!.Count);
         foreach (ColumnSummary found in result.Summaries)
         {
-            JsonElement group = found.Group is null ? expected.GetProperty("all") : expected.GetProperty(groups).GetProperty(found.Group);
+            JsonElement group = found.Group is null ? expected.GetProperty("all")
+                : expected.GetProperty(groups).GetProperty(found.Group);
             JsonElement column = group.GetProperty(found.Column);
-            Assert.Equal([group.GetProperty("n").GetInt64(), column.GetProperty("missing").GetInt64()], (long?[])[found.Rows, found.Missing]);
+            Assert.Equal([group.GetProperty("n").GetInt64(), column.GetProperty("missing").GetInt64()],
+                (long?[])[found.Rows, found.Missing]);
             if (column.TryGetProperty("counts", out JsonElement counts))
             {
                 Assert.Equal(counts.Deserialize<Dictionary<string, long?>>(), found.Counts);
                 continue;
             }
 
-            JsonElement[] figures = [column.GetProperty("mean"), column.GetProperty("sd"), .. column.GetProperty("quartiles").EnumerateArray()];
+            JsonElement[] figures =
+                [column.GetProperty("mean"), column.GetProperty("sd"), .. column.GetProperty("quartiles").EnumerateArray()];
             Assert.All(figures.Zip(FiguresOf(found)), pair => Assert.Equal(pair.First.GetDouble(), pair.Second!.Value, 1e-9));
         }
     }
@@ -51,7 +56,8 @@ public sealed class DescribeTests
         ColumnSummary found = Assert.Single(Run(SmallTrial.Rows(("x", i => values[i])), null, 1, false, "x").Summaries!);
 
         Array.Sort(values);
-        double Between(int rank, double share) => values[rank] == values[rank + 1] ? values[rank] : ((1 - share) * values[rank]) + (share * values[rank + 1]);
+        double Between(int rank, double share) =>
+            values[rank] == values[rank + 1] ? values[rank] : ((1 - share) * values[rank]) + (share * values[rank + 1]);
         Assert.Equal([Between(29, 0.75), Between(59, 0.5), Between(89, 0.25)], FiguresOf(found)[2..]);
         double mean = values.Average(value => value - centre), squares = values.Sum(value => Math.Pow(value - centre - mean, 2));
         Assert.Equal(Math.Sqrt(squares / 119), found.StandardDeviation!.Value, (1e-6 * spread) + (1e-15 * Math.Abs(centre)));
@@ -87,7 +93,8 @@ public sealed class DescribeTests
         for (int seed = 0; seed < 20; seed++)
         {
             var random = new Random(seed);
-            var rows = SmallTrial.Rows(("kind", _ => (int)(5 * Math.Pow(random.NextDouble(), 3)) is var level && level == 4 ? "" : $"k{level}"));
+            var rows = SmallTrial.Rows(
+                ("kind", _ => (int)(5 * Math.Pow(random.NextDouble(), 3)) is var level && level == 4 ? "" : $"k{level}"));
 
             long?[][] table = CountsOf(Run(rows, by, 5, isMasked, "kind")), truth = CountsOf(Run(rows, by, 1, isMasked, "kind"));
 
@@ -135,13 +142,15 @@ public sealed class DescribeTests
     {
         AnalysisSettings settings = Settings("site", ["age"]);
 
-        AnalysisResult result = Cohort.Of(SmallTrial.Rows(), new DescribeMethod().Needs(settings), null, 5, true).Run(new DescribeMethod(), settings);
+        AnalysisResult result = Cohort.Of(SmallTrial.Rows(), new DescribeMethod().Needs(settings), null, 5, true)
+            .Run(new DescribeMethod(), settings);
 
         Assert.Equal(["Rows", "120", "*", "*", "*"], result.Tables![0].Rows[0]);
         Assert.Equal([5, 0, 0, 0], result.Summaries!.Select(summary => FiguresOf(summary).Count(figure => figure is not null)));
     }
 
-    private static double?[] FiguresOf(ColumnSummary own) => [own.Mean, own.StandardDeviation, own.LowerQuartile, own.Median, own.UpperQuartile];
+    private static double?[] FiguresOf(ColumnSummary own) =>
+        [own.Mean, own.StandardDeviation, own.LowerQuartile, own.Median, own.UpperQuartile];
 
     private static long?[][] CountsOf(AnalysisResult result) =>
         [.. result.Summaries!.Select(long?[] (summary) => [summary.Rows, summary.Missing, .. summary.Counts!.Values])];
@@ -149,7 +158,8 @@ public sealed class DescribeTests
     private static AnalysisSettings Settings(string? by, string[] columns) =>
         Cohort.Settings([.. columns.Select(column => ("columns", column)), .. by is null ? [] : new[] { ("by", by) }]);
 
-    private static AnalysisResult Run(List<Dictionary<string, string>> rows, string? by, int cellMin, bool isMasked, params string[] columns) =>
+    private static AnalysisResult Run(
+        List<Dictionary<string, string>> rows, string? by, int cellMin, bool isMasked, params string[] columns) =>
         Cohort.Of(rows, new DescribeMethod().Needs(Settings(by, columns)), null, cellMin, isMasked)
             .Permitting(SitePermissions.FiguresBySite).Run(new DescribeMethod(), Settings(by, columns));
 }

@@ -24,10 +24,12 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
     public SumLayout Layout(CoxQuery query) => (query.Step, query.Coefficients.Length) switch
     {
         (CoxStep.Census, _) => TimeGrid.WithBound(Census.Layout(plan.Frame)),
-        (CoxStep.Events, int terms) => new SumLayout().Fixed("events", _strata.Count * query.Intervals).Exact("centre", terms + 1),
+        (CoxStep.Events, int terms) =>
+            new SumLayout().Fixed("events", _strata.Count * query.Intervals).Exact("centre", terms + 1),
         (CoxStep.RiskSums, int terms) => new SumLayout().Fixed("overflow").Exact("predictors", 4)
             .Exact("leaving", query.Times!.Cells.Length * (terms + 1)).Exact("failing", TiedTimes(query).Length * (terms + 1)),
-        (CoxStep.Derivatives, int terms) => new SumLayout().Exact("score", terms).Exact("products", SymmetricSystem.PackedLength(terms)),
+        (CoxStep.Derivatives, int terms) =>
+            new SumLayout().Exact("score", terms).Exact("products", SymmetricSystem.PackedLength(terms)),
         _ => new RiskBins(query).Layout(),
     };
 
@@ -35,7 +37,8 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
     {
         if (!data.Permits(SitePermissions.EventTimes))
         {
-            throw new DisclosureException("a common baseline needs sums for each event time, and event-times is not among the site's permissions");
+            throw new DisclosureException(
+                "a common baseline needs sums for each event time, and event-times is not among the site's permissions");
         }
 
         if (query.Step == CoxStep.Census)
@@ -45,8 +48,10 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
             return;
         }
 
+        Census.RequireAnswerable(plan.Frame, data);
         var design = new SiteDesign(new Design(plan.Frame, query.Coding!), data);
-        int[] cells = [.. _strata.Of(data).Zip(plan.Frame.Times(data), (stratum, time) => (stratum * query.Intervals) + (int)grid.IntervalOf(time))];
+        int[] cells = [.. _strata.Of(data)
+            .Zip(plan.Frame.Times(data), (stratum, time) => (stratum * query.Intervals) + (int)grid.IntervalOf(time))];
         if (query.Step == CoxStep.Events)
         {
             int[] events = [.. Enumerable.Range(0, data.Rows).Where(row => design.Events[row] == 1)];
@@ -90,9 +95,11 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
 
     private static CoxState ReadDerivatives(CoxState state, SumReader total)
     {
-        (double[] score, double[] products, Hazards hazards) = (total.Values("score"), total.Values("products"), state.Query.Hazards!);
-        double[] information = [.. products.Zip(hazards.MeanProducts, (ofRows, ofMeans) => ofRows - ofMeans)];
-        bool[] constant = [.. score.Select((_, term) => SymmetricSystem.At(term, term)).Select(at => information[at] <= 1e-11 * products[at])];
+        double[] score = total.Values("score"), products = total.Values("products");
+        Hazards hazards = state.Query.Hazards!;
+        double[] information = PackedMatrix.Add(products, -1, hazards.MeanProducts);
+        bool[] constant =
+            [.. score.Select((_, term) => SymmetricSystem.At(term, term)).Select(at => information[at] <= 1e-11 * products[at])];
         return state.With(state.Fit!.Advance(hazards.LogLikelihood, score, information, constant), CoxStep.RiskSums);
     }
 
@@ -106,13 +113,15 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
         {
             RiskSums sums = rows.Sum(predictors, plan.IsEfron);
             double[][] failing = [.. sums.Failing.Chunk(query.Coefficients.Length + 1)];
-            CoxPlan.WriteUnlessOverflown(
-                sum, ("predictors", [sums.EventPredictor, predictors.Length, predictors.Sum(), predictors.Sum(risk => risk * risk)]),
-                ("leaving", sums.Leaving), ("failing", [.. TiedTimes(query).SelectMany(time => failing[time])]));
+            double[] totals = [sums.EventPredictor, predictors.Length, predictors.Sum(), predictors.Sum(risk => risk * risk)];
+            double[] ofTies = [.. TiedTimes(query).SelectMany(time => failing[time])];
+            CoxPlan.WriteUnlessOverflown(sum, ("predictors", totals), ("leaving", sums.Leaving), ("failing", ofTies));
         }
         else if (query.Step == CoxStep.Derivatives)
         {
-            rows.Differentiate(predictors, query.Hazards!, sum.Values("score"), sum.Values("products"));
+            (double[] score, double[] products) = rows.Differentiate(predictors, query.Hazards!);
+            score.CopyTo(sum.Values("score"));
+            products.CopyTo(sum.Values("products"));
         }
         else
         {
@@ -123,20 +132,24 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
     private CoxState ReadCensus(SumReader total)
     {
         CoxState state = plan.ReadCensus(total);
-        return state with { Query = state.Query with { Step = CoxStep.Events, Intervals = grid.Intervals(TimeGrid.ReadBound(total), _strata.Count) } };
+        int intervals = grid.Intervals(TimeGrid.ReadBound(total), _strata.Count);
+        return state with { Query = state.Query with { Step = CoxStep.Events, Intervals = intervals } };
     }
 
     private CoxState ReadRiskSums(CoxState state, SumReader total)
     {
-        (CoxQuery query, double[] leaving, double[] predictors) = (state.Query, total.Values("leaving"), total.Values("predictors"));
+        CoxQuery query = state.Query;
+        double[] leaving = total.Values("leaving"), predictors = total.Values("predictors");
         var failing = new double[leaving.Length];
         foreach ((int time, double[] sums) in TiedTimes(query).Zip(total.Values("failing").Chunk(query.Coefficients.Length + 1)))
         {
             sums.CopyTo(failing, time * sums.Length);
         }
 
-        Hazards hazards = query.Times!.Sets.Sweep(new RiskSums(leaving, failing, predictors[0]), query.Coefficients.Length, plan.IsEfron, isShared: true);
-        double mean = predictors[2] / predictors[1], deviation = Math.Sqrt(Math.Max(0, (predictors[3] / predictors[1]) - (mean * mean)));
+        var risks = new RiskSums(leaving, failing, predictors[0]);
+        Hazards hazards = query.Times!.Sets.Sweep(risks, query.Coefficients.Length, plan.IsEfron, isShared: true);
+        double mean = predictors[2] / predictors[1];
+        double deviation = Math.Sqrt(Math.Max(0, (predictors[3] / predictors[1]) - (mean * mean)));
         return total.Integers("overflow")[0] == 0 && state.Fit!.Accepts(hazards.LogLikelihood)
             ? state with { Query = query with { Step = CoxStep.Derivatives, Hazards = hazards, Spread = [mean, deviation] } }
             : state.With(state.Fit!.Halve(), CoxStep.RiskSums);

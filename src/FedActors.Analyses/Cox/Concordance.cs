@@ -16,7 +16,8 @@ internal sealed record Concordance(double Value, double StandardError, double? E
         foreach (var stratum in rows.GroupBy(row => sets.Strata[row.Time]))
         {
             double[] weights = [.. stratum.Select(row => row.Weight)];
-            var pairs = PairCounts.Of([.. stratum.Select(row => (double)row.Time)], [.. stratum.Select(row => row.Event)], [.. stratum.Select(row => row.Risk)], weights);
+            var pairs = PairCounts.Of([.. stratum.Select(row => (double)row.Time)], [.. stratum.Select(row => row.Event)],
+                [.. stratum.Select(row => row.Risk)], weights);
             foreach ((double weight, double concordant, double all) in weights.Zip(pairs.Concordant, pairs.Comparable))
             {
                 ReadOnlySpan<double> own = [concordant, all, concordant * concordant, concordant * all, all * all];

@@ -13,7 +13,8 @@ internal sealed class CoxMethod : IPredictiveMethod
         new("formula", "Such as Surv(time, event) ~ age + treatment + strata(sex)."),
         new("event", "The value of the event column that is the event, unless it is 1, yes or true."),
         new("ties", "How tied event times are handled: efron (the default) or breslow."),
-        new("baseline", "site (the default) stratifies by site. common shares the baseline hazard; it needs grid and the sites' permission."),
+        new("baseline",
+            "site (the default) stratifies by site. common shares the baseline hazard; it needs grid and the sites' permission."),
         new("grid", "Times are rounded up to multiples of this width."),
     ];
 
@@ -30,7 +31,8 @@ internal sealed class CoxMethod : IPredictiveMethod
     public Computation Create(AnalysisSettings settings, Study study)
     {
         var plan = new CoxPlan(FrameOf(settings, study), IsEfron(settings), TimeGrid.Read(settings));
-        return Computation.Of<CoxState, CoxQuery>(SharedGrid(settings) is { } grid ? new CommonCox(plan, grid) : new StratifiedCox(plan), CoxJson.Default);
+        return SharedGrid(settings) is { } grid ? Computation.Of(new CommonCox(plan, grid), CoxJson.Default)
+            : Computation.Of(new StratifiedCox(plan), CoxJson.Default);
     }
 
     public PredictionKind KindOfPrediction(AnalysisSettings settings) => PredictionKind.Risk;
@@ -38,7 +40,8 @@ internal sealed class CoxMethod : IPredictiveMethod
     public Predicted Predict(AnalysisSettings settings, Study study, JsonElement model, ISiteData data)
     {
         (ModelFrame frame, CoxModel fitted) = (FrameOf(settings, study), CoxModel.Read(model));
-        return new Predicted(new Design(frame, fitted.Coding).LinearPredictor(data, fitted.Coefficients), frame.Outcome(data), frame.Times(data));
+        return new Predicted(
+            new Design(frame, fitted.Coding).LinearPredictor(data, fitted.Coefficients), frame.Outcome(data), frame.Times(data));
     }
 
     private static ModelFrame FrameOf(AnalysisSettings settings, Study study) =>
@@ -49,7 +52,8 @@ internal sealed class CoxMethod : IPredictiveMethod
     private static bool IsEfron(AnalysisSettings settings) => settings.Choice("ties", ["efron", "breslow"], "efron") == "efron";
 
     /// <summary>The grid of a common baseline; null if each site has its own baseline.</summary>
-    private static TimeGrid? SharedGrid(AnalysisSettings settings) => settings.Choice("baseline", ["site", "common"], "site") == "site" ? null
+    private static TimeGrid? SharedGrid(AnalysisSettings settings) =>
+        settings.Choice("baseline", ["site", "common"], "site") == "site" ? null
         : TimeGrid.Read(settings) ?? throw new AnalysisException(
             "a common baseline needs a time grid, because exact event times identify people. State its width in the unit of the "
             + "time column, such as grid = 30.") { Setting = "baseline" };

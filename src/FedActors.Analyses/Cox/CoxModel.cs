@@ -9,7 +9,9 @@ internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePo
 {
     public static CoxModel Read(JsonElement model) => model.Deserialize(CoxJson.Default.CoxModel)!;
 
-    /// <summary>The model of a finished fit. A published step of its baseline covers at least the threshold's number of events.</summary>
+    /// <summary>
+    /// The model of a finished fit. A published step of its baseline covers at least the threshold's number of events.
+    /// </summary>
     public static CoxModel Of(CoxPlan plan, CoxQuery last)
     {
         if (last.Times is not { } times || plan.Frame.Strata.Count > 0)
@@ -34,7 +36,8 @@ internal sealed record CoxModel(Coding Coding, double[] Coefficients, BaselinePo
 
     /// <summary>The probability of no event up to a time; null without a baseline, and after its last step.</summary>
     public double? Survival(double linearPredictor, double time) => Baseline is not [.., var last] || time > last.Time ? null
-        : Baseline.LastOrDefault(point => point.Time <= time) is { } step ? Math.Exp(-Math.Exp(step.LogHazard + linearPredictor)) : 1;
+        : Baseline.LastOrDefault(point => point.Time <= time) is { } step ? Math.Exp(-Math.Exp(step.LogHazard + linearPredictor))
+        : 1;
 }
 
 /// <param name="LogHazard">The logarithm of the cumulative hazard at a linear predictor of 0.</param>

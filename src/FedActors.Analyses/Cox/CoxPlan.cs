@@ -12,7 +12,9 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
     /// <summary>With the design matrix, this identifies a site's arrangement of its rows.</summary>
     public object Key => (Frame.Formula.Text, Frame.OutcomeLabel, Grid);
 
-    /// <summary>Writes fields, or only a flag if a step was so long that exp(xb) has overflowed. The seed then halves the step.</summary>
+    /// <summary>
+    /// Writes fields, or only a flag if a step was so long that exp(xb) has overflowed. The seed then halves the step.
+    /// </summary>
     public static void WriteUnlessOverflown(SumWriter sum, params (string Name, double[] Values)[] fields)
     {
         bool fits = fields.All(field => field.Values.All(value => Math.Abs(value) < ValueMax));
@@ -28,7 +30,8 @@ internal sealed record CoxPlan(ModelFrame Frame, bool IsEfron, TimeGrid? Grid)
     {
         var census = Census.Read(Frame, total);
         var fit = new NewtonFit(new double[census.Coding.Centres.Length]);
-        return census.OutcomeSum == 0 ? throw Frame.Formula.Outcome.Error($"no analysed row has the event ({Frame.OutcomeLabel}).")
-            : new CoxState(new CoxQuery(CoxStep.Census) { Coding = census.Coding, Coefficients = fit.Trial }) { Census = census, Fit = fit };
+        var query = new CoxQuery(CoxStep.Census) { Coding = census.Coding, Coefficients = fit.Trial };
+        return census.OutcomeSum > 0 ? new CoxState(query) { Census = census, Fit = fit }
+            : throw Frame.Formula.Outcome.Error($"no analysed row has the event ({Frame.OutcomeLabel}).");
     }
 }

@@ -12,16 +12,19 @@ internal static class CoxResult
     {
         (NewtonFit fit, NewtonPoint best) = (state.Fit!, state.Fit!.Best!);
         var design = new Design(plan.Frame, state.Census!.Coding);
-        TermEstimate[] terms = [.. design.Columns.Select((column, term) => fit.Null!.IsSingular[term] ? TermEstimates.Collinear(column)
+        TermEstimate[] terms = [.. design.Columns.Select((column, term) =>
+            fit.Null!.IsSingular[term] ? TermEstimates.Collinear(column)
             : fit.Diverges(term) ? TermEstimates.Separated(column, best.Coefficients[term])
             : TermEstimates.Wald(column, best.Coefficients[term], best.Errors[term], hasRatio: true))];
         string grid = plan.Grid is null ? "" : $" Times are rounded up to multiples of {plan.Grid.Width}.";
         string bins = state.Concordance?.ErrorMax is > 0 and { } error
-            ? $" The concordance is computed from binned risks, which moves it by at most {Math.Ceiling(error * 1e4) / 1e4:F4}." : "";
+            ? $" The concordance is computed from binned risks, which moves it by at most {Math.Ceiling(error * 1e4) / 1e4:F4}."
+            : "";
         return new AnalysisResult($"Cox regression of {plan.Frame.OutcomeLabel}")
         {
             Formula = plan.Frame.Formula.Text,
-            Method = $"Cox proportional hazards model, {baseline}, with {(plan.IsEfron ? "Efron" : "Breslow")}'s rule for ties and Wald intervals.{grid}{bins}",
+            Method = $"Cox proportional hazards model, {baseline}, "
+                + $"with {(plan.IsEfron ? "Efron" : "Breslow")}'s rule for ties and Wald intervals.{grid}{bins}",
             Terms = terms,
             RatioName = "hazard ratio",
             References = design.References,
@@ -53,7 +56,8 @@ internal static class CoxResult
             ("concordanceErrorMax", state.Concordance?.ErrorMax),
             ("iterations", state.Fit.Evaluations - 1),
         ];
-        return figures.Where(figure => figure.Value is not null).ToDictionary(figure => figure.Name, figure => figure.Value!.Value);
+        return figures.Where(figure => figure.Value is not null)
+            .ToDictionary(figure => figure.Name, figure => figure.Value!.Value);
     }
 
     private static IEnumerable<string> Warnings(CoxState state, TermEstimate[] terms)

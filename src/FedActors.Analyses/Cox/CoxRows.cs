@@ -69,15 +69,19 @@ internal sealed class CoxRows
         return new RiskSums(leaving, failing, eventPredictor);
     }
 
-    /// <summary>Adds the score, and the information before <see cref="Hazards.MeanProducts"/> is subtracted.</summary>
-    public void Differentiate(double[] predictors, Hazards hazards, Span<double> score, Span<double> information)
+    /// <summary>The score, and the information before <see cref="Hazards.MeanProducts"/> is subtracted.</summary>
+    public (double[] Score, double[] Products) Differentiate(double[] predictors, Hazards hazards)
     {
+        (double[] score, var products) = (new double[_terms], new OuterProducts(_terms));
         for (int row = 0; row < predictors.Length; row++)
         {
-            double expected = Math.Exp(predictors[row]) * (hazards.Cumulative[Times[row]] - (Events[row] * hazards.OfTies[Times[row]]));
+            double hazard = hazards.Cumulative[Times[row]] - (Events[row] * hazards.OfTies[Times[row]]);
+            double expected = Math.Exp(predictors[row]) * hazard;
             TensorPrimitives.MultiplyAdd(TermsOf(row), Events[row] - expected, score, score);
-            RiskSets.AddOuter(TermsOf(row), expected, information);
+            products.Add(TermsOf(row), expected);
         }
+
+        return (score, products.Packed());
     }
 
     private ReadOnlySpan<double> TermsOf(int row) => _values.AsSpan(row * (_terms + 1), _terms);

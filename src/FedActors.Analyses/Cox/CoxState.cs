@@ -60,14 +60,17 @@ internal sealed record CoxState(CoxQuery Query)
         Fit = fit,
         Query = Query with
         {
-            Step = fit.IsFinished ? CoxStep.Concordance : evaluation, Coefficients = fit.IsFinished ? fit.Best!.Coefficients : fit.Trial,
+            Step = fit.IsFinished ? CoxStep.Concordance : evaluation,
+            Coefficients = fit.IsFinished ? fit.Best!.Coefficients : fit.Trial,
         },
     };
 
-    public CoxState Finished(Concordance? concordance) => this with { Concordance = concordance, Query = Query with { Step = CoxStep.Finished } };
+    public CoxState Finished(Concordance? concordance) =>
+        this with { Concordance = concordance, Query = Query with { Step = CoxStep.Finished } };
 }
 
-[JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
+[JsonSourceGenerationOptions(
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
 [JsonSerializable(typeof(CoxState))]
 [JsonSerializable(typeof(CoxModel))]
 internal sealed partial class CoxJson : JsonSerializerContext;

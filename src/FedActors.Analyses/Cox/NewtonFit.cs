@@ -6,7 +6,8 @@ namespace FedActors.Analyses.Cox;
 /// <param name="Trial">The coefficients to evaluate next.</param>
 /// <param name="Null">The point at 0; null until it has been evaluated.</param>
 /// <param name="Best">The last point that did not lower the likelihood.</param>
-internal sealed record NewtonFit(double[] Trial, NewtonPoint? Null = null, NewtonPoint? Best = null, int Evaluations = 0, bool HasConverged = false)
+internal sealed record NewtonFit(
+    double[] Trial, NewtonPoint? Null = null, NewtonPoint? Best = null, int Evaluations = 0, bool HasConverged = false)
 {
     private const int EvaluationsMax = 60;
 
@@ -18,7 +19,8 @@ internal sealed record NewtonFit(double[] Trial, NewtonPoint? Null = null, Newto
 
     /// <summary>Whether the trial is no worse than the best point, apart from rounding. False for NaN.</summary>
     public bool Accepts(double logLikelihood) =>
-        double.IsFinite(logLikelihood) && (Best is null || logLikelihood >= Best.LogLikelihood - (1e-11 * (1 + Math.Abs(Best.LogLikelihood))));
+        double.IsFinite(logLikelihood)
+            && (Best is null || logLikelihood >= Best.LogLikelihood - (1e-11 * (1 + Math.Abs(Best.LogLikelihood))));
 
     public NewtonFit Halve() => Best is null
         ? throw new AnalysisException("the offset is too large for exp(). It must be a log hazard ratio.") { Setting = "formula" }
@@ -30,24 +32,24 @@ internal sealed record NewtonFit(double[] Trial, NewtonPoint? Null = null, Newto
         var system = Null is null ? new SymmetricSystem(information, score.Length, dropped: constant)
             : new SymmetricSystem(information, score.Length, tolerance: 1e-14, Null.IsSingular);
         double[] step = system.Solve(score);
-        double decrement = step.Zip(score, (left, right) => left * right).Sum();
-        double wald = Trial.Index().Sum(row => Trial.Index().Sum(
-            column => row.Item * column.Item * information[SymmetricSystem.At(row.Index, column.Index)]));
-        var point = new NewtonPoint(
-            Trial, logLikelihood, step, decrement, wald, [.. system.Inverse().Select((row, term) => Math.Sqrt(row[term]))], [.. system.IsDropped]);
+        double[] errors = [.. system.Inverse().Select((row, term) => Math.Sqrt(row[term]))];
+        double decrement = PackedMatrix.Dot(step, score), wald = PackedMatrix.Form(information, Trial);
+        var point = new NewtonPoint(Trial, logLikelihood, step, decrement, wald, errors, [.. system.IsDropped]);
 
         // Near a maximum the decrement is squared in each step. On a monotone likelihood it only shrinks by a factor of e.
         bool isOnPlateau = decrement < DecrementOnPlateau && decrement > 0.05 * Best?.Decrement;
-        return new NewtonFit(
-            [.. Trial.Zip(step, (at, by) => at + by)], Null ?? point, point, Evaluations + 1, decrement < DecrementAtMaximum || isOnPlateau);
+        bool hasConverged = decrement < DecrementAtMaximum || isOnPlateau;
+        return new NewtonFit(PackedMatrix.Add(Trial, 1, step), Null ?? point, point, Evaluations + 1, hasConverged);
     }
 
     /// <summary>Whether a coefficient still moves although the likelihood does not, or has left all information behind.</summary>
     public bool Diverges(int term) => !Null!.IsSingular[term]
-        && (Best!.IsSingular[term] || Math.Abs(Best.Step[term]) > 1e-3 * Null.Errors[term] || Best.Errors[term] > 1e4 * Null.Errors[term]);
+        && (Best!.IsSingular[term] || Math.Abs(Best.Step[term]) > 1e-3 * Null.Errors[term]
+            || Best.Errors[term] > 1e4 * Null.Errors[term]);
 }
 
 /// <param name="Decrement">Score times step; at coefficients of 0 this is the score test.</param>
 /// <param name="IsSingular">The terms that earlier ones explain.</param>
 internal sealed record NewtonPoint(
-    double[] Coefficients, double LogLikelihood, double[] Step, double Decrement, double Wald, double[] Errors, bool[] IsSingular);
+    double[] Coefficients, double LogLikelihood, double[] Step, double Decrement, double Wald, double[] Errors,
+    bool[] IsSingular);

@@ -11,7 +11,8 @@ internal sealed class RiskBins(CoxQuery query)
     private readonly int _times = query.Times!.Cells.Length;
     private readonly int _bins = Math.Clamp(CountsWanted / 2 / query.Times!.Cells.Length, BinsMin, BinsMax);
 
-    public SumLayout Layout() => new SumLayout().Fixed("rows", checked(2 * _times * _bins)).Exact("position", _bins).Exact("squares", _bins);
+    public SumLayout Layout() =>
+        new SumLayout().Fixed("rows", checked(2 * _times * _bins)).Exact("position", _bins).Exact("squares", _bins);
 
     public void Answer(CoxRows rows, double[] risks, SumWriter sum)
     {
@@ -20,7 +21,8 @@ internal sealed class RiskBins(CoxQuery query)
         foreach ((int row, double risk) in risks.Index())
         {
             // This curve spreads bell-shaped risks about evenly over the bins.
-            double z = query.Spread[1] > 0 ? (risk - query.Spread[0]) / query.Spread[1] : 0, place = _bins * (1 + (z / Math.Sqrt(2 + (z * z)))) / 2;
+            double z = query.Spread[1] > 0 ? (risk - query.Spread[0]) / query.Spread[1] : 0;
+            double place = _bins * (1 + (z / Math.Sqrt(2 + (z * z)))) / 2;
             int bin = Math.Clamp((int)place, 0, _bins - 1);
             counts[(((bin * _times) + rows.Times[row]) * 2) + (int)rows.Events[row]]++;
             positions[bin] += place - bin;
@@ -30,9 +32,11 @@ internal sealed class RiskBins(CoxQuery query)
 
     public Concordance? Read(SumReader total)
     {
-        (double[] positions, double[] squares, RiskSets sets) = (total.Values("position"), total.Values("squares"), query.Times!.Sets);
+        double[] positions = total.Values("position"), squares = total.Values("squares");
+        RiskSets sets = query.Times!.Sets;
         var rows = total.Integers("rows").Index().Where(cell => cell.Item > 0)
-            .Select(cell => (Time: cell.Index / 2 % _times, Event: (double)(cell.Index % 2), Risk: (double)(cell.Index / 2 / _times), Weight: (double)cell.Item))
+            .Select(cell => (Time: cell.Index / 2 % _times, Event: (double)(cell.Index % 2),
+                Risk: (double)(cell.Index / 2 / _times), Weight: (double)cell.Item))
             .ToList();
         bool IsMixed(int bin, double count) => squares[bin] - (positions[bin] * positions[bin] / count) > 1e-11 * count;
         double undecided = rows.GroupBy(row => (int)row.Risk).Where(bin => IsMixed(bin.Key, bin.Sum(row => row.Weight)))

@@ -1,9 +1,10 @@
 using System.Numerics.Tensors;
-using FedActors.Analyses.Numerics;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>The event times of all strata, in order. A row belongs to the last event time of its stratum at which it is at risk.</summary>
+/// <summary>
+/// The event times of all strata, in order. A row belongs to the last event time of its stratum at which it is at risk.
+/// </summary>
 /// <param name="Strata">For each event time, its stratum.</param>
 /// <param name="Events">For each event time, how many events it has.</param>
 internal sealed record RiskSets(int[] Strata, long[] Events)
@@ -17,7 +18,8 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
     {
         int width = terms + 1;
         double[] cumulative = new double[Events.Length], ofTies = new double[Events.Length], atRisk = new double[width];
-        double[] products = new double[SymmetricSystem.PackedLength(terms)], mean = new double[width], tiedMean = new double[width];
+        double[] mean = new double[width], tiedMean = new double[width];
+        var products = new OuterProducts(terms);
         double logLikelihood = sums.EventPredictor;
         for (int time = Events.Length - 1; time >= 0; time--)
         {
@@ -36,15 +38,17 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
             {
                 double share = isEfron ? (double)tie / Events[time] : 0, inverse = 1 / (1 - (share * tiedMean[0]));
                 logLikelihood -= isShared && atRisk[0] < SharedWeightMin ? double.NaN : Math.Log(atRisk[0] / inverse);
-                (cumulative[time], ofTies[time]) = (cumulative[time] + (inverse / atRisk[0]), ofTies[time] + (share * inverse / atRisk[0]));
+                cumulative[time] += inverse / atRisk[0];
+                ofTies[time] += share * inverse / atRisk[0];
                 squares += inverse * inverse;
-                (cross, tiedSquares) = (cross + (share * inverse * inverse), tiedSquares + (share * share * inverse * inverse));
+                cross += share * inverse * inverse;
+                tiedSquares += share * share * inverse * inverse;
             }
 
             // The outer products of the d means, written as two.
             TensorPrimitives.MultiplyAdd(tiedMean, -cross / squares, mean, mean);
-            AddOuter(mean.AsSpan(1), squares, products);
-            AddOuter(tiedMean.AsSpan(1), tiedSquares - (cross * cross / squares), products);
+            products.Add(mean.AsSpan(1), squares);
+            products.Add(tiedMean.AsSpan(1), tiedSquares - (cross * cross / squares));
         }
 
         for (int time = 1; time < Events.Length; time++)
@@ -52,17 +56,7 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
             cumulative[time] += Strata[time] == Strata[time - 1] ? cumulative[time - 1] : 0;
         }
 
-        return new Hazards(logLikelihood, cumulative, ofTies, products);
-    }
-
-    /// <summary>Adds a weighted outer product to a packed triangle. Each element is summed in the same order on any processor.</summary>
-    public static void AddOuter(ReadOnlySpan<double> vector, double weight, Span<double> packed)
-    {
-        for (int row = 0; row < vector.Length && weight != 0; row++)
-        {
-            Span<double> line = packed.Slice(SymmetricSystem.At(row, 0), row + 1);
-            TensorPrimitives.MultiplyAdd(vector[..line.Length], weight * vector[row], line, line);
-        }
+        return new Hazards(logLikelihood, cumulative, ofTies, products.Packed());
     }
 }
 
@@ -72,8 +66,10 @@ internal sealed record RiskSets(int[] Strata, long[] Events)
 /// <param name="EventPredictor">The sum of xb over all events.</param>
 internal sealed record RiskSums(double[] Leaving, double[] Failing, double EventPredictor);
 
-/// <summary>The baseline hazard at some coefficients. With it, each row's part of score and information needs no other row.</summary>
+/// <summary>
+/// The baseline hazard at some coefficients. With it, each row's part of score and information needs no other row.
+/// </summary>
 /// <param name="Cumulative">Up to each event time.</param>
 /// <param name="OfTies">What Efron's rule takes from that for the rows that have their event then.</param>
-/// <param name="MeanProducts">The outer products of the risk sets' means, summed over the events; the information lacks them.</param>
+/// <param name="MeanProducts">The outer products of the risk sets' means, summed over the events.</param>
 internal sealed record Hazards(double LogLikelihood, double[] Cumulative, double[] OfTies, double[] MeanProducts);

@@ -4,7 +4,9 @@ using FedActors.Analyses.Survival;
 
 namespace FedActors.Analyses.Cox;
 
-/// <summary>Each site has baselines of its own, so it sends its likelihood, score and information, and no time leaves it.</summary>
+/// <summary>
+/// Each site has baselines of its own, so it sends its likelihood, score and information, and no time leaves it.
+/// </summary>
 internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQuery>
 {
     // As in R, times that differ only by rounding error are tied. The tolerance is relative to their mean.
@@ -33,19 +35,24 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
             return;
         }
 
+        Census.RequireAnswerable(plan.Frame, data);
         var design = new Design(plan.Frame, query.Coding!);
-        CoxRows rows = data.Cached((typeof(StratifiedCox), design.Matrix(data), plan.Key), () => Arrange(new SiteDesign(design, data), data));
+        CoxRows rows = data.Cached(
+            (typeof(StratifiedCox), design.Matrix(data), plan.Key), () => Arrange(new SiteDesign(design, data), data));
         double[] predictors = rows.Predictors(query.Coefficients);
         if (query.Step == CoxStep.Concordance)
         {
-            Concordance.Sum(rows.Sets, predictors.Select((risk, row) => (rows.Times[row], rows.Events[row], risk, 1.0))).CopyTo(sum.Values("pairs"));
+            var risks = predictors.Select((risk, row) => (rows.Times[row], rows.Events[row], risk, Weight: 1.0));
+            Concordance.Sum(rows.Sets, risks).CopyTo(sum.Values("pairs"));
             return;
         }
 
-        Hazards hazards = rows.Sets.Sweep(rows.Sum(predictors, plan.IsEfron), design.Columns.Count, plan.IsEfron, isShared: false);
-        double[] score = new double[design.Columns.Count], information = [.. hazards.MeanProducts.Select(product => -product)];
-        rows.Differentiate(predictors, hazards, score, information);
-        CoxPlan.WriteUnlessOverflown(sum, ("logLikelihood", [hazards.LogLikelihood]), ("score", score), ("information", information));
+        Hazards hazards =
+            rows.Sets.Sweep(rows.Sum(predictors, plan.IsEfron), design.Columns.Count, plan.IsEfron, isShared: false);
+        (double[] score, double[] products) = rows.Differentiate(predictors, hazards);
+        double[] information = PackedMatrix.Add(products, -1, hazards.MeanProducts);
+        CoxPlan.WriteUnlessOverflown(
+            sum, ("logLikelihood", [hazards.LogLikelihood]), ("score", score), ("information", information));
     }
 
     public CoxState Update(CoxState state, SumReader total)
@@ -62,9 +69,9 @@ internal sealed class StratifiedCox(CoxPlan plan) : IComputation<CoxState, CoxQu
         }
 
         double logLikelihood = total.Integers("overflow")[0] > 0 ? double.NaN : total.Values("logLikelihood")[0];
-        return state.With(
-            state.Fit!.Accepts(logLikelihood) ? state.Fit.Advance(logLikelihood, total.Values("score"), total.Values("information"), []) : state.Fit.Halve(),
-            CoxStep.Derivatives);
+        NewtonFit fit = !state.Fit!.Accepts(logLikelihood) ? state.Fit.Halve()
+            : state.Fit.Advance(logLikelihood, total.Values("score"), total.Values("information"), constant: []);
+        return state.With(fit, CoxStep.Derivatives);
     }
 
     public AnalysisResult Finish(CoxState state) => CoxResult.Of(plan, state, $"stratified by {_strata.Names}");

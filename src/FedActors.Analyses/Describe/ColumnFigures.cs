@@ -4,8 +4,8 @@ namespace FedActors.Analyses.Describe;
 
 /// <summary>One column's figures, of a site or of all sites. Null is withheld, or does not exist.</summary>
 /// <param name="Counts">
-/// By level and group. The levels are followed by the missing values and the total. A column of zeros and ones has two levels, and
-/// any other numeric column has one.
+/// By level and group. The levels are followed by the missing values and the total. A column of zeros and ones has two
+/// levels, and any other numeric column has one.
 /// </param>
 /// <param name="Values">By group: mean, standard deviation and the three quartiles. Empty for a column with levels.</param>
 internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
@@ -14,7 +14,8 @@ internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
 
     /// <summary>Whether few rows carry the variance, so that mean and deviation would give their values away.</summary>
     /// <param name="far">How many values lie more than half a standard deviation from the mean.</param>
-    public static bool IsDominated(long far, long present, int cellMin) => CellSuppression.IsFew(far, cellMin) && 4 * far <= present;
+    public static bool IsDominated(long far, long present, int cellMin) =>
+        CellSuppression.IsFew(far, cellMin) && 4 * far <= present;
 
     /// <summary>A copy without what the threshold withholds, and without what would restore that by subtraction.</summary>
     /// <param name="sizes">The groups' rows, after suppression.</param>
@@ -28,7 +29,8 @@ internal sealed record ColumnFigures(long?[][] Counts, double?[][] Values)
             // Means and deviations add up over the groups as counts do. The size stands in for an unknown number of values.
             long?[] present = [.. values.Select((own, group) => Counts[0][group] == 0 ? 0
                 : own[Mean] is null ? null : Counts[0][group] ?? sizes[group])];
-            present[^1] = present.Contains(null) && present[^1] is { } all ? Math.Max(all, present[..^1].Sum()!.Value + 1) : present[^1];
+            present[^1] = present.Contains(null) && present[^1] is { } all ? Math.Max(all, present[..^1].Sum()!.Value + 1)
+                : present[^1];
             foreach ((int group, _) in CellSuppression.OfLine(present, cellMin).Index().Where(each => each.Item is null))
             {
                 values[group][Mean] = values[group][Deviation] = null;

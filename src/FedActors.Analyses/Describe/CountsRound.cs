@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Describe;
 
-/// <summary>One column's counts and sums. A site sends 0 for what it withholds and flags it, so that the total is withheld too.</summary>
+/// <summary>
+/// One column's counts and sums. A site sends 0 for what it withholds and flags it, so that the total is withheld too.
+/// </summary>
 internal static class CountsRound
 {
     private const int Values = ColumnFigures.ValueCount;
@@ -43,12 +45,15 @@ internal static class CountsRound
     }
 
     /// <param name="pooled">Receives the cells whose other figures must come from further sums.</param>
-    public static ColumnFigures Read(DescribePlan plan, DescribeState state, int column, SumReader total, List<DescribeCell> pooled)
+    public static ColumnFigures Read(
+        DescribePlan plan, DescribeState state, int column, SumReader total, List<DescribeCell> pooled)
     {
         long?[][] counts = [.. Read(total).Chunk(plan.Groups)];
         (double[] sums, double[] own, long[] hasOwn) = (total.Values("sum"), total.Values("own"), total.Integers("hasOwn"));
         (long[] noSum, long[] noSearch) = (total.Integers("noSum"), total.Integers("noSearch"));
-        double?[][] values = [.. own.Select((value, at) => state.Sites[at / Values] == 1 && hasOwn[at] == 1 ? value : (double?)null).Chunk(Values)];
+        double?[][] values =
+            [.. own.Select((value, at) => state.Sites[at / Values] == 1 && hasOwn[at] == 1 ? value : (double?)null)
+                .Chunk(Values)];
         for (int group = 0; group < values.Length; group++)
         {
             if (values[group].All(value => value is null) && noSum[group] == 0 && counts[0][group] >= plan.Study.CellMin)
@@ -60,5 +65,6 @@ internal static class CountsRound
         return new ColumnFigures(counts, values);
     }
 
-    private static bool IsNumeric(DescribePlan plan, int column, int levels) => levels == 1 && plan.Columns[column].Levels is null;
+    private static bool IsNumeric(DescribePlan plan, int column, int levels) =>
+        levels == 1 && plan.Columns[column].Levels is null;
 }

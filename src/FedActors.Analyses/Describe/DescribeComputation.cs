@@ -129,7 +129,8 @@ internal sealed class DescribeComputation(DescribePlan plan) : IComputation<Desc
     private DescribeState ReadCounts(DescribeState state, SumReader total)
     {
         var pooled = new List<DescribeCell>();
-        ColumnFigures[] figures = [.. plan.Columns.Select((_, column) => CountsRound.Read(plan, state, column, total.Part($"{column}"), pooled))];
+        ColumnFigures[] figures =
+            [.. plan.Columns.Select((_, column) => CountsRound.Read(plan, state, column, total.Part($"{column}"), pooled))];
         return state with { Step = DescribeStep.Squares, Figures = figures, Cells = [.. pooled] };
     }
 

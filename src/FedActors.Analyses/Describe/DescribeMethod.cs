@@ -43,7 +43,9 @@ internal sealed class DescribeMethod : IAnalysisMethod
         study.Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".") { Setting = setting };
 }
 
-/// <summary>The table's columns and groups. The groups are the levels of <see cref="By"/>, the rows that lack it, and all rows.</summary>
+/// <summary>
+/// The table's columns and groups. The groups are the levels of <see cref="By"/>, the rows that lack it, and all rows.
+/// </summary>
 internal sealed record DescribePlan(Study Study, IReadOnlyList<StudyColumn> Columns, StudyColumn? By)
 {
     /// <summary>The position of the group of all rows, which is the last.</summary>

@@ -28,15 +28,18 @@ internal sealed class DescribeTable
             .. _plan.Columns.Zip(_summaries, RowsOf).SelectMany(own => own)];
         bool withholds = rows.Any(row => row.Skip(1).Any(cell => cell.Contains(Withheld, StringComparison.Ordinal)));
         string note = "Percentages are of all rows of the group." + (withholds
-            ? $" {Withheld} Withheld by a site's policy or the disclosure threshold of {_plan.Study.CellMin}, or to protect such a figure." : "");
+            ? $" {Withheld} Withheld by a site's policy or the disclosure threshold of {_plan.Study.CellMin}, "
+                + "or to protect such a figure." : "");
         return new AnalysisResult(title)
         {
-            Method = "Numbers are described by mean, standard deviation and quartiles (linear interpolation), categories by counts.",
+            Method =
+                "Numbers are described by mean, standard deviation and quartiles (linear interpolation), categories by counts.",
             Statistics = _sizes[^1] is { } all ? new Dictionary<string, double> { ["rows"] = all } : null,
             Tables = [new ResultTable(title, ["", .. _groups.Select(Heading)], rows) { Note = note }],
             Summaries = [.. _summaries.SelectMany(own => own)],
             Warnings = withholds && !_plan.Study.IsMasked && _plan.Study.Sites.Count > 1 && _plan.Study.CellMin > 1
-                ? ["Without masks, a figure is withheld if one site's part of it is small, and quartiles over several sites are withheld."]
+                ? ["Without masks, a figure is withheld if one site's part of it is small, "
+                    + "and quartiles over several sites are withheld."]
                 : null,
         };
     }
@@ -56,25 +59,30 @@ internal sealed class DescribeTable
     private static IEnumerable<string[]> RowsOf(StudyColumn column, ColumnSummary[] summaries)
     {
         string name = column.Unit is { } unit ? $"{column.Name} ({unit})" : column.Name, format = FormatOf(summaries);
-        string[] Row(string label, Func<ColumnSummary, string> cell) => [label, .. summaries.Select(own => own.Rows == 0 ? None : cell(own))];
+        string[] Row(string label, Func<ColumnSummary, string> cell) =>
+            [label, .. summaries.Select(own => own.Rows == 0 ? None : cell(own))];
         string Number(double? value) => value?.ToString(format, provider: null) ?? Withheld;
         string Figures(ColumnSummary own, double? first, string rest) =>
             own.Rows - own.Missing == 0 ? None : first is null ? Withheld : $"{Number(first)} {rest}";
 
         string[][] rows = column.Levels is { } levels
-            ? [[$"{name}, n (%)", .. summaries.Select(_ => "")], .. levels.Select(level => Row($"  {level}", own => Count(own.Counts![level], own.Rows)))]
+            ? [[$"{name}, n (%)", .. summaries.Select(_ => "")],
+                .. levels.Select(level => Row($"  {level}", own => Count(own.Counts![level], own.Rows)))]
             : summaries[0].Counts is not null ? [Row($"{name} = 1, n (%)", own => Count(own.Counts!["1"], own.Rows))]
             :
             [
-                Row($"{name}, mean (SD)", own => Figures(own, own.Mean, $"({(own.StandardDeviation is null ? None : Number(own.StandardDeviation))})")),
-                Row("  median [Q1, Q3]", own => Figures(own, own.Median, $"[{Number(own.LowerQuartile)}, {Number(own.UpperQuartile)}]")),
+                Row($"{name}, mean (SD)",
+                    own => Figures(own, own.Mean, $"({(own.StandardDeviation is null ? None : Number(own.StandardDeviation))})")),
+                Row("  median [Q1, Q3]",
+                    own => Figures(own, own.Median, $"[{Number(own.LowerQuartile)}, {Number(own.UpperQuartile)}]")),
             ];
         return summaries[0].Missing == 0 ? rows : rows.Append(Row("  missing", own => Count(own.Missing, own.Rows)));
     }
 
     private string? NameOf(int group) => group == _plan.All ? null : _plan.By!.Levels!.ElementAtOrDefault(group) ?? "(missing)";
 
-    private string Heading(int group) => NameOf(group) is not { } name ? "All" : _plan.IsBySite ? name : $"{_plan.By!.Name}: {name}";
+    private string Heading(int group) =>
+        NameOf(group) is not { } name ? "All" : _plan.IsBySite ? name : $"{_plan.By!.Name}: {name}";
 
     private ColumnSummary Summarise(StudyColumn column, ColumnFigures figures, int group)
     {
@@ -98,6 +106,7 @@ internal sealed class DescribeTable
     [
         (double)ones / (zeros + ones),
         zeros + ones > 1 ? Math.Sqrt((double)zeros * ones / (zeros + ones) / (zeros + ones - 1)) : null,
-        .. Enumerable.Range(1, 3).Select(quartile => Quartiles.Of(zeros + ones, quartile, _plan.Study.CellMin, rank => rank < zeros ? 0 : 1)),
+        .. Enumerable.Range(1, 3).Select(
+            quartile => Quartiles.Of(zeros + ones, quartile, _plan.Study.CellMin, rank => rank < zeros ? 0 : 1)),
     ];
 }

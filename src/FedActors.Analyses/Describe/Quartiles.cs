@@ -43,7 +43,7 @@ internal static class Quartiles
         return at < 0 || (at == 0 && below[0] > search.Rank) ? search with { IsOpen = false }
             : below[at] <= search.Rank || search.Steps == StepsMax || Math.Abs(cuts.First) >= DigitsEnough
             ? search with { IsOpen = false, Value = cuts.At(at) }
-            : search with { Cuts = cuts with { First = (cuts.First + at - 1) * 100, Exponent = cuts.Exponent - 2 }, Steps = search.Steps + 1 };
+            : search with { Cuts = cuts.Before(at), Steps = search.Steps + 1 };
     }
 }
 
@@ -52,6 +52,9 @@ internal sealed record DecimalCuts(int Column, int Group, long First, int Expone
 {
     // Parsing rounds as the table's reader does.
     public double At(int position) => double.Parse($"{First + position}e{Exponent}", provider: null);
+
+    /// <summary>The cuts that divide the interval before a cut into a hundred.</summary>
+    public DecimalCuts Before(int position) => this with { First = (First + position - 1) * 100, Exponent = Exponent - 2 };
 }
 
 /// <summary>The search for the value of one rank.</summary>

@@ -48,11 +48,14 @@ internal sealed class SiteFigures
     /// <summary>Whether the group may be this site's alone. The site then sends finished figures, which need no search.</summary>
     public bool IsOwn(int group) => _plan.Study.Sites.Count == 1 || (group != _plan.All && _sizes[group] == _data.Rows);
 
-    /// <summary>Whether counts below any value may leave. They show single rows, unless masks mix them with other sites'.</summary>
+    /// <summary>
+    /// Whether counts below any value may leave. They show single rows, unless masks mix them with other sites'.
+    /// </summary>
     public bool AllowsSearch(int group) => !HasRows(group) || (!IsChecked(group) && !IsRefused(group));
 
     public bool AllowsMoments(int column, int group) => Figures(column, 1) is var figures
-        && (figures.Counts[0][group] == 0 || (figures.Counts[0][group] > 0 && figures.Values[group][ColumnFigures.Mean] is not null));
+        && (figures.Counts[0][group] == 0
+            || (figures.Counts[0][group] > 0 && figures.Values[group][ColumnFigures.Mean] is not null));
 
     /// <summary>A group's values of a numeric column, ascending.</summary>
     public double[] Sorted(int column, int group) => _data.Cached((_plan, column), () =>
@@ -81,8 +84,10 @@ internal sealed class SiteFigures
         ColumnFigures safe = own.Protect(CellSuppression.OfLine(_sizes, _data.CellMin), _data.CellMin);
         ColumnFigures For(int group) => IsChecked(group) ? safe : own;
         return new ColumnFigures(
-            [.. own.Counts.Select((row, level) => row.Select((_, group) => IsRefused(group) ? null : For(group).Counts[level][group]).ToArray())],
-            [.. own.Values.Select((_, group) => IsRefused(group) ? new double?[ColumnFigures.ValueCount] : For(group).Values[group])]);
+            [.. own.Counts.Select(
+                (row, level) => row.Select((_, group) => IsRefused(group) ? null : For(group).Counts[level][group]).ToArray())],
+            [.. own.Values.Select(
+                (_, group) => IsRefused(group) ? new double?[ColumnFigures.ValueCount] : For(group).Values[group])]);
     });
 
     // Without masks, or in a group that may be its alone, the seed sees this site's figures.

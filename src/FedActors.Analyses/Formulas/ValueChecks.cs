@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>Finds values that a formula cannot use. A site sends a flag and no count, so that it says nothing about single rows.</summary>
+/// <summary>
+/// Finds values that a formula cannot use. A site sends a flag and no count, so that it says nothing about single rows.
+/// </summary>
 internal static class ValueChecks
 {
     public static SumLayout AddTo(SumLayout layout, ModelFrame frame) => layout.Fixed("unusable", ChecksOf(frame).Count);

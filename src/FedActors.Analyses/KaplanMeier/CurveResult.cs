@@ -21,7 +21,8 @@ internal sealed class CurveResult
         (_plan, _grid, _strataWarning) = (plan, grid, state.StrataWarning);
         long[] events = [.. tables.Select(table => table.Events.Sum())], rows = [.. tables.Select(table => table.Rows)];
         long?[] sizes = CellSuppression.OfLine([.. rows, rows.Sum()], plan.CellMin);
-        long?[] Line(IEnumerable<long> counts) => [.. counts.Append(counts.Sum()).Zip(sizes, (count, size) => size is null ? null : (long?)count)];
+        long?[] Line(IEnumerable<long> counts) =>
+            [.. counts.Append(counts.Sum()).Zip(sizes, (count, size) => size is null ? null : (long?)count)];
         long?[][] counts = [Line(events), Line(rows.Zip(events, (all, own) => all - own)), sizes];
         CellSuppression.Apply(counts, plan.CellMin);
 
@@ -29,14 +30,16 @@ internal sealed class CurveResult
         test.AddStratum(stratified is null ? tables : []);
         _groups = [.. Enumerable.Range(0, tables.Length).Where(at => rows[at] > 0).Select(at => new Group(
             plan.Groups.Label(at), sizes[at], counts[0][at], test.Expected[at],
-            sizes[at] is null || CellSuppression.IsFew(events[at], plan.CellMin) ? null : new(tables[at], grid, plan.IsLogLog, plan.CellMin)))];
+            sizes[at] is null || CellSuppression.IsFew(events[at], plan.CellMin) ? null
+                : new(tables[at], grid, plan.IsLogLog, plan.CellMin)))];
 
-        (double chiSquared, int degrees) = test.Test(events);
-        (string, double?)[] figures = [("rows", sizes[^1]), ("events", counts[0][^1]), ("grid", grid.Width), .. degrees == 0 || counts[0][^1] is null ? [] : new (string, double?)[]
+        _statistics = new (string Name, double? Value)[] { ("rows", sizes[^1]), ("events", counts[0][^1]), ("grid", grid.Width) }
+            .Where(figure => figure.Value is not null).ToDictionary(figure => figure.Name, figure => figure.Value!.Value);
+        if (test.Test(events) is (double chiSquared, > 0 and int degrees) && !CellSuppression.IsFew(events.Sum(), plan.CellMin))
         {
-            ("logRankChiSquared", chiSquared), ("logRankDegreesOfFreedom", degrees), ("logRankPValue", Distributions.ChiSquaredUpper(chiSquared, degrees)),
-        }];
-        _statistics = figures.Where(figure => figure.Item2 is not null).ToDictionary(figure => figure.Item1, figure => figure.Item2!.Value);
+            (_statistics["logRankChiSquared"], _statistics["logRankDegreesOfFreedom"]) = (chiSquared, degrees);
+            _statistics["logRankPValue"] = Distributions.ChiSquaredUpper(chiSquared, degrees);
+        }
     }
 
     private bool HasTest => _statistics.ContainsKey("logRankPValue");
@@ -45,31 +48,38 @@ internal sealed class CurveResult
     public static double RoundUp(double value, int[] digits)
     {
         int exponent = (int)Math.Floor(Math.Log10(value));
-        return digits.Append(10).Select(digit => double.Parse($"{digit}e{exponent}", provider: null)).First(round => round >= value * (1 - 1e-12));
+        return digits.Append(10).Select(digit => double.Parse($"{digit}e{exponent}", provider: null))
+            .First(round => round >= value * (1 - 1e-12));
     }
 
     public AnalysisResult Result()
     {
         // The stated times come first, because what is published earlier restricts the rest.
         ResultTable[] atTimes = _plan.Times.Length == 0 ? [] : [AtTimes()];
-        var curves = _groups.Where(group => group.Estimate is not null).Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();
+        var curves = _groups.Where(group => group.Estimate is not null)
+            .Select(group => (Group: group, Points: group.Estimate!.Curve())).ToList();
         double[] ticks = Ticks(curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
-        string test = !HasTest ? "" : " Groups are compared by the log-rank test" + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
-        return new AnalysisResult(_plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
+        string test = !HasTest ? "" : " Groups are compared by the log-rank test"
+            + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
+        return new AnalysisResult(
+            _plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
         {
             Formula = _plan.Frame.Formula.Text,
-            Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from Greenwood's "
-                + $"formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}",
+            Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from "
+                + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}",
             Statistics = _statistics,
             Tables = [ByGroup(), .. atTimes],
-            Curves = [.. curves.Select(curve => new SurvivalCurve(curve.Group.Label, curve.Group.Rows!.Value, curve.Group.Events, curve.Points)
-            {
-                Median = curve.Group.Estimate!.Median,
-                AtRisk = [.. ticks.Select(time => new RiskCount(time, curve.Group.Estimate.AtRisk(time)))],
-            })],
+            Curves = [.. curves.Select(curve => CurveOf(curve.Group, curve.Points, ticks))],
             Warnings = Warnings().ToList() is { Count: > 0 } warnings ? warnings : null,
         };
     }
+
+    private static SurvivalCurve CurveOf(Group group, List<SurvivalPoint> points, double[] ticks) =>
+        new(group.Label, group.Rows!.Value, group.Events, points)
+        {
+            Median = group.Estimate!.Median,
+            AtRisk = [.. ticks.Select(time => new RiskCount(time, group.Estimate.AtRisk(time)))],
+        };
 
     private static string Text(long? count) => count?.ToString(provider: null) ?? Withheld;
 
@@ -85,11 +95,12 @@ internal sealed class CurveResult
     private ResultTable ByGroup()
     {
         string Median(Group group) => group.Estimate is null ? Withheld
-            : group.Estimate.Median is { } median ? $"{Time(median.Estimate)} ({Time(median.Lower)} to {Time(median.Upper)})" : Time(null);
+            : group.Estimate.Median is { } median ? $"{Time(median.Estimate)} ({Time(median.Lower)} to {Time(median.Upper)})"
+            : Time(null);
         string[] Row(Group group) => [group.Label, Text(group.Rows), Text(group.Events),
             .. HasTest ? [group.Events is null ? Withheld : $"{group.Expected:F1}"] : Array.Empty<string>(), Median(group)];
-        return Noted(new ResultTable(
-            "Survival by group", ["Group", "Rows", "Events", .. HasTest ? ["Expected"] : Array.Empty<string>(), "Median (95% CI)"], [.. _groups.Select(Row)]));
+        string[] header = ["Group", "Rows", "Events", .. HasTest ? ["Expected"] : Array.Empty<string>(), "Median (95% CI)"];
+        return Noted(new ResultTable("Survival by group", header, [.. _groups.Select(Row)]));
     }
 
     private ResultTable AtTimes()
@@ -97,7 +108,8 @@ internal sealed class CurveResult
         static string[] Estimate(SurvivalPoint? point) => point is null ? [Withheld, Withheld]
             : point.StandardError is null ? ["0", "-"]
             : [$"{point.Survival:F3} ({point.Lower:F3} to {point.Upper:F3})", $"{point.StandardError:F4}"];
-        return Noted(new ResultTable("Survival at stated times", ["Group", "Time", "At risk", "Survival (95% CI)", "Standard error"],
+        string[] header = ["Group", "Time", "At risk", "Survival (95% CI)", "Standard error"];
+        return Noted(new ResultTable("Survival at stated times", header,
         [
             .. _groups.SelectMany(group => _plan.Times.Select(string[] (time) =>
                 [group.Label, Time(time), Text(group.Estimate?.AtRisk(time)), .. Estimate(group.Estimate?.At(time))])),
@@ -105,7 +117,7 @@ internal sealed class CurveResult
     }
 
     private ResultTable Noted(ResultTable table) => !table.Rows.Any(row => row.Skip(1).Contains(Withheld)) ? table
-        : table with { Note = $"{Withheld} Withheld by the disclosure threshold of {_plan.CellMin}, or to protect such a figure." };
+        : table with { Note = $"{Withheld} Withheld by the threshold of {_plan.CellMin}, or to protect such a figure." };
 
     private IEnumerable<string> Warnings()
     {
@@ -116,18 +128,21 @@ internal sealed class CurveResult
 
         if (_plan.Grid is null)
         {
-            yield return $"No grid was stated, so times are rounded up to multiples of {_grid.Width}. This moves the medians and the test; set grid to choose the width.";
+            yield return $"No grid was stated, so times are rounded up to multiples of {_grid.Width}. "
+                + "This moves the medians and the test; set grid to choose the width.";
         }
 
         if (_plan.Times.Where(time => _grid.TimeOf((long)_grid.IntervalOf(time)) != time).ToList() is { Count: > 0 } between)
         {
-            yield return $"These times are not on the grid, so their survival is that of the grid time before: {string.Join(", ", between)}.";
+            yield return "These times are not on the grid, "
+                + $"so their survival is that of the grid time before: {string.Join(", ", between)}.";
         }
 
         if (_plan.CellMin > 1)
         {
-            yield return $"Because of the disclosure threshold, each step of a curve covers at least {_plan.CellMin} events, and curves and "
-                + $"medians end where fewer than {_plan.CellMin} rows are at risk. The values at the steps are exact; between steps the curve is drawn too high.";
+            yield return $"Because of the disclosure threshold, each step of a curve covers at least {_plan.CellMin} events, "
+                + $"and curves and medians end where fewer than {_plan.CellMin} rows are at risk. The values at the steps are "
+                + "exact; between steps the curve is drawn too high.";
         }
 
         if (_groups.Where(group => group.Estimate is null).Select(group => group.Label).ToList() is { Count: > 0 } omitted)

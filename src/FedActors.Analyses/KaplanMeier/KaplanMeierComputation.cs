@@ -18,8 +18,10 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
     public CurveQuery? Ask(CurveState state) => state.Tables is null ? state.Query : null;
 
     public SumLayout Layout(CurveQuery query) => query.Grid is null
-        ? TimeGrid.WithBound(ValueChecks.AddTo(plan.Strata?.AddTo(new SumLayout()) ?? new(), plan.Frame).Count("rows").Exact("time"))
-        : new SumLayout().Fixed("events", plan.Groups.Count * query.Intervals).Fixed("censored", plan.Groups.Count * query.Intervals)
+        ? TimeGrid.WithBound(
+            ValueChecks.AddTo(plan.Strata?.AddTo(new SumLayout()) ?? new(), plan.Frame).Count("rows").Exact("time"))
+        : new SumLayout().Fixed("events", plan.Groups.Count * query.Intervals)
+            .Fixed("censored", plan.Groups.Count * query.Intervals)
             .Exact("expected", TestedGroups).Exact("covariance", SymmetricSystem.PackedLength(TestedGroups));
 
     public void Answer(CurveQuery query, ISiteData data, SumWriter sum)
@@ -66,7 +68,8 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
             double bound = TimeGrid.ReadBound(total);
             TimeGrid grid = rows == 0 ? throw new AnalysisException("no site has a complete row.")
                 : plan.Grid ?? CoarseGrid(total.Values("time")[0] / rows, bound);
-            return state with { Query = new(grid, grid.Intervals(bound, 2 * plan.Groups.Count)), StrataWarning = plan.Strata?.Read(total) };
+            var query = new CurveQuery(grid, grid.Intervals(bound, 2 * plan.Groups.Count));
+            return state with { Query = query, StrataWarning = plan.Strata?.Read(total) };
         }
 
         int length = state.Query.Intervals;
@@ -92,7 +95,8 @@ internal sealed class KaplanMeierComputation(CurvePlan plan) : IComputation<Curv
 
         bool isAlone = plan.Groups.Count > 1 && groups.Distinct().Count() == 1;
         string? reason = data.Permits(SitePermissions.EventTimes) ? null
-            : intervals.Any(interval => interval > IntervalsWithoutPermission) ? $"the grid has more than {IntervalsWithoutPermission} intervals"
+            : intervals.Any(interval => interval > IntervalsWithoutPermission)
+            ? $"the grid has more than {IntervalsWithoutPermission} intervals"
             : (data.IsMasked && !isAlone) || !counts.Any(count => CellSuppression.IsFew(count, data.CellMin)) ? null
             : $"an interval has fewer events or censorings than node.policy.cell-min = {data.CellMin}, and "
                 + (data.IsMasked ? "all the site's rows are in one group, which masks may not hide" : "the sum is not masked");

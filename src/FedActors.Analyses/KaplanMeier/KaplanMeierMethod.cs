@@ -12,7 +12,8 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
     [
         new("formula", "Surv(time, event) ~ group, or ~ 1 for one curve. strata() stratifies the log-rank test."),
         new("event", "The value of the event column that is the event, unless it is 1, yes or true."),
-        new("grid", "Times are rounded up to multiples of this width. By default a round number of at least a tenth of the mean time."),
+        new("grid",
+            "Times are rounded up to multiples of this width. By default a round number of at least a tenth of the mean time."),
         new("times", "The times at which survival is tabulated."),
         new("interval", "The scale of the confidence intervals: log (the default) or log-log."),
     ];
@@ -22,44 +23,51 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
         Formula formula = FormulaOf(settings);
         _ = (TimesOf(settings), IsLogLog(settings));
         string grid = TimeGrid.Read(settings) is { } stated ? $"of {stated.Width}" : "that follows from the mean time";
-        AnalysisNeeds needs = formula.Needs($"events and censorings on a time grid {grid}, for {formula.Text}", EventOf(settings));
+        AnalysisNeeds needs =
+            formula.Needs($"events and censorings on a time grid {grid}, for {formula.Text}", EventOf(settings));
         string[] groups = [.. formula.Right.Columns.Except(formula.Strata).Select(column => column.Text)];
         return needs with
         {
             Categorical = [.. needs.Categorical.Union(groups)],
             Outcome = null,
-            Permissions = groups.Any(name => Wording.Key(name) == Study.SiteColumn) ? SitePermissions.EventTimes : SitePermissions.None,
+            Permissions = groups.Any(name => Wording.Key(name) == Study.SiteColumn) ? SitePermissions.EventTimes
+                : SitePermissions.None,
         };
     }
 
     public Computation Create(AnalysisSettings settings, Study study)
     {
         var frame = new ModelFrame(FormulaOf(settings), study, OutcomeKind.Binary, EventOf(settings));
-        var plan = new CurvePlan(
-            frame, new Crossing([.. frame.Variables.Select(variable => variable.Column).Distinct()]),
-            frame.Strata.Count == 0 ? null : new SiteStrata(frame), TimeGrid.Read(settings), TimesOf(settings), IsLogLog(settings));
+        var groups = new Crossing([.. frame.Variables.Select(variable => variable.Column).Distinct()]);
+        SiteStrata? strata = frame.Strata.Count == 0 ? null : new(frame);
+        var plan = new CurvePlan(frame, groups, strata, TimeGrid.Read(settings), TimesOf(settings), IsLogLog(settings));
         return Computation.Of(new KaplanMeierComputation(plan), CurveJson.Default);
     }
 
     private static Formula FormulaOf(AnalysisSettings settings)
     {
         var formula = Formula.Parse(settings.Text("formula"), isSurvival: true);
-        return formula.Right.Descendants.FirstOrDefault(node => !(node.Kind is NodeKind.Column or NodeKind.Parentheses
-            || node.IsOperator("+") || node.IsCall("strata", "factor", "as.factor") || node is { Kind: NodeKind.Number, Number: 1 })) is { } other
-            ? throw other.Error($"expected the columns that form the groups, joined by +, or 1 for a single curve; found {other}.") : formula;
+        static bool IsAllowed(FormulaNode node) => node.IsOperator("+") || node.IsCall("strata", "factor", "as.factor")
+            || node is { Kind: NodeKind.Column or NodeKind.Parentheses } or { Kind: NodeKind.Number, Number: 1 };
+        return formula.Right.Descendants.FirstOrDefault(node => !IsAllowed(node)) is not { } other ? formula
+            : throw other.Error($"expected the columns that form the groups, joined by +, or 1 for one curve; found {other}.");
     }
 
     private static string? EventOf(AnalysisSettings settings) => settings.Has("event") ? settings.Text("event") : null;
 
-    private static bool IsLogLog(AnalysisSettings settings) => settings.Choice("interval", ["log", "log-log"], "log") == "log-log";
+    private static bool IsLogLog(AnalysisSettings settings) =>
+        settings.Choice("interval", ["log", "log-log"], "log") == "log-log";
 
-    private static double[] TimesOf(AnalysisSettings settings) => settings.Numbers("times") is var times && times.All(time => time >= 0)
-        ? [.. times.Distinct().Order()] : throw new AnalysisException($"expected times of 0 or more, found {times.Min()}.") { Setting = "times" };
+    private static double[] TimesOf(AnalysisSettings settings) =>
+        settings.Numbers("times") is var times && times.All(time => time >= 0)
+        ? [.. times.Distinct().Order()]
+        : throw new AnalysisException($"expected times of 0 or more, found {times.Min()}.") { Setting = "times" };
 }
 
 /// <param name="Strata">Of the log-rank test; null if it has none.</param>
 /// <param name="Grid">Null if the settings state none.</param>
-internal sealed record CurvePlan(ModelFrame Frame, Crossing Groups, SiteStrata? Strata, TimeGrid? Grid, double[] Times, bool IsLogLog)
+internal sealed record CurvePlan(
+    ModelFrame Frame, Crossing Groups, SiteStrata? Strata, TimeGrid? Grid, double[] Times, bool IsLogLog)
 {
     public int CellMin => Frame.Study.CellMin;
 

@@ -17,6 +17,7 @@ internal sealed record LifeTable(int[] Intervals, long[] Events, long[] Censored
     {
         var cells = rows.GroupBy(row => row.Interval, row => row.IsEvent).OrderBy(cell => cell.Key).ToList();
         return new LifeTable([.. cells.Select(cell => cell.Key)],
-            [.. cells.Select(cell => cell.LongCount(isEvent => isEvent))], [.. cells.Select(cell => cell.LongCount(isEvent => !isEvent))]);
+            [.. cells.Select(cell => cell.LongCount(isEvent => isEvent))],
+            [.. cells.Select(cell => cell.LongCount(isEvent => !isEvent))]);
     }
 }

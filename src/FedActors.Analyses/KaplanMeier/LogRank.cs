@@ -16,13 +16,15 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
             (interval, at) => (Interval: interval, Group: group, Events: table.Events[at], Censored: table.Censored[at])));
         foreach (var time in cells.GroupBy(cell => cell.Interval).OrderBy(time => time.Key))
         {
-            double events = time.Sum(cell => cell.Events), all = atRisk.Sum(), spread = all > 1 ? events * (all - events) / (all - 1) : 0;
+            double events = time.Sum(cell => cell.Events), all = atRisk.Sum();
+            double spread = all > 1 ? events * (all - events) / (all - 1) : 0;
             for (int row = 0; row < atRisk.Length && events > 0; row++)
             {
                 Expected[row] += events * atRisk[row] / all;
                 for (int column = 0; column <= row && atRisk[row] > 0; column++)
                 {
-                    Covariance[SymmetricSystem.At(row, column)] += spread * atRisk[row] / all * ((row == column ? 1 : 0) - (atRisk[column] / all));
+                    Covariance[SymmetricSystem.At(row, column)] +=
+                        spread * atRisk[row] / all * ((row == column ? 1 : 0) - (atRisk[column] / all));
                 }
             }
 
@@ -38,6 +40,6 @@ internal sealed record LogRank(double[] Expected, double[] Covariance)
     {
         double[] excess = [.. observed.Zip(Expected, (events, expected) => events - expected)];
         var system = new SymmetricSystem(Covariance, excess.Length, tolerance: 1e-9);
-        return (system.Solve(excess).Zip(excess, (left, right) => left * right).Sum(), system.IsDropped.Count(isDropped => !isDropped));
+        return (PackedMatrix.Dot(system.Solve(excess), excess), system.IsDropped.Count(isDropped => !isDropped));
     }
 }

@@ -24,13 +24,16 @@ internal sealed class ProductLimit
         {
             survival *= (double)(atRisk - events) / atRisk;
             greenwood += events / ((double)atRisk * (atRisk - events));
-            _points.Add(WithInterval(new SurvivalPoint(grid.TimeOf(interval), survival, atRisk, events), Math.Sqrt(greenwood), isLogLog));
+            _points.Add(
+                WithInterval(new SurvivalPoint(grid.TimeOf(interval), survival, atRisk, events), Math.Sqrt(greenwood), isLogLog));
             _eventsSoFar.Add(_eventsSoFar.LastOrDefault() + events);
             atRisk -= events + censored;
         }
     }
 
-    /// <summary>The median and its limits; null where the curve or its band stays above one half while enough rows are at risk.</summary>
+    /// <summary>
+    /// The median and its limits; null where the curve or its band stays above one half while enough rows are at risk.
+    /// </summary>
     public Interval? Median => MedianOf(point => point.Survival) is { } median
         ? new Interval(median, MedianOf(point => point.Lower), MedianOf(point => point.Upper)) : null;
 
@@ -59,7 +62,8 @@ internal sealed class ProductLimit
     {
         double survival = point.Survival, reach = Distributions.Normal95 * error;
         double Limit(int sign) => error == 0 ? 1
-            : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival))) : Math.Min(1, survival * Math.Exp(sign * reach));
+            : isLogLog ? Math.Pow(survival, Math.Exp(sign * reach / Math.Log(survival)))
+            : Math.Min(1, survival * Math.Exp(sign * reach));
         return survival == 0 ? point : point with { StandardError = survival * error, Lower = Limit(-1), Upper = Limit(1) };
     }
 
@@ -69,7 +73,8 @@ internal sealed class ProductLimit
         const double Tolerance = 1.4901161193847656e-8;
         List<SurvivalPoint> below = [.. _points.Take(Last + 1).Where(point => curve(point) < 0.5 + Tolerance)];
         return below is not [var first, ..] ? null
-            : curve(first) > 0.5 - Tolerance && below.Find(point => curve(point) < curve(first)) is { } next ? (first.Time + next.Time) / 2
+            : curve(first) > 0.5 - Tolerance && below.Find(point => curve(point) < curve(first)) is { } next
+            ? (first.Time + next.Time) / 2
             : first.Time;
     }
 }

@@ -10,7 +10,8 @@ internal sealed record PairCounts(double[] Concordant, double[] Comparable)
     /// <summary>Counts in O(n log n).</summary>
     /// <param name="weights">How many identical rows each entry stands for; empty for one each.</param>
     public static PairCounts Of(
-        ReadOnlySpan<double> times, ReadOnlySpan<double> events, ReadOnlySpan<double> risks, ReadOnlySpan<double> weights = default)
+        ReadOnlySpan<double> times, ReadOnlySpan<double> events, ReadOnlySpan<double> risks,
+        ReadOnlySpan<double> weights = default)
     {
         int[] steps = Ranks(times), ranks = Ranks(risks), order = [.. Enumerable.Range(0, times.Length)];
         double[] sizes = weights.IsEmpty ? [.. Enumerable.Repeat(1.0, times.Length)] : weights.ToArray();

@@ -25,7 +25,8 @@ internal static class CellSuppression
     {
         (int Row, int Column)[][] columns =
             [.. table[0].Select((_, column) => table.Select((_, row) => (row, column)).ToArray())];
-        var lines = columns.Concat(columns.Length == 1 ? [] : table.Select((_, row) => columns.Select(cells => cells[row]).ToArray()));
+        var lines =
+            columns.Concat(columns.Length == 1 ? [] : table.Select((_, row) => columns.Select(cells => cells[row]).ToArray()));
         var primary = columns.SelectMany(cells => cells)
             .Where(at => table[at.Row][at.Column] is var count && (count is null || IsFew(count, cellMin))).ToList();
         primary.ForEach(at => table[at.Row][at.Column] = null);

@@ -3,8 +3,8 @@ using FedActors.Analyses.Formulas;
 namespace FedActors.Analyses.Survival;
 
 /// <summary>
-/// A formula's strata when no time leaves a site. They then lie within sites, so the sites count how many of them share a stratum,
-/// and the result says if that has divided one.
+/// A formula's strata when no time leaves a site. They then lie within sites, so the sites count how many of them share a
+/// stratum, and the result says if that has divided one.
 /// </summary>
 internal sealed class SiteStrata(ModelFrame frame)
 {
@@ -28,6 +28,6 @@ internal sealed class SiteStrata(ModelFrame frame)
 
     /// <summary>A warning if a stratum has rows at several sites; otherwise null.</summary>
     public string? Read(SumReader total) => total.Integers("strata").Count(sites => sites > 1) is > 0 and var divided
-        ? $"Strata are within sites: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} rows at several sites, "
-            + "and each site's part is a stratum of its own. A pooled analysis with this formula would not divide them." : null;
+        ? $"Strata are within sites: {divided} of the strata of {_strata.Names} {(divided == 1 ? "has" : "have")} rows at "
+            + "several sites, and each site's part is a stratum of its own. A pooled analysis would not divide them." : null;
 }

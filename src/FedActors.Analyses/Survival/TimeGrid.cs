@@ -10,9 +10,12 @@ internal sealed record TimeGrid(double Width)
     /// <summary>The setting <c>grid</c>; null if it is not stated.</summary>
     public static TimeGrid? Read(AnalysisSettings settings) => !settings.Has("grid") ? null
         : settings.Number("grid") is var width && width > 0 ? new TimeGrid(width)
-        : throw new AnalysisException($"expected a width above 0, in the unit of the time column, found {width}.") { Setting = "grid" };
+        : throw new AnalysisException(
+            $"expected a width above 0, in the unit of the time column, found {width}.") { Setting = "grid" };
 
-    /// <summary>Adds the field from which <see cref="ReadBound"/> learns how long the grid must be, without learning any time.</summary>
+    /// <summary>
+    /// Adds the field from which <see cref="ReadBound"/> learns how long the grid must be, without learning any time.
+    /// </summary>
     public static SumLayout WithBound(SumLayout layout) => layout.Fixed("magnitude", Magnitudes);
 
     public static void AnswerBound(double[] times, SumWriter sum)
@@ -34,7 +37,8 @@ internal sealed record TimeGrid(double Width)
 
     /// <summary>How many intervals cover the times up to a bound.</summary>
     /// <param name="countsEach">How many counts an answer has for each interval.</param>
-    public int Intervals(double bound, int countsEach) => IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax
+    public int Intervals(double bound, int countsEach) =>
+        IntervalOf(bound) + 1 is var intervals && intervals * countsEach <= CountsMax
         ? (int)intervals : throw new AnalysisException(
             $"a grid of {Width} up to {bound} takes {intervals * countsEach:F0} counts; the limit is {CountsMax}. "
             + "Use a wider grid, or fewer groups or strata.") { Setting = "grid" };
