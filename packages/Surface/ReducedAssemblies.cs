@@ -10,7 +10,7 @@ public sealed class ReducedAssemblies : IDisposable
     /// <summary>The file that lists what is public.</summary>
     public const string ListFile = "PublicApi.txt";
 
-    // All of FedActors.Hosting and FedActors.Analyses, what strategies and trainers are written with, and how actors ask for the run.
+    // All of Hosting and Analyses, what strategies and trainers are written with, and how actors ask for the run.
     private static readonly string[] Named =
     [
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",

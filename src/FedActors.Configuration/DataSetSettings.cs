@@ -26,11 +26,13 @@ internal static class DataSetSettings
 
     private static readonly SettingType<IReadOnlyList<string>> PermissionList = Texts.Unless(names =>
         names.Except(PermissionNames.All).FirstOrDefault() is not { } wrong ? null
-        : $"found \"{wrong}\"; wanted is a list of any of {string.Join(", ", PermissionNames.All)}, for example permissions = [event-times].");
+        : $"found \"{wrong}\"; wanted is a list of any of {string.Join(", ", PermissionNames.All)}, "
+            + "for example permissions = [event-times].");
 
     private static readonly SettingSection<DataSetRules> Policy = new SettingSection<DataSetRules>()
         .Set("enabled", Flag, o => o.Policy is not null, (o, v) => o with { Policy = v ? o.Policy ?? new SitePolicy() : null },
-            "false: no rule holds but cell-min, approval and permissions. Left out, a policy with any setting other than these three is in force.")
+            "false: no rule holds but cell-min, approval and permissions. Left out, a policy with any setting other than these "
+            + "three is in force.")
         .Set("cell-min", Whole(1, 1_000_000), o => o.CellMin,
             "No category, class name, count, mean, quantile or test figure that rests on fewer rows leaves this site unmasked, and a row filter is "
             + "refused if it differs from an earlier one by fewer rows. It holds without a policy too; 1 turns it off. See docs/SITES.md.")
@@ -38,8 +40,8 @@ internal static class DataSetSettings
             "manual: each run waits until a person at this site approves it with fedactors site approve. automatic: the other rules decide alone.")
         .Set("permissions", PermissionList, o => PermissionNames.Of(o.Permissions),
             (o, v) => o with { Permissions = PermissionNames.Parse(v) },
-            $"What analyses may do although thresholds and masks do not protect single rows or sites there: {PermissionNames.Explained}. "
-            + "It holds without a policy too. Rule: permissions. See docs/ANALYSES.md.")
+            "What analyses may do although thresholds and masks do not protect single rows or sites there: "
+            + $"{PermissionNames.Explained}. It holds without a policy too. Rule: permissions. See docs/ANALYSES.md.")
         .With(PolicySettings.Section, o => o.Policy ?? new SitePolicy(), (o, v) => o.Policy is null ? o : o with { Policy = v })
             .In(SettingScope.When("node.policy.enabled = true", use => use.Root.Bool("node.policy.enabled", true)));
 
@@ -49,8 +51,9 @@ internal static class DataSetSettings
             + "whatever run it is for. Keep the file as long as the data.")
         .Then((section, o) => HasAllowList(section) ? o with { Policy = o.Policy ?? new SitePolicy() } : o)
         .Section("policy", Policy, o => o, (_, v) => v,
-            "What this node takes part in, decided before anything about its data leaves. A policy that has any setting besides cell-min, approval and permissions "
-            + "allows only what it names; a run or task that breaks a rule is declined with the rule's name and nothing else. Without one the node takes part in anything.")
+            "What this node takes part in, decided before anything about its data leaves. A policy that has any setting besides "
+            + "cell-min, approval and permissions allows only what it names; a run or task that breaks a rule is declined "
+            + "with the rule's name and nothing else. Without one the node takes part in anything.")
         .Then((section, o) => o.Policy is null || IsBounded(o.Policy, o.ExampleBudget) ? o : throw section.Error("policy.privacy.required",
             $"found {Kebab(o.Policy.PrivacyRequired)} without a bound, which the least noise would satisfy; wanted beside it is one of epsilon-max, total-epsilon-max and noise-min, for example epsilon-max = 8."));
 
@@ -89,7 +92,8 @@ internal static class DataSetSettings
 
     /// <summary>Setting only the threshold, the approval or permissions must not turn on an allow list that is empty.</summary>
     private static bool HasAllowList(ConfigSection section) =>
-        section.HasValue("policy") && KeysOf(section, "policy") is var keys && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "approval" or "permissions")));
+        section.HasValue("policy") && KeysOf(section, "policy") is var keys
+            && (keys.Length == 0 || keys.Any(key => key is not ("cell-min" or "approval" or "permissions")));
 
     private static string[] KeysOf(ConfigSection section, string name)
     {

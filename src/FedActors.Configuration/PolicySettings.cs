@@ -67,8 +67,8 @@ internal static class PolicySettings
             "The model.arguments that a run may pass to this site's script. Each must be listed, apart from numbers after a listed "
             + "option such as \"--epochs\". * stands for any characters. Rule: arguments.")
         .Set("analyses", Texts, o => o.Analyses, (o, v) => o with { Analyses = v },
-            "The kinds of analysis that a run may compute, such as [describe, glm]; \"*\" allows all that are installed, and none allows "
-            + "none. Analyses also need columns and examples in metrics. Rule: analyses.")
+            "The kinds of analysis that a run may compute, such as [describe, glm]; \"*\" allows all that are installed, and "
+            + "none allows none. Analyses also need columns and examples in metrics. Rule: analyses.")
         .Set("cohort-min", Whole(1), o => o.CohortMin,
             "The fewest updates among which this node's may be released: of the round's slots, run.uploads-min and the masks' survivors, the least counts. Rule: "
             + "cohort-min.")

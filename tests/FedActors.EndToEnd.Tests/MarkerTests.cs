@@ -8,7 +8,7 @@ namespace FedActors.EndToEnd.Tests;
 /// Values that only 1 to 4 rows have are searched in what the nodes really send, and in all that the seed shows and keeps.
 /// FEDACTORS_MARKER_FEDERATIONS sets the number of federations; each takes a second or two, and the full check is 200.
 /// </summary>
-public sealed class MarkerTests
+public sealed partial class MarkerTests
 {
     private const int Sites = 4, FederationsDefault = 24;
     private const double Number = 7391.437;
@@ -48,10 +48,7 @@ public sealed class MarkerTests
     [Fact]
     public void No_marker_in_one_to_four_rows_leaves_a_node_or_appears_in_any_output()
     {
-        int count = Environment.GetEnvironmentVariable("FEDACTORS_MARKER_FEDERATIONS") is { Length: > 0 } text
-            ? int.Parse(text, CultureInfo.InvariantCulture) : FederationsDefault;
-
-        List<string> found = Search(count, WriteSeeded);
+        List<string> found = Search(Federations(FederationsDefault), WriteSeeded);
 
         Assert.True(found.Count == 0, string.Join('\n', found));
     }
@@ -73,6 +70,10 @@ public sealed class MarkerTests
         Assert.Contains("study-0: qz-class in the model", found);
         Assert.Contains("qz-class in the store", found);
     }
+
+    private static int Federations(int usual) =>
+        Environment.GetEnvironmentVariable("FEDACTORS_MARKER_FEDERATIONS") is { Length: > 0 } text
+        ? int.Parse(text, CultureInfo.InvariantCulture) : usual;
 
     /// <summary>Runs federations in turn on one seed and four nodes, and says which marker was found where.</summary>
     /// <param name="write">Writes the tables of the federation of that number into a directory.</param>

@@ -11,7 +11,8 @@ public sealed class PublicApiTests
     [Fact]
     public void The_package_shows_what_its_list_says()
     {
-        using var reduced = ReducedAssemblies.Read([.. Compiled.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
+        using var reduced = ReducedAssemblies.Read(
+            [.. Compiled.Select(name => Path.Combine(AppContext.BaseDirectory, $"FedActors.{name}.dll"))]);
         string file = Path.Combine(Checkout.Root, "packages", "Hosting", ReducedAssemblies.ListFile), present = reduced.List();
         if (Environment.GetEnvironmentVariable("FEDACTORS_WRITE_API") == "1")
         {

@@ -54,6 +54,8 @@ public enum SitePermissions
     /// <summary>Scores of predictions for the site's rows. No analysis requires it.</summary>
     TestScores = 8,
 
-    /// <summary>A masked study again with one or two sites more or fewer. The node checks this; no analysis requires it.</summary>
+    /// <summary>
+    /// A masked study again with one or two sites more or fewer. The node checks this; no analysis requires it.
+    /// </summary>
     ChangedSites = 16,
 }

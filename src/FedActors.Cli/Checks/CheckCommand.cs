@@ -26,14 +26,17 @@ internal static class CheckCommand
             file, run, dataSet, centre, seconds, data, Options.Set, Options.Json,
         }.Does(parsed =>
         {
-            if (StudyCheck.Read(parsed.GetValue(file)!, parsed.Settings, parsed.GetValue(run), parsed.GetValue(dataSet)) is { } study)
+            string path = parsed.GetValue(file)!;
+            (string? runFile, string? set) = (parsed.GetValue(run), parsed.GetValue(dataSet));
+            if (StudyCheck.Read(path, parsed.Settings, runFile, set) is { } study)
             {
-                return new Option[] { centre, seconds, data }.FirstOrDefault(each => parsed.GetResult(each) is not null) is { } unused
+                Option[] ofTraining = [centre, seconds, data];
+                return ofTraining.FirstOrDefault(each => parsed.GetResult(each) is not null) is { } unused
                     ? throw new UsageException($"{unused.Name} is for runs that train, and this one has analyses. Leave it out.")
                     : StudyCheck.Run(study.Node, study.Run, parsed);
             }
 
-            using var site = CheckedSite.Read(parsed.GetValue(file)!, parsed.Settings, parsed.GetValue(run), parsed.GetValue(dataSet));
+            using var site = CheckedSite.Read(path, parsed.Settings, runFile, set);
             DownloadedImages.Require(site.Options.Data, parsed.GetValue(data));
             FederatedTask task = FederatedTaskFactory.Create(site.Options, parsed.GetValue(data));
             using (task.Processes)

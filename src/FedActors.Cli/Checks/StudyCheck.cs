@@ -12,14 +12,16 @@ namespace FedActors.Cli.Checks;
 internal static class StudyCheck
 {
     /// <summary>The node and the run if that is a run of analyses; else null.</summary>
-    public static (NodeOptions Node, FederationOptions Run)? Read(string file, string[] settings, string? runFile, string? dataSet)
+    public static (NodeOptions Node, FederationOptions Run)? Read(
+        string file, string[] settings, string? runFile, string? dataSet)
     {
         ConfigSection root = ConfigurationLoader.Load(ConfigurationFile.Require(file), settings);
         if (!root.HasValue("node"))
         {
             return runFile is not null || FederationReader.ReadAlone(root).Study is null ? null : throw new UsageException(
                 $"{file} describes analyses, and check says what they would do at a site: "
-                + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use {CommandText.Of("run", file)}.");
+                + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use "
+                + $"{CommandText.Of("run", file)}.");
         }
 
         FederationOptions? run = runFile is null ? null
@@ -38,7 +40,9 @@ internal static class StudyCheck
         static DataSetRules Automatic(DataSetRules rules) => rules with { Approval = ApprovalMode.Automatic };
         NodeOptions unattended = node with
         {
-            Rules = Automatic(node.Rules), DataSets = [.. node.DataSets.Select(set => set with { Rules = Automatic(set.Rules) })],
+            SiteName = File.Exists(Path.Combine(node.Kit, SiteKit.CertificateFile)) ? SiteKit.Load(node.Kit).Identity.Name : null,
+            Rules = Automatic(node.Rules),
+            DataSets = [.. node.DataSets.Select(set => set with { Rules = Automatic(set.Rules) })],
         };
         RunDescription description = Describe(run, warnings);
         using var unused = new SiteLog(Stream.Null);
@@ -52,7 +56,8 @@ internal static class StudyCheck
             parsed,
             () => new JsonObject
             {
-                ["summary"] = RequestText.Headings(summary), ["rows"] = part.Request?.Rows, ["analysedRows"] = part.Data?.Study?.Table.Rows,
+                ["summary"] = RequestText.Headings(summary), ["rows"] = part.Request?.Rows,
+                ["analysedRows"] = part.Data?.Study?.Table.Rows,
                 ["masked"] = description.Protection.IsMasked, ["manualApproval"] = waits,
                 ["warnings"] = JsonAnswer.List(warnings, text => text), ["problems"] = JsonAnswer.List(problems, text => text),
             },

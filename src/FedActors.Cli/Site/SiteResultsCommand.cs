@@ -26,10 +26,15 @@ internal static class SiteResultsCommand
         });
     }
 
+    /// <summary>Single figures repeat the tables for programs.</summary>
     private static IEnumerable<string> Lines(SiteResult kept) =>
-        ["", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This has not left the site.", "", .. StudyText.Lines(kept.Result)];
+    [
+        "", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This has not left the site.", "",
+        .. StudyText.Lines(kept.Result.Tables is [_, ..] ? kept.Result with { Statistics = null } : kept.Result),
+    ];
 
     private static string None(string? run, IReadOnlyList<SiteResult> all) => all.Count == 0
-        ? "No result has stayed at this site. A run with validation.folds compares the federated model with one of this site alone."
+        ? "No result has stayed at this site. A run with validation.folds compares the federated model with one of this site "
+        + "alone."
         : $"Run {run} has left no result here. These runs have: {string.Join(", ", all.Select(each => each.Run).Distinct())}.";
 }

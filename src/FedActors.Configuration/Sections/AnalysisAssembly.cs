@@ -36,9 +36,11 @@ internal static class AnalysisAssembly
 
     private static MethodCatalogue Load(string path, MethodCatalogue catalogue)
     {
-        Type[] found = [.. OwnAssembly.PublicTypes(path).Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IAnalysisMethod)))];
+        Type[] found = [.. OwnAssembly.PublicTypes(path)
+            .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IAnalysisMethod)))];
         return found.Length > 0 ? found.Aggregate(catalogue, (installed, type) => Install(path, type, installed))
-            : throw new MalformedInputException(path, "it has no analysis method: a public class that implements IAnalysisMethod.");
+            : throw new MalformedInputException(
+                path, "it has no analysis method: a public class that implements IAnalysisMethod.");
     }
 
     private static MethodCatalogue Install(string path, Type type, MethodCatalogue catalogue)

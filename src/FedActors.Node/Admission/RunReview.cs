@@ -150,11 +150,11 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
         if (usable.Length < selected.Length)
         {
-            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: " + (data.Study is null
-                ? $"since an earlier run fewer than {cellMin} rows have changed (node.policy.cell-min), and the difference between "
-                    + "the two runs would reveal them. They are used once more rows have changed"
-                : $"the complete rows differ by fewer than {cellMin} from those of an earlier run (node.policy.cell-min), and the "
-                    + "difference between the two runs would reveal them"));
+            string cause = data.Study is null ? $"since an earlier run fewer than {cellMin} rows have changed"
+                : $"the complete rows differ by fewer than {cellMin} from those of an earlier run";
+            log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: {cause} "
+                + "(node.policy.cell-min), and the difference between the two runs would reveal them"
+                + (data.Study is null ? ". They are used once more rows have changed" : ""));
         }
 
         data.Keep(usable);

@@ -15,8 +15,9 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
         {
             if (new SiteResults(Options.State).Keep(run, result))
             {
-                log.Event(LogLevel.Information, "private-result", SafeText.Line($"{result.Title}: {result.Method} "
-                    + $"This stays at the site; `fedactors site results --kit {Options.Kit}` shows the figures"), ("run", run));
+                string text = $"{result.Title}: {result.Method} This stays at the site; "
+                    + $"`fedactors site results --kit {Path.GetFullPath(Options.Kit)}` shows the figures";
+                log.Event(LogLevel.Information, "private-result", SafeText.Line(text), ("run", run));
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -1,6 +1,8 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>The steps of a <see cref="RunReview"/> that differ for a run of analyses. <c>fedactors check</c> takes them too.</summary>
+/// <summary>
+/// The steps of a <see cref="RunReview"/> that differ for a run of analyses. <c>fedactors check</c> takes them too.
+/// </summary>
 internal sealed class StudyReview(RunDescription description, NodeOptions options)
 {
     private readonly StudyPlan _plan = description.Study!;
@@ -11,10 +13,16 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     /// <summary>Why the site declines without reading its data; null if it does not.</summary>
     public RunRefusal? Validate()
     {
+        if (options.SiteName is { } own && description.Sites?.Contains(own) == false)
+        {
+            return new RunRefusal("it is not in run.sites", "this site is not among those that it names");
+        }
+
         if (_plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
         {
             string lacks = $"has not installed the analysis method \"{SafeText.Line(unknown.Kind)}\"";
-            return new RunRefusal($"it {lacks}", $"this node {lacks}. Name its assembly in analysis-assembly, or upgrade the node");
+            return new RunRefusal(
+                $"it {lacks}", $"this node {lacks}. Name its assembly in analysis-assembly, or upgrade the node");
         }
 
         try
@@ -45,7 +53,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         StudyTable table = StudyTable.Read(rows, _plan, Needs);
         string[] columns = [.. table.Columns.Select(column => Wording.Key(column.Name)).Order(StringComparer.Ordinal)];
         bool isMasked = description.Protection.IsMasked;
-        var entry = new AnsweredStudy(description.Run, RowHistory.Digest(rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
+        var entry = new AnsweredStudy(
+            description.Run, RowHistory.Digest(rows.Fingerprints), columns, isMasked, !isMasked || UsesSite)
         {
             Rows = RowHistory.Digest(table.Fingerprints),
         };

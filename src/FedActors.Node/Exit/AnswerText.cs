@@ -11,7 +11,8 @@ internal static class AnswerText
     public static JsonObject Of(SumLayout layout, long[] answer)
     {
         var reader = new SumReader(layout, answer);
-        var fields = new JsonObject(layout.Fields.Take(FieldsMax).Select(field => KeyValuePair.Create(field.Name, Of(field, reader))));
+        var fields = new JsonObject(
+            layout.Fields.Take(FieldsMax).Select(field => KeyValuePair.Create(field.Name, Of(field, reader))));
         if (layout.Fields.Count > FieldsMax)
         {
             fields["further fields"] = layout.Fields.Count - FieldsMax;

@@ -116,7 +116,9 @@ internal sealed class ExitSession(
         return null;
     }
 
-    /// <summary>The policy checks each task in any case; a description is binding if it has analyses or a person has approved it.</summary>
+    /// <summary>
+    /// The policy checks each task in any case; a description is binding if it has analyses or a person has approved it.
+    /// </summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
             ? $"it belongs to run {terms.RunId}"

@@ -72,15 +72,17 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     {
         if (history.RowsOf(entry.Run) != entry.Rows)
         {
-            throw new QueryRefusedException("its rows have changed since the run began, or its node.state was lost, so its answers "
+            throw new QueryRefusedException(
+                "its rows have changed since the run began, or its node.state was lost, so its answers "
                 + "would not fit the earlier ones. Start the study again under another name");
         }
 
         if (!history.TrySum(entry, _study.Table.Fingerprints, incomplete))
         {
-            throw new QueryRefusedException($"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier "
-                + "run (node.policy.cell-min), and the difference would reveal them. Start the study again under another name: the "
-                + "site then holds back a few rows, and the result says so");
+            throw new QueryRefusedException(
+                $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "
+                + "(node.policy.cell-min), and the difference would reveal them. Start the study again under another name: "
+                + "the site then holds back a few rows, and the result says so");
         }
     }
 }

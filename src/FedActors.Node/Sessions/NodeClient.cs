@@ -5,17 +5,21 @@ internal static class NodeClient
 {
     /// <param name="metrics">What may leave the site beside updates.</param>
     /// <param name="task">Null if the client answers queries.</param>
-    public static ClientMachine Create(NodeContext node, NodeTask? task, MetricsPolicy metrics, QuerySite? queries) => new SiteSecurity
+    public static ClientMachine Create(NodeContext node, NodeTask? task, MetricsPolicy metrics, QuerySite? queries)
     {
-        Secrets = SystemRandomness.Instance,
-        Trust = TrustOf(node),
-        Policy = node.Options.Rules.Policy,
-        Metrics = metrics,
-        Memory = node.Site.Ledgers.Memory(node.Options),
-        Dimension = task?.Shape.Dimension,
-        Queries = queries,
-    }.CreateClient(
-        node.Number, task?.Trainer.Examples ?? 1, node.Options.Federation.Clients, task is null ? null : CapabilitiesOf(node.Options, task));
+        var security = new SiteSecurity
+        {
+            Secrets = SystemRandomness.Instance,
+            Trust = TrustOf(node),
+            Policy = node.Options.Rules.Policy,
+            Metrics = metrics,
+            Memory = node.Site.Ledgers.Memory(node.Options),
+            Dimension = task?.Shape.Dimension,
+            Queries = queries,
+        };
+        Capabilities? capabilities = task is null ? null : CapabilitiesOf(node.Options, task);
+        return security.CreateClient(node.Number, task?.Trainer.Examples ?? 1, node.Options.Federation.Clients, capabilities);
+    }
 
     /// <summary>
     /// Where the update is kept that is trained and not yet committed. One from other settings or data is never used.

@@ -32,8 +32,9 @@ internal sealed class NodeHost : IAsyncDisposable
         (_node, _gate, _run) = (node, gate, run);
         bool addsUp = run.Sum is not null;
         _training = task is null ? null : new RunTraining(node, task, gate, needsSlot: !addsUp);
-        _answering = run.Queries is { Answerer: var answerer } ? new(_ => new QueryWork(answerer), threads: 1, waitingMax: 4) : null;
-        _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, (addsUp && task is not null) || !node.Lane.IsQueue);
+        _answering = run.Queries is { } queries ? new(_ => new QueryWork(queries.Answerer), threads: 1, waitingMax: 4) : null;
+        bool omitsEnd = (addsUp && run.Queries is null) || !node.Lane.IsQueue;
+        _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd);
         _fit = FitOf(node, task);
         var link = new NodeLinkOptions
         {
@@ -48,8 +49,8 @@ internal sealed class NodeHost : IAsyncDisposable
 
         // Sums are computed again sooner than they are written to disk.
         var executor = new ClientExecutor(
-            NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved), _link, _training?.Service ?? _answering!, OnEffect,
-            addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
+            NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved), _link, _training?.Service ?? _answering!,
+            OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
         _client = node.Tree.StartClient(gate.Part?.Run ?? run.Name, executor, new ActorLimits(_work, MailboxMax, OnBroken));
         _client.Tell(new ClientInput.Start(LoadFinished()));
     }

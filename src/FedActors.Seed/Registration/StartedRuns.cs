@@ -64,7 +64,8 @@ internal static class StartedRuns
         {
             var root = new ConfigSection(HoconDocument.ParseText(settings, source));
             FederationOptions options = !root.HasValue(AnalysisAssembly.Name) ? FederationReader.ReadAlone(root)
-                : throw root.Error(AnalysisAssembly.Name, "it names a file with code, which a seed loads only from its own file.");
+                : throw root.Error(
+                    AnalysisAssembly.Name, "it names a file with code, which a seed loads only from its own file.");
             check?.Invoke(root, options);
             return options with { Model = options.Model with { From = options.Model.From?.In(blobs.Find) } };
         }

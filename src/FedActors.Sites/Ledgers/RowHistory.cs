@@ -37,7 +37,9 @@ internal sealed class RowHistory(string directory, int cellMin)
     /// few rows are left out instead: new ones until there are enough, or further ones beside those that were removed or edited.
     /// </summary>
     /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
-    /// <param name="ignores">Chooses earlier answers, by the <see cref="Digest"/> of their rows, that the caller compares itself.</param>
+    /// <param name="ignores">
+    /// Chooses earlier answers, by the <see cref="Digest"/> of their rows, that the caller compares itself.
+    /// </param>
     public ulong[]? Usable(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
     {
         ulong[] rows = [.. fingerprints.Order()];

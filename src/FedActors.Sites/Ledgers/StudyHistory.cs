@@ -1,13 +1,13 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Remembers the studies that a data set has answered, and refuses one whose difference to an earlier one would reveal a few rows,
-/// or the masked part of one or two sites. All runs on the data set share one instance, which is safe for many threads.
+/// Remembers the studies that a data set has answered, and refuses one whose difference to an earlier one would reveal a few
+/// rows, or the masked part of one or two sites. All runs on the data set share one instance, which is safe for many threads.
 /// </summary>
 /// <remarks>
-/// Studies with other columns have other complete rows. <see cref="RowHistory"/> would hold back rows whenever those differ by few
-/// at this site. That is needless if the seed sees only sums over all sites and these differ by enough rows, so such earlier
-/// answers are compared by their totals instead.
+/// Studies with other columns have other complete rows. <see cref="RowHistory"/> would hold back rows whenever those differ by
+/// few at this site. That is needless if the seed sees only sums over all sites and these differ by enough rows, so such
+/// earlier answers are compared by their totals instead.
 /// </remarks>
 internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
 {
@@ -18,7 +18,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
     private readonly string _path = Path.Combine(state, "answered-studies.jsonl");
 
     // A line that a crash has cut off was written before anything left.
-    private List<AnsweredStudy> All => field ??= [.. JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()];
+    private List<AnsweredStudy> All =>
+        field ??= [.. JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()];
 
     /// <summary>Reserves those of a study's complete rows that it may use; null if its filter must be refused.</summary>
     public RowHistory.RowClaim? Claim(AnsweredStudy study, ulong[] complete, string? filter)
@@ -67,8 +68,10 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
     {
         using Lock.Scope turn = _gate.EnterScope();
         bool isRepeat = All.Any(earlier => earlier.Rows == study.Rows && earlier.Total == study.Total && Covers(earlier, study));
-        bool isTooClose = !isRepeat && (All.Any(earlier => IsTooClose(study, earlier) && rows.DiffersByFew(fingerprints, earlier.Rows))
-            || (!(incomplete >= cellMin) && WasTrainedOn(study.Selected) && rows.DiffersByFew(fingerprints, study.Selected)));
+        bool isNearStudy = All.Any(earlier => IsTooClose(study, earlier) && rows.DiffersByFew(fingerprints, earlier.Rows));
+        bool isNearTraining =
+            !(incomplete >= cellMin) && WasTrainedOn(study.Selected) && rows.DiffersByFew(fingerprints, study.Selected);
+        bool isTooClose = !isRepeat && (isNearStudy || isNearTraining);
         Append(isTooClose ? study with { Total = null, WasTooClose = true } : study);
         return !isTooClose;
     }
@@ -88,8 +91,8 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         if (answered == study.Rows)
         {
             // Rows that were answered before are always allowed again, so they count only if as much was disclosed then.
-            return !trustsTotals
-                || (!WasTrainedOn(answered) && !earlier.Any(each => each.Total is not null && (each.IsBySite || !study.IsBySite)));
+            bool wasDisclosed = earlier.Any(each => each.Total is not null && (each.IsBySite || !study.IsBySite));
+            return !trustsTotals || !(wasDisclosed || WasTrainedOn(answered));
         }
 
         return (!WasTrainedOn(answered) || (trustsTotals && !study.IsBySite && answered == study.Selected))

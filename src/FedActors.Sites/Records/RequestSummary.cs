@@ -43,7 +43,8 @@ internal static class RequestSummary
             ("Rows", Rows(request)),
             ("Columns", Columns(request)),
             ("Method", Method(run.Method)),
-            .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")] : Array.Empty<(string, string)>(),
+            .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")]
+            : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
             (LeavingHeading, string.Join(Separator, Leaving(request))),
         ];

@@ -13,7 +13,8 @@ internal sealed class SiteResults(string state)
     public bool Keep(string run, AnalysisResult result)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(new SiteResult(run, result), SiteResultJson.Default.SiteResult);
-        string path = Path.Combine(_directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{run}\n{result.Name ?? result.Title}"))}.json");
+        string path = Path.Combine(
+            _directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes($"{run}\n{result.Name ?? result.Title}"))}.json");
         if (File.Exists(path) && File.ReadAllBytes(path).AsSpan().SequenceEqual(json))
         {
             return false;

@@ -24,10 +24,12 @@ internal static class StudyRequestSummary
         }
 
         IReadOnlyList<string>? sites = request.Description.Sites;
-        yield return ("Sites", sites is null ? $"{request.Description.Protection.UploadsMin} or more that accept the run" : string.Join(", ", sites));
+        yield return ("Sites", sites is null ? $"{request.Description.Protection.UploadsMin} or more that accept the run"
+            : string.Join(", ", sites));
         if (request.Study?.EarlierSites is { } earlier && sites?.SequenceEqual(earlier) != true)
         {
-            yield return ("Caution", $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run "
+            yield return ("Caution",
+                $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run "
                 + "has one or two sites more or fewer, the difference reveals their part. An approval allows that");
         }
     }
@@ -60,7 +62,8 @@ internal static class StudyRequestSummary
     {
         yield return "the names and types of these columns, and the names of their categories";
         yield return "the number of analysed rows at this site, and how many rows lack each column";
-        yield return $"counts and sums over the analysed rows in each round{(request.Description.Protection.IsMasked ? ", masked" : "")}";
+        yield return "counts and sums over the analysed rows in each round"
+            + (request.Description.Protection.IsMasked ? ", masked" : "");
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
         {
             yield return "figures of this site alone, because the run groups by site, has it as a term or leaves it out";
@@ -76,7 +79,8 @@ internal static class StudyRequestSummary
     private static string Analysis(AnalysisSpec analysis, string? summary)
     {
         IEnumerable<string> settings = analysis.Settings
-            .Where(setting => setting.Value is not [{ Length: > 10 } text] || summary?.Contains(text, StringComparison.Ordinal) != true)
+            .Where(setting => setting.Value is not [{ Length: > 10 } text]
+                || summary?.Contains(text, StringComparison.Ordinal) != true)
             .Select(setting => $"{setting.Key} = {(setting.Value is [var one] ? one : $"[{string.Join(", ", setting.Value)}]")}");
         string stated = string.Join(", ", settings.Prepend($"kind = {analysis.Kind}"));
         return summary is null ? stated : $"{summary} ({stated})";

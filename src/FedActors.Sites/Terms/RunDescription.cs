@@ -50,7 +50,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run;
 
     /// <summary>Whether these may be the sites of a run of analyses with this description.</summary>
-    public bool Admits(IReadOnlyList<string> sites) => sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
+    public bool Admits(IReadOnlyList<string> sites) =>
+        sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
 
     /// <summary>How a task goes beyond this description, as a clause; null if it does not.</summary>
     public string? Violation(ClientMessage.TrainTask task)

@@ -23,5 +23,6 @@ internal sealed record SiteRequest(string Federation, RunDescription Description
     public SiteRequest Lasting() => this with { Rows = null, Study = Study?.Lasting() };
 
     /// <summary>What an approval is bound to.</summary>
-    public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(Lasting(), AgreementJson.Default.SiteRequest));
+    public Sha256Digest Digest() =>
+        Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(Lasting(), AgreementJson.Default.SiteRequest));
 }

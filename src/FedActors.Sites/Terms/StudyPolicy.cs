@@ -21,7 +21,8 @@ internal static class StudyPolicy
         }
 
         // Only a privacy budget would read the site's memory, and that has excluded the run already.
-        refusal ??= ForQueries(rules.Policy) is { } policy ? run.Protection.Judge(policy, run.Run, new SiteMemory(() => default)) : null;
+        refusal ??= ForQueries(rules.Policy) is { } policy ? run.Protection.Judge(policy, run.Run, new SiteMemory(() => default))
+            : null;
         forOperator = refusal is null ? null : $"policy: {refusal.Rule}";
         return refusal;
     }
@@ -50,7 +51,8 @@ internal static class StudyPolicy
 
         if (!rules.Metrics.Allows(Needed))
         {
-            return ("metrics", "analyses name columns and count rows, so the site must add columns and examples to node.policy.metrics");
+            return ("metrics", "analyses name columns and count rows, so the site must add columns and examples to "
+                + "node.policy.metrics");
         }
 
         return PermissionNames.Of(needs.Permissions & ~rules.Permissions) is [_, ..] lacking

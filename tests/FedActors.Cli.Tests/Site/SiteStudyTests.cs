@@ -24,7 +24,8 @@ public sealed class SiteStudyTests
         Assert.All(
             [
                 "rows where age >= 30, if they have a value in each needed column (45 of 50 at present)", "needs age, ill, ward",
-                "ill ~ age + ward", "family = binomial", "none are needed", "only sums over 4 or more sites", "wait for a person's approval",
+                "ill ~ age + ward", "family = binomial", "none are needed", "only sums over 4 or more sites",
+                    "wait for a person's approval",
             ],
             text => Assert.Contains(text, checkedRun.Output, StringComparison.Ordinal));
         Assert.Empty(Directory.GetFileSystemEntries(site.State));
@@ -33,6 +34,7 @@ public sealed class SiteStudyTests
     [Theory]
     [InlineData("validation.leave-one-site-out = true", "must add leave-one-site-out to node.policy.permissions")]
     [InlineData("analysis.formula = \"ill ~ wrad\"", "\"wrad\"")]
+    [InlineData("run.sites = [ben, carla, dora, emil]", "this site is not among those that it names")]
     [InlineData("data.where = \"age >= 77\"", "are fewer than 5")]
     [InlineData("analysis = null, analysis { kind = k-means }", "has not installed the analysis method \"k-means\"")]
     public void Check_fails_with_the_reason_for_which_the_node_would_decline(string change, string reason)
@@ -42,7 +44,8 @@ public sealed class SiteStudyTests
         CliOutcome outcome = Check(site, $"{Study}\n{change}", "--json");
 
         Assert.Equal(ExitCode.Failed, outcome.Code);
-        Assert.Contains(reason, JsonElement.Parse(outcome.Output).GetProperty("problems")[0].GetString(), StringComparison.Ordinal);
+        Assert.Contains(reason, JsonElement.Parse(outcome.Output).GetProperty("problems")[0].GetString(),
+            StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,16 +62,19 @@ public sealed class SiteStudyTests
         results.Keep("lung\u001b[2J", Comparison("The site's own model is better."));
 
         string all = site.Run("results").Output;
-        JsonElement one = Assert.Single(JsonElement.Parse(site.Run("results", "--run", "heart", "--json").Output).GetProperty("results").EnumerateArray());
+        JsonElement one = Assert.Single(
+            JsonElement.Parse(site.Run("results", "--run", "heart", "--json").Output).GetProperty("results").EnumerateArray());
 
-        Assert.All(["The federated model is better.", "0.83", "Run lung\\u001b[2J"], text => Assert.Contains(text, all, StringComparison.Ordinal));
+        Assert.All(["The federated model is better.", "0.83", "Run lung\\u001b[2J"], text =>
+            Assert.Contains(text, all, StringComparison.Ordinal));
         Assert.Equal("The federated model is better.", one.GetProperty("result").GetProperty("method").GetString());
     }
 
     private static CliOutcome Check(TestSite site, string study, params string[] arguments)
     {
         File.WriteAllLines(Path.Combine(site.Kit, "patients.csv"),
-            ["age,ward,ill", .. Enumerable.Range(0, 60).Select(row => $"{20 + row},{(row % 10 == 3 ? "" : row % 2 == 0 ? "icu" : "day")},{row % 3 % 2}")]);
+            ["age,ward,ill", .. Enumerable.Range(0, 60)
+                .Select(row => $"{20 + row},{(row % 10 == 3 ? "" : row % 2 == 0 ? "icu" : "day")},{row % 3 % 2}")]);
         File.WriteAllText(Path.Combine(site.Kit, "own.conf"), """
             data { source = csv, csv.file = patients.csv }
             node { seeds = ["https://localhost:1"], state = kept, policy.approval = manual }

@@ -91,7 +91,8 @@ public sealed class StudyHistoryTests : IDisposable
     [InlineData("a b c d", true, null)]
     [InlineData("a b c d e f g", true, null)]
     [InlineData("a b c d e", false, null)]
-    public void Other_sites_are_noticed_if_the_difference_has_the_masked_part_of_one_or_two(string sites, bool isMasked, string? exposed)
+    public void Other_sites_are_noticed_if_the_difference_has_the_masked_part_of_one_or_two(
+        string sites, bool isMasked, string? exposed)
     {
         Answer("age", others: 300);
         AnsweredStudy next = Entry("age sex", isBySite: !isMasked) with
@@ -119,6 +120,7 @@ public sealed class StudyHistoryTests : IDisposable
         entry = entry with { Rows = RowHistory.Digest(claim.Rows) };
         history.Begin(entry);
         claim.Record();
-        return history.TrySum(entry with { Total = others + claim.Rows.Length }, claim.Rows, incomplete) ? claim.Rows.Length : null;
+        return history.TrySum(entry with { Total = others + claim.Rows.Length }, claim.Rows, incomplete) ? claim.Rows.Length
+            : null;
     }
 }

@@ -34,15 +34,18 @@ public sealed class StudyPolicyTests
     public void A_permission_is_needed_without_a_policy_too_and_a_data_set_can_have_its_own()
     {
         const string Sets = "node.data-sets.lung { source = csv, csv.file = lung.csv, policy.permissions = [event-times] }";
-        Assert.Equal("policy: permissions: the site must add event-times to node.policy.permissions", Validate(Sets, SitePermissions.EventTimes));
+        Assert.Equal("policy: permissions: the site must add event-times to node.policy.permissions",
+            Validate(Sets, SitePermissions.EventTimes));
         Assert.Null(Validate(Sets, SitePermissions.EventTimes, "lung"));
         Assert.Contains("wanted is a list of any of event-times",
-            Assert.Throws<HoconException>(() => Rules("node.policy.permissions = [figures-by-site]")).Message, StringComparison.Ordinal);
+            Assert.Throws<HoconException>(() => Rules("node.policy.permissions = [figures-by-site]")).Message,
+                StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_budget_for_example_privacy_excludes_analyses() =>
-        Assert.EndsWith("node.example-privacy", Validate("node.example-privacy.epsilon-max = 3", SitePermissions.None), StringComparison.Ordinal);
+        Assert.EndsWith("node.example-privacy", Validate("node.example-privacy.epsilon-max = 3", SitePermissions.None),
+            StringComparison.Ordinal);
 
     [Fact]
     public void Scores_leave_only_as_far_as_the_metrics_allow()
@@ -58,17 +61,21 @@ public sealed class StudyPolicyTests
     [Fact]
     public void The_description_of_a_run_that_trains_has_no_word_of_analyses() => Assert.DoesNotContain("study",
         System.Text.Json.JsonSerializer.Serialize(
-            new SiteRequest("f", RunDescription.Of(FederationSettings.Defaults), "default", 5, default), AgreementJson.Default.SiteRequest),
+            new SiteRequest("f", RunDescription.Of(FederationSettings.Defaults), "default", 5, default),
+                AgreementJson.Default.SiteRequest),
         StringComparison.OrdinalIgnoreCase);
 
     private static string? Validate(string node, SitePermissions needed, string? dataSet = null)
     {
         var plan = new StudyPlan([new AnalysisSpec("cox", "cox", new Dictionary<string, IReadOnlyList<string>>())]);
         RunDescription run = RunDescription.Of(FederationSettings.Defaults with { Study = plan });
-        StudyPolicy.Validate(run, new AnalysisNeeds("", ["time"]) { Permissions = needed }, Rules(node, dataSet), out string? forOperator);
+        StudyPolicy.Validate(run, new AnalysisNeeds("", ["time"]) { Permissions = needed }, Rules(node, dataSet),
+            out string? forOperator);
         return forOperator;
     }
 
-    private static DataSetRules Rules(string node, string? dataSet = null) => NodeReader.Read(new ConfigSection(HoconDocument.ParseText(
-        $"node.seeds = [\"https://localhost:1\"]\ndata {{ source = csv, csv.file = a.csv }}\n{node}", "node.conf"))).WithDataSet(dataSet)!.Rules;
+    private static DataSetRules Rules(string node, string? dataSet = null) =>
+        NodeReader.Read(new ConfigSection(HoconDocument.ParseText(
+        $"node.seeds = [\"https://localhost:1\"]\ndata {{ source = csv, csv.file = a.csv }}\n{node}", "node.conf")))
+            .WithDataSet(dataSet)!.Rules;
 }

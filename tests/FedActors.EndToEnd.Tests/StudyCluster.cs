@@ -1,0 +1,50 @@
+using System.Text.Json;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>A seed whose own run never begins, and an operator who starts studies beside it.</summary>
+internal sealed class StudyCluster : IDisposable
+{
+    private int _started;
+
+    /// <param name="seedSettings">Called before the seed starts.</param>
+    public StudyCluster(ClusterShape? shape = null, Func<Cluster, string[]>? seedSettings = null)
+    {
+        Cluster = new Cluster("", shape);
+        Seed = Cluster.Seed(["name=idle", "data { source = declared, set = none }", .. seedSettings?.Invoke(Cluster) ?? []]);
+        Kit = Cluster.Operator();
+    }
+
+    public Cluster Cluster { get; }
+
+    public Site Seed { get; }
+
+    public string Kit { get; }
+
+    /// <summary>The name of the study that was started last.</summary>
+    public string Run => $"study-{_started}";
+
+    public string PathOf(string file) => Path.Combine(Path.GetDirectoryName(Cluster.RunFile)!, file);
+
+    public string TableOf(int site) => PathOf($"table-{site}.csv");
+
+    /// <summary>Starts a node whose file names its table and nothing else of a run.</summary>
+    public Site Node(int site, params string[] settings) =>
+        Cluster.Node(site, ["data.source=csv", $"data.csv.file=\"{TableOf(site)}\"", .. settings]);
+
+    public void Start(string study, params int[] sites)
+    {
+        _started++;
+        File.WriteAllText(PathOf("study.conf"),
+            $"name = {Run}, run.sites = [{string.Join(", ", sites.Select(site => $"node-{site}"))}]\n{study}");
+        OperatorCommand.Ask("start", PathOf("study.conf"), "--now", "--kit", Kit);
+    }
+
+    /// <summary>Waits for the end of the last study, and returns the seed's sentence about it.</summary>
+    public string End() => Cluster.Log.Until(
+        $"the end of {Run}", line => line.Who == Seed && line.Event == "run-ended" && line.Text("run") == Run).Sentence;
+
+    public JsonElement Result() => OperatorCommand.Ask("results", "--run", Run, "--wait", "--kit", Kit);
+
+    public void Dispose() => Cluster.Dispose();
+}
