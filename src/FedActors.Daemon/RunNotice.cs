@@ -5,6 +5,9 @@ internal abstract record RunNotice
 {
     private const string WhoIsAway = "`fedactors members` says who is away, and why";
 
+    private const string DifferencingRule = "sums with and without a site disclose its part, so a site that has answered under masks "
+        + "needs changed-sites in node.policy.permissions, or a manual approval";
+
     /// <summary>What to do about sites that have not accepted the run.</summary>
     public const string AskTheSites = "ask the sites that are named: `fedactors site pending` shows them the request, and `fedactors site log` why they decline it. "
         + "`fedactors stop` ends the run";
@@ -118,15 +121,16 @@ internal abstract record RunNotice
     }
 
     /// <summary>A run of analyses lacks sites that it needs by name.</summary>
+    /// <param name="All">How many sites it has.</param>
     /// <param name="IsFixed">Whether its cohort is fixed, so that the others may have answered queries.</param>
-    public sealed record SitesMissing(IReadOnlyList<string> Sites, bool IsFixed) : RunNotice
+    public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed) : RunNotice
     {
         public override string Cause => $"it waits for {string.Join(", ", Sites)}, because each of its sites must answer every query";
 
         public override string Next =>
-            (IsFixed ? "start the missing nodes, and the run continues where it is. " : "start the missing nodes, or ask their sites to accept the run. ")
-            + $"`fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts the run again without them"
-            + (IsFixed ? "; the other sites may refuse that, because sums with and without a site disclose its part" : "");
+            (IsFixed ? "start the missing nodes, and the run continues where it is" : "start the missing nodes, or ask their sites to accept the run")
+            + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts it again "
+                + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
 
     /// <summary>A run of analyses has fewer sites than it needs by number.</summary>

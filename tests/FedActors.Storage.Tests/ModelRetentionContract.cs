@@ -26,6 +26,31 @@ public abstract class ModelRetentionContract
     }
 
     [Fact]
+    public void The_result_of_a_computation_stays_when_later_leaders_and_runs_delete_what_they_do_not_need()
+    {
+        Sha256Digest result = ComputedRun.Commit(StoreOfA, rounds: 9).NextModel;
+
+        var next = new TrainedRun(StoreOfB, SomeSeeds.B, keptMax: 2).Commit(6);
+
+        IModelStore blobs = StoreOfB.OpenModels(ComputedRun.Name, null, SomeSeeds.B, next.Epoch);
+        Assert.Equal(ComputedRun.QueryOf(9).Dimension, blobs.Find(result)!.Dimension);
+        Assert.Null(blobs.Find(ModelFile.Digest(ComputedRun.QueryOf(3))));
+    }
+
+    [Fact]
+    public void The_cohort_that_is_stored_first_holds_for_every_leader_of_that_configuration()
+    {
+        (Sha256Digest begun, Sha256Digest corrected) = (Records.Digest("begun"), Records.Digest("corrected"));
+
+        Assert.Equal("a, b, c", StoreOfA.Cohorts.Fix("study", begun, "a, b, c"));
+
+        Assert.Equal("a, b, c", StoreOfB.Cohorts.Fix("study", begun, "a, b"));
+        Assert.Equal("a, b, c", StoreOfB.Cohorts.Find("study", begun));
+        Assert.Null(StoreOfB.Cohorts.Find("study", corrected));
+        Assert.Null(StoreOfB.Cohorts.Find("other", begun));
+    }
+
+    [Fact]
     public void The_best_model_stays_across_leaders_until_another_one_is_better()
     {
         new TrainedRun(StoreOfA, SomeSeeds.A) { Best = 2 }.Commit(9);

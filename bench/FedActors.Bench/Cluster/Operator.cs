@@ -8,12 +8,14 @@ internal sealed class Operator(BenchCluster cluster, IReadOnlyList<string> seeds
     private readonly string _kit = cluster.Operator();
 
     /// <summary>Runs <c>fedactors start --now</c> and waits for its answer.</summary>
-    public void StartNow(string name, string settings)
+    public void StartNow(string name, string settings, params string[] options)
     {
         string file = Path.Combine(cluster.Path, $"{name}.conf");
         File.WriteAllText(file, $"{settings}\nname = {name}\n");
-        string[] arguments = [Programs.Cli, "start", file, "--now", "--kit", _kit, .. seeds.SelectMany(seed => (string[])["--seed", seed])];
+        string[] arguments = [Programs.Cli, "start", file, "--now", "--kit", _kit, .. options,
+            .. seeds.SelectMany(seed => (string[])["--seed", seed])];
         using Process start = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        _ = start.StandardOutput.ReadToEndAsync();
         string errors = start.StandardError.ReadToEnd();
         start.WaitForExit();
         if (start.ExitCode != 0)

@@ -71,7 +71,7 @@ internal static class SchemaBench
     }
 
     /// <summary>Waits until nodes have started and only wait, which takes longer beside other work.</summary>
-    private static void AwaitCalm(List<SeedProcess> nodes)
+    public static void AwaitCalm(List<SeedProcess> nodes)
     {
         long began = Stopwatch.GetTimestamp();
         double before, now = 0;

@@ -62,6 +62,8 @@ internal static class Catalogue
         new("cluster-secagg", "what secure aggregation adds to a round of 10 nodes over TLS with 100,000 parameters", SecAggRoundBench.Ten),
         new("cluster-secagg-100", "masked rounds of 100 nodes over TLS, all on this machine", SecAggRoundBench.Hundred),
         new("cluster-schema", "what agreeing on a schema adds to the first round of 10 sites with tables, in the clear and masked", SchemaBench.Clear, SchemaBench.Masked),
+        new("cluster-analysis", "a masked logistic regression of four hospitals from start to result; a masked beside a plain round of 10 sites",
+            AnalysisClusterBench.StartToResult, AnalysisClusterBench.MaskedRound),
         new("cluster-page", "the page of 100 sites and 1,000 rounds, and what 100 open pages cost the seed", PageBench.Run),
         new("cluster-smoke", "two nodes and three rounds, three members: whether the cluster's benchmarks work at all", SmokeBench.Run, MembersBench.Few),
         new("tables", "reading a million rows of 30 columns, and 60,000 columns", TableBench.Long, TableBench.Wide),

@@ -28,12 +28,17 @@ internal static class FittedModelFile
     public static IReadOnlyList<(string FileName, byte[] Bytes)> All(
         StudyPlan plan, StudyResult result, string? run = null, IReadOnlyList<string>? missingWords = null)
     {
-        var fits = plan.Analyses.Zip(result.Analyses)
-            .Where(each => each is { First.Kind: "glm" or "cox", Second: { Model: not null, Terms.Count: > 0 } }).ToList();
-        return [.. fits.Select(fit => (
-            fits.Count == 1 ? "model.safetensors" : $"model-{fit.First.Name}.safetensors",
-            Write(new FittedModel(NoteOf(fit.First, result.Study, fit.Second), run, missingWords ?? []))))];
+        IReadOnlyList<FittedModel> models = Models(plan, result, run, missingWords);
+        return [.. models.Select(model => (models.Count == 1 ? "model.safetensors" : $"model-{model.Note.Analysis.Name}.safetensors", Write(model)))];
     }
+
+    /// <summary>The fitted models of a study, in the order of its analyses.</summary>
+    public static IReadOnlyList<FittedModel> Models(StudyPlan plan, StudyResult result, string? run, IReadOnlyList<string>? missingWords = null) =>
+    [
+        .. plan.Analyses.Zip(result.Analyses)
+            .Where(each => each is { First.Kind: "glm" or "cox", Second: { Model: not null, Terms.Count: > 0 } })
+            .Select(fit => new FittedModel(NoteOf(fit.First, result.Study, fit.Second), run, missingWords ?? [])),
+    ];
 
     /// <summary>The fitted model in a file; null if the file has another kind of model.</summary>
     /// <exception cref="MalformedInputException">The file is damaged.</exception>

@@ -42,7 +42,7 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
             : $"and there is no such column.{near} The table has {Cells.List(offered)}.";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",
-            $"the analysis names \"{name}\", and the site offers no such column.{near} Correct the name, or ask the site.")
+            $"the analysis names \"{name}\", and {DataRequestException.NoSuchColumn}.{near} Correct the name, or ask the site.")
         {
             Column = name,
         };

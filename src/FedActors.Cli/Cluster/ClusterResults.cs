@@ -5,7 +5,7 @@ namespace FedActors.Cli.Cluster;
 /// <summary>Fetches the result of a run of analyses.</summary>
 internal static class ClusterResults
 {
-    // A change of leader, or a seed's restart, takes less than this.
+    // A seed's start, or a change of leader, takes less than this.
     private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1), OutagePause = TimeSpan.FromMilliseconds(250);
 
     // What a run waits for is shown only if it lasts.
@@ -16,27 +16,29 @@ internal static class ClusterResults
     /// <exception cref="ProblemException">The run has no result, or none yet.</exception>
     public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits)
     {
-        long began = Stopwatch.GetTimestamp();
-        long? answered = null;
+        long began = Stopwatch.GetTimestamp(), answered = began;
         for (string? shown = null; ;)
         {
+            string state;
             try
             {
                 return connection.Ask(client => client.ResultAsync(run, waits, StoredStudyJson.Default.StoredStudy));
             }
             catch (ProblemException error) when (waits && error.Problem.Reason == Reasons.NoResult)
             {
-                answered = Stopwatch.GetTimestamp();
-                if (error.Problem.Detail != shown && Stopwatch.GetElapsedTime(began) > QuietFor)
-                {
-                    shown = error.Problem.Detail;
-                    Console.Error.WriteLine(Screen.Printable(shown));
-                }
+                (state, answered) = (error.Problem.Detail, Stopwatch.GetTimestamp());
             }
-            catch (Exception error) when (error is NoSeedException or ProblemException { Problem.Retryable: true }
-                && answered is { } last && Stopwatch.GetElapsedTime(last) < OutageMax)
+            catch (Exception error) when (waits && error is NoSeedException or ProblemException { Problem.Retryable: true }
+                && Stopwatch.GetElapsedTime(answered) < OutageMax)
             {
+                state = $"Trying again for up to {OutageMax.TotalSeconds:0} s: {error.Message}";
                 Thread.Sleep(OutagePause);
+            }
+
+            if (state != shown && Stopwatch.GetElapsedTime(began) > QuietFor)
+            {
+                shown = state;
+                Console.Error.WriteLine(Screen.Printable(state));
             }
         }
     }

@@ -59,7 +59,17 @@ internal static class ModelExportCommand
             }
 
             string fetched = isOnnx ? $"{file}.{Safetensors}" : file;
-            ModelPlace place = Fetch(parsed, parsed.GetValue(round), fetched);
+            ModelPlace place;
+            try
+            {
+                place = Fetch(parsed, parsed.GetValue(round), fetched);
+            }
+            catch (ProblemException error) when (error.Problem.Reason == Reasons.NoResult && parsed.GetValue(round) is null)
+            {
+                Export(FetchFitted(parsed), file, isOnnx, parsed.WantsJson);
+                return;
+            }
+
             if (isOnnx)
             {
                 Write(TrainedModel.Open(fetched), file, isOnnx);
@@ -81,6 +91,20 @@ internal static class ModelExportCommand
 
         string digest = $"{ModelFile.Digest(FittedModelFile.TensorOf(model))}";
         Say(wantsJson, new ModelPlace(wantsJson ? model.Card.RunId ?? "" : "", 0, digest, ""), file, isOnnx);
+    }
+
+    /// <summary>The only model of a cluster's run of analyses.</summary>
+    private static FittedModel FetchFitted(ParseResult parsed)
+    {
+        using ClusterConnection connection = ClusterConnection.Open(parsed);
+        (StudyResult result, StudyFacts facts) = ClusterResults.Fetch(connection, connection.RunOf(parsed), waits: false);
+        return FittedModelFile.Models(facts.Plan ?? new StudyPlan([]), result, facts.Run) switch
+        {
+            [var only] => only,
+            [] => throw new UsageException($"run {facts.Run} has fitted no model; {CommandText.Of("results", "--run", facts.Run)} shows its result."),
+            var several => throw new UsageException($"run {facts.Run} has fitted {several.Count} models. "
+                + $"{CommandText.Of("results", "--run", facts.Run, "--to", "DIR")} writes them all, and --model FILE exports one."),
+        };
     }
 
     /// <summary>Fetches the tensors that a run has trained, and completes them with the others of its first model.</summary>

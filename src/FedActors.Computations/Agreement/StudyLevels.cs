@@ -41,7 +41,10 @@ internal static class StudyLevels
         int first = new CategoryIndex(levels).Of(reference);
         return first >= 0 ? [levels[first], .. levels.Where((_, i) => i != first)] : throw new AgreementException(
             $"analysis.reference gives \"{reference}\" for the column \"{name}\", whose complete rows have the levels {Cells.List(levels)}."
-            + $"{(Wording.Nearest(reference, levels) is { } near ? $" Is it \"{near}\"?" : "")} Choose one of them.");
+            + $"{(Wording.Nearest(reference, levels) is { } near ? $" Is it \"{near}\"?" : "")} Choose one of them.")
+        {
+            IsOfSettings = true,
+        };
     }
 
     public static bool AreNumbers(IReadOnlyList<string>? levels) => levels?.All(level => NumberOf(level) is not null) == true;

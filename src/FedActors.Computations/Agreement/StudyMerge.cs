@@ -47,7 +47,10 @@ internal sealed class StudyMerge
         if (stated?.FirstOrDefault(name => !DataRequest.Names(names, name)) is { } unused)
         {
             throw new AgreementException($"analysis.{setting} names the column \"{unused}\", which no analysis uses."
-                + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.");
+                + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.")
+            {
+                IsOfSettings = true,
+            };
         }
     }
 

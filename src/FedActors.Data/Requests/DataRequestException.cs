@@ -4,6 +4,9 @@ namespace FedActors.Data.Requests;
 /// <param name="forOperator">See <see cref="ForOperator"/>.</param>
 internal sealed class DataRequestException(string source, string message, string forOperator) : MalformedInputException(source, message)
 {
+    /// <summary>In <see cref="ForOperator"/> if the run names an unknown column. A seed looks for it in the sites' decisions.</summary>
+    public const string NoSuchColumn = "the site offers no such column";
+
     /// <summary>A sentence that may leave the site: it has words of the request only, and no value, count, path or other column.</summary>
     public string ForOperator { get; } = forOperator;
 

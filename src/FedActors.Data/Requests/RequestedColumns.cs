@@ -84,6 +84,6 @@ internal sealed class RequestedColumns(Table table, DataRequest request, bool is
             : $"and there is no such column; the table has {Cells.List(offered)}.{(Wording.Nearest(name, offered) is { } near ? $" Is it \"{near}\"?" : "")}";
         return new DataRequestException(
             table.Profile.Source, $"data.{setting} names \"{name}\", {problem}",
-            $"data.{setting} names \"{name}\", and the site offers no such column. Correct the name, or ask the site.");
+            $"data.{setting} names \"{name}\", and {DataRequestException.NoSuchColumn}. Correct the name, or ask the site.");
     }
 }

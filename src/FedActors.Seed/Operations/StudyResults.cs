@@ -61,11 +61,12 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         }
 
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
-        string? end = status is { Phase: "ended" } ? status.Detail ?? "it has ended early, and the leading seed's log says why"
+        string? detail = status?.Detail?.TrimEnd('.');
+        string? end = status is { Phase: "ended" } ? detail ?? "it has ended early, and the leading seed's log says why"
             : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
             : new Problem(409, Reasons.NoResult,
-                $"Run {run.Name} has no result yet: {status?.Detail ?? "it is under way"}{advice}.", Retryable: false);
+                $"Run {run.Name} has no result yet: {detail ?? "it is under way"}{advice}.", Retryable: false);
     }
 
     private StudyFacts FactsOf(RegisteredRun known, RoundRecord last, byte[] result)

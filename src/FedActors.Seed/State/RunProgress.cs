@@ -196,7 +196,7 @@ internal sealed class RunProgress
                 case RunEvent.MemberEmpty { Reason: { } reason } empty: _empty[empty.Client] = reason; break;
                 case RunEvent.MemberEmpty filled: _empty.Remove(filled.Client); break;
                 case RunEvent.WaitingForMembers { Missing: { } missing } when _cohort is not null:
-                    (_phase, _notice) = ("waiting", new RunNotice.SitesMissing(_cohort.NamesOf(missing), IsFixed: true));
+                    (_phase, _notice) = ("waiting", new RunNotice.SitesMissing(_cohort.NamesOf(missing), _cohort.Cohort.Count, IsFixed: true));
                     break;
                 case RunEvent.WaitingForMembers waiting: (_phase, _needed, _notice) = ("waiting", waiting.Needed, Missing(waiting.Members, waiting.Needed)); break;
                 case RunEvent.WaitingForAbove waiting: (_phase, _needed, _notice) = ("waiting", null, new RunNotice.AboveIsBusy(waiting.Round?.Value)); break;

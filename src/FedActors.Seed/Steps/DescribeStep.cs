@@ -24,8 +24,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             return;
         }
 
-        const string First = "the sites agree on the columns of their tables first; connect again.";
-        run.CloseSessions(new Refusal(Reasons.ColumnsFirst, First, Retryable: true, RetryAfterMilliseconds: 300));
+        run.CloseSessions(TableRegistry.ColumnsFirst);
         (IReadOnlyList<ReportedTable> sites, SchemaDraft? draft) = await GatherAsync(run, cancellation);
         if (draft is null ? !sites.Any(site => site.HasTable) : draft.Schema.Picture is not null)
         {

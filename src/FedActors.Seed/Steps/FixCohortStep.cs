@@ -11,6 +11,7 @@ internal sealed class FixCohortStep : IRunStep
 
     private readonly SemaphoreSlim _heard = new(0);
     private readonly long _began = TimeProvider.System.GetTimestamp();
+    private (string Cause, long Since) _shown;
     private RunNotice? _logged;
     private int _promised;
 
@@ -22,7 +23,7 @@ internal sealed class FixCohortStep : IRunStep
         FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, run.Options.Configuration);
         if (cohort is null)
         {
-            run.CloseSessions(Lane.NotYet("the sites agree on the columns of their tables first", retryMilliseconds: 300));
+            run.CloseSessions(TableRegistry.ColumnsFirst);
             run.Lane.Tables.Heard = () => _heard.Release();
             AnalysisNeeds needs = InstalledMethods.NeedsOf(run.Options);
             while ((cohort = TryAgree(run, needs)) is null)
@@ -60,13 +61,23 @@ internal sealed class FixCohortStep : IRunStep
             (_readyBefore, ready) = (needed is null ? 0 : ready.Length, []);
         }
 
+        RequireKnownColumns(run, named, ready.Length == 0 && needed is not null ? promised : int.MaxValue);
         string[] here = [.. ready.Select(site => site.Site).Order(StringComparer.Ordinal)];
         RunNotice? notice = needed is null ? new RunNotice.SitesNotCounted(here)
-            : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, IsFixed: false)
+            : named.Except(here).ToArray() is [_, ..] missing ? new RunNotice.SitesMissing(missing, named.Count, IsFixed: false)
             : here.Length < promised ? new RunNotice.TooFewSites(here, promised)
             : named.Count == 0 && OthersMayCome(run, here) ? new RunNotice.SitesPrepare()
             : null;
         return notice is null ? Merge(run, needs, ready) : Wait(run, notice);
+    }
+
+    /// <summary>A column that all of the run's sites lack is a mistake in its file. It fails the run, so that the queue moves on.</summary>
+    private static void RequireKnownColumns(RunScope run, IReadOnlyList<string> named, int sites)
+    {
+        if (run.Lane.Tables.Decisions.LackingColumns.FirstOrDefault(same => same.Count() >= sites && !named.Except(same).Any()) is { } all)
+        {
+            throw new MalformedInputException(string.Join(", ", all), all.Key);
+        }
     }
 
     /// <summary>How many sites the run waits for; null if nobody has said it.</summary>
@@ -108,7 +119,8 @@ internal sealed class FixCohortStep : IRunStep
         }
         catch (AgreementException error)
         {
-            return Wait(run, new RunNotice.TablesDiffer(error.Message));
+            return error.IsOfSettings ? throw new MalformedInputException($"run {run.Name}", error.Message)
+                : Wait(run, new RunNotice.TablesDiffer(error.Message));
         }
     }
 
@@ -117,7 +129,8 @@ internal sealed class FixCohortStep : IRunStep
         run.Wait(notice);
 
         // Sites that are there answer within moments, and each answer changes the notice.
-        bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_began) > PollInterval;
+        _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, TimeProvider.System.GetTimestamp());
+        bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_shown.Since) > PollInterval;
         if (isLasting && notice.Cause != _logged?.Cause)
         {
             _logged = notice;

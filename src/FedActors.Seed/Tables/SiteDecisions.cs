@@ -48,6 +48,11 @@ internal sealed class SiteDecisions(TimeProvider time)
     /// <summary>The sites that wait for a person's decision or decline.</summary>
     public IEnumerable<string> Objecting => Current().Where(said => said.Decision != Acceptance.Considering).Select(said => said.Site);
 
+    /// <summary>The sites that decline because they lack a column, grouped by their reason.</summary>
+    public ILookup<string, string> LackingColumns => Current()
+        .Where(said => said.Decision == Acceptance.Declined && said.Reason.Contains(DataRequestException.NoSuchColumn, StringComparison.Ordinal))
+        .ToLookup(said => said.Reason, said => said.Site);
+
     public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
 
     /// <summary>A sentence for each site that waits, declines or still reads its data; those that wait come first.</summary>

@@ -158,6 +158,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public Refusal? RefusalOfScores(PeerIdentity node) => _gate.Read<Refusal?>(() => _judged.GetValueOrDefault(node.Client!.Value) is { } judged
         && (_brief is { IsOfMetricsOnly: true } ? judged.HasMetrics : judged.HasScores) ? null : ScoresFirst);
 
+    /// <summary>Why nobody gets a session while the sites describe their tables.</summary>
+    public static Refusal ColumnsFirst { get; } = new(
+        Reasons.ColumnsFirst, "the sites agree on the columns of their tables first; connect again.", Retryable: true, RetryAfterMilliseconds: 300);
+
     /// <summary>Why nobody trains while the sites say how good a run's last model is.</summary>
     public static Refusal ScoresFirst { get; } =
         new(Reasons.ScoresFirst, "the run has ended, and the sites add up how good its last model is; connect again.", Retryable: true, RetryAfterMilliseconds: 300);

@@ -32,6 +32,25 @@ public sealed class StoreAuditTests : IDisposable
     }
 
     [Fact]
+    public void A_computation_is_sound_although_its_queries_differ_in_length_and_damaged_without_its_result()
+    {
+        RoundRecord last = ComputedRun.Commit(_ground.Store, rounds: 4);
+        Assert.Empty(Check().Findings);
+
+        _ground.Store.Blobs.Delete(last.NextModel);
+
+        Assert.StartsWith("its result", Assert.Single(Check().Findings).Sentence);
+    }
+
+    [Fact]
+    public void A_round_of_a_computation_that_lacks_a_site_is_damage()
+    {
+        ComputedRun.Commit(_ground.Store, 3, record => record.Round.Value == 2 ? record with { Accepted = [.. record.Accepted.SkipLast(1)] } : record);
+
+        Assert.Contains("must answer every query", Assert.Single(Check().Findings).Sentence);
+    }
+
+    [Fact]
     public void Run_that_an_older_release_began_is_sound()
     {
         new TrainedRun(_ground.Store, SomeSeeds.A) { Format = 1 }.Commit(2);

@@ -1,0 +1,100 @@
+using System.Diagnostics;
+using FedActors.Bench.Harness;
+using FedActors.Data.Published;
+
+namespace FedActors.Bench.Cluster;
+
+/// <summary>A logistic regression on the heart data between a seed's and nodes' processes, started by the command line.</summary>
+internal static class AnalysisClusterBench
+{
+    private const string Analysis = """
+        analysis {
+          kind = glm, family = binomial
+          formula = "disease ~ age + sex + cp + trestbps + chol + fbs + restecg + thalach + exang + oldpeak"
+        }
+        """;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+
+    /// <summary>The four hospitals. The clock runs from the launch of <c>fedactors start --wait</c> to its end.</summary>
+    public static void StartToResult(BenchReport report) => With(report, rows => rows.GroupBy(row => row.Split(',')[0]), sites =>
+    {
+        double[] seconds = [.. Enumerable.Range(0, report.IsQuick ? 2 : 6).Select(_ => sites.Run("secagg-plus").Seconds)];
+        report.Ours("from start to result, 4 nodes, masked: first run", seconds[0], "s", atMost: 2);
+        report.Ours("the same, later runs", Median(seconds[1..]), "s", atMost: 2, note: $"load average {Machine.LoadNow():0.0}");
+    });
+
+    /// <summary>The same rows dealt to ten sites. Plain and masked runs take turns, after one of each that compiles the code.</summary>
+    public static void MaskedRound(BenchReport report) => With(report, rows => rows.Index().GroupBy(row => row.Index % 10, row => row.Item), sites =>
+    {
+        (double[] Plain, double[] Masked)[] turns =
+            [.. Enumerable.Range(0, report.IsQuick ? 2 : 8).Select(_ => (sites.Run("none").Rounds, sites.Run("secagg-plus").Rounds)).Skip(1)];
+        double plain = Median(turns.SelectMany(turn => turn.Plain)), masked = Median(turns.SelectMany(turn => turn.Masked));
+        report.Limit("a plain round of 10 nodes", plain * 1000, "ms");
+        report.Ours("a masked round over a plain one", masked / plain, "times", atMost: 1.5, note: $"{masked * 1000:0.0} ms, medians");
+        report.Ours("the first masked round, which agrees on keys", Median(turns.Select(turn => turn.Masked[0])) * 1000, "ms");
+    });
+
+    private static void With(BenchReport report, Func<IEnumerable<string>, IEnumerable<IEnumerable<string>>> divide, Action<Sites> measure)
+    {
+        if (DatasetLocation.Find("analyses") is not { } folder)
+        {
+            report.Ours("analyses on a cluster", null, "s", note: "heart.csv is absent from the folder analyses under FEDACTORS_DATA");
+            return;
+        }
+
+        string[] lines = File.ReadAllLines(Path.Combine(folder, "heart.csv"));
+        using var sites = new Sites([.. divide(lines.Skip(1)).Select(rows => rows.Prepend(lines[0]))]);
+        measure(sites);
+    }
+
+    private static double Median(IEnumerable<double> values) => values.Order().ToArray() is var sorted ? sorted[sorted.Length / 2] : 0;
+
+    /// <summary>A seed whose own run only waits, and a node for each table.</summary>
+    private sealed class Sites : IDisposable
+    {
+        private readonly BenchCluster _cluster = new();
+        private readonly SeedProcess _seed;
+        private readonly SeedProcess[] _nodes;
+        private readonly Operator _operator;
+        private int _runs;
+
+        public Sites(IEnumerable<string>[] tables)
+        {
+            _seed = SeedProcess.Start("seed-1", Write("seed.conf", $$"""
+                {{Analysis}}
+                seed-node { kit = "{{_cluster.SeedKit("seed-1")}}", listen = "127.0.0.1:0", store = "sqlite:store", state = state, log.format = json }
+                """));
+            _operator = new Operator(_cluster, [_seed.Address]);
+            _nodes = [.. _cluster.Kits(tables.Length).Select((kit, site) => SeedProcess.LaunchNode($"node-{site}", Write($"node-{site}.conf", $$"""
+                node { kit = "{{kit}}", seeds = ["{{_seed.Address}}"], state = state-{{site}}, log.format = json, policy.cell-min = 1 }
+                data { source = csv, csv.file = "{{Write($"table-{site}.csv", string.Join('\n', tables[site]))}}" }
+                """)))];
+            _seed.Await("waiting", Patience, line => line.Word("reason")?.Split("node-").Length > tables.Length);
+            SchemaBench.AwaitCalm([.. _nodes, _seed]);
+        }
+
+        /// <returns>How long the command took, and each round.</returns>
+        public (double Seconds, double[] Rounds) Run(string encryption)
+        {
+            (int from, long began) = (_seed.LineCount, Stopwatch.GetTimestamp());
+            _operator.StartNow($"run-{++_runs}", $"{Analysis}\naggregation.encryption = {encryption}", "--wait");
+            double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
+            return (seconds, [.. _seed.Lines("round", from).Select(line => line.Fields.GetProperty("seconds").GetDouble())]);
+        }
+
+        public void Dispose()
+        {
+            Parallel.ForEach(_nodes, node => node.Dispose());
+            _seed.Dispose();
+            _cluster.Dispose();
+        }
+
+        private string Write(string name, string text)
+        {
+            string file = Path.Combine(_cluster.Path, name);
+            File.WriteAllText(file, text);
+            return file;
+        }
+    }
+}
