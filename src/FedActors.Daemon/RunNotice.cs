@@ -29,6 +29,7 @@ internal abstract record RunNotice
             or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "it waits until enough sites can take part",
         TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators see why",
         WaitsForTurn => "it waits for another run that spends the same privacy budget",
+        Validating => "it cross-validates its model first",
         AggregatorRestarts => "its aggregator starts again",
         NothingAbove => "it waits for the run above",
         AttemptFailed failed => $"round {failed.Round} is tried again",
@@ -169,6 +170,13 @@ internal abstract record RunNotice
         public override string Cause => "the sites add up their columns";
 
         public override string Next => "nothing: the first round follows in a moment";
+    }
+
+    public sealed record Validating(string Step) : RunNotice
+    {
+        public override string Cause => $"it cross-validates its model first: {Step}";
+
+        public override string Next => $"nothing, unless it waits for a node; {WhoIsAway}. `fedactors results --wait` shows the scores";
     }
 
     public sealed record ColumnsNotAdded(string Reason) : RunNotice

@@ -1,7 +1,12 @@
 namespace FedActors.Analyses.Results;
 
 /// <summary>The result of a run of analyses. Its JSON is what the run's last record names.</summary>
-internal sealed record StudyResult(Study Study, Participants Participants, IReadOnlyList<AnalysisResult> Analyses);
+internal sealed record StudyResult(Study Study, Participants Participants, IReadOnlyList<AnalysisResult> Analyses)
+{
+    /// <summary>Whether it is the cross-validation of a trained model. Its participants are only the held-out rows.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsOfTraining { get; init; }
+}
 
 /// <summary>Which rows the analyses use. A count is null if the disclosure threshold or a site's policy withholds it.</summary>
 /// <param name="Analysed">The complete rows of all sites.</param>

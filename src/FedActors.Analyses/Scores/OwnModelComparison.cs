@@ -32,8 +32,8 @@ internal static class OwnModelComparison
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            result = Without($"A model cannot be fitted to this site's rows alone: {error.Message.TrimEnd('.')}. "
-                + "Only the federated model is available for them.");
+            result = Without("A model cannot be fitted to this site's rows alone, so only the federated model is available for them. "
+                + $"The fit without one of the folds says: {error.Message}");
         }
 
         try

@@ -11,7 +11,7 @@ internal static class ScoresBySite
     // A site that sends nothing has the first.
     private static readonly string?[] Notes =
     [
-        "The site's policy withholds its scores.", null, HeldOutScoring.TooFew.Note, ClassScoring.FewOfAClass,
+        "The site does not release its own scores.", null, HeldOutScoring.TooFew.Note, ClassScoring.FewOfAClass,
         RiskScoring.FewEvents, HeldOutScoring.Diverged.Note,
     ];
 

@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Validation;
 /// <summary>What a round that scores the folds of a trained model asks of the sites.</summary>
 internal sealed record TrainedScoringQuery(IReadOnlyList<string> Sites, int CellMin, FoldModels Models, HeldOutQuery Scores);
 
-/// <summary>The seed's half of scoring the folds of a trained model. Its result is a <see cref="ValidationResult"/> as JSON.</summary>
+/// <summary>The seed's half of scoring the folds of a trained model. Its result is a <see cref="StudyResult"/> as JSON.</summary>
 /// <param name="study">The sites that answer, their threshold and their masks; it has no columns.</param>
 /// <param name="notes">What a reader must know about the training of the folds.</param>
 internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes) : IQuerySource
@@ -11,8 +11,6 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
     private const string Basis = "The folds divide the training rows; test rows are in none.";
 
     private readonly HeldOutScoring _scoring = new(target, study, _ => throw new InvariantBrokenException("A seed has no rows."));
-
-    public static ValidationResult ResultOf(ReadOnlySpan<byte> json) => JsonSerializer.Deserialize(json, ResultJson.Default.ValidationResult)!;
 
     /// <summary>The same for sites whose rows are all in this process.</summary>
     public ValidationResult Run(IReadOnlyList<IQueryAnswerer> sites, CancellationToken cancellation)
@@ -29,7 +27,7 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
             state = Update(state, total);
         }
 
-        return ResultOf(Finish(state));
+        return ResultOf(state);
     }
 
     public byte[] Start() => Write(_scoring.Start());
@@ -46,15 +44,25 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
 
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
-        ValidationResult result = _scoring.Finish(Read(state)).Validation![0];
+        ValidationResult result = ResultOf(state);
+        var model = new AnalysisResult("The trained model")
+        {
+            Name = "model", Kind = "model", Validation = [result],
+            Method = "The model was trained in rounds on the sites' rows, once without each fold.",
+        };
         return JsonSerializer.SerializeToUtf8Bytes(
-            result with { Scheme = FoldScheme.DrawnName(models.Folds.Count), Notes = [.. notes, .. result.Notes ?? [], Basis] },
-            ResultJson.Default.ValidationResult);
+            new StudyResult(study, new Participants(result.All.Rows ?? 0, null), [model]) { IsOfTraining = true }, ResultJson.Default.StudyResult);
     }
 
     private static HeldOutState Read(ReadOnlyMemory<byte> state) => JsonSerializer.Deserialize(state.Span, TrainedScoringJson.Default.HeldOutState)!;
 
     private static byte[] Write(HeldOutState state) => JsonSerializer.SerializeToUtf8Bytes(state, TrainedScoringJson.Default.HeldOutState);
+
+    private ValidationResult ResultOf(ReadOnlyMemory<byte> state)
+    {
+        ValidationResult result = _scoring.Finish(Read(state)).Validation![0];
+        return result with { Scheme = FoldScheme.DrawnName(models.Folds.Count), Notes = [.. notes, .. result.Notes ?? [], Basis] };
+    }
 }
 
 /// <summary>A site's half. It scores one set of models, so that a seed cannot probe its rows with others.</summary>
@@ -89,11 +97,11 @@ internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, Si
         var data = new SiteData(0, new Dictionary<string, double[]>())
         {
             Site = asked.Sites.ToList().IndexOf(site), CellMin = rules.CellMin, IsMasked = rules.IsMasked,
-            Permissions = rules.Permissions, Keep = rules.Keep,
+            Permissions = asked.CellMin < rules.CellMin ? SitePermissions.None : rules.Permissions, Keep = rules.Keep,
         };
-        if (data.Site < 0 || asked.CellMin < rules.CellMin || !isApproved(asked.Models) || _predicted?.Models.SequenceEqual(models) == false)
+        if (data.Site < 0 || !isApproved(asked.Models) || _predicted?.Models.SequenceEqual(models) == false)
         {
-            throw new QueryRefusedException("the query goes beyond the validation that the run describes, or the site's threshold");
+            throw new QueryRefusedException("the query goes beyond the validation that the run describes");
         }
 
         HeldOut rows = (_predicted ??= (models, folds.Predict(asked.Models, data, cancellation))).Rows;

@@ -47,12 +47,13 @@ internal static class ResultsCommand
         {
             JsonObject json = StudyJson.ToObject(study.Result);
             json.Insert(0, "run", study.Facts.Run);
-            return json.And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
+            return json.And("validation", study.Result.IsOfTraining ? json["analysis"]!["validation"]!.DeepClone() : null)
+                .And("rounds", study.Facts.Rounds).And("result", study.Facts.ResultDigest)
                 .And("files", written.Length > 0 ? JsonAnswer.List(written, file => file) : null);
         }
 
         string last = written.Length > 0 ? $"Written: {string.Join(", ", written)}"
-            : $"The report and the fitted models: {CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
+            : $"The report{(study.Result.IsOfTraining ? "" : " and the fitted models")}: {CommandText.Of("results", "--run", study.Facts.Run, "--to", "DIR")}";
         IEnumerable<string> lines = [$"run {study.Facts.Run}", .. StudyText.Lines(study.Result), "", last];
         JsonAnswer.Print(parsed, Json, lines.Select(Screen.Printable));
     }

@@ -67,13 +67,13 @@ internal abstract class StudySession : Session
     protected int Show(JsonObject summary, LocalStudy study, byte[] bytes, Func<StudyResult, IReadOnlyList<string>> write)
     {
         StudyResult result = JsonSerializer.Deserialize(bytes, ResultJson.Default.StudyResult)!;
-        IReadOnlyList<(string Site, AnalysisResult Result)> kept = study.Kept;
+        SiteComparison[] kept = [.. study.Kept.Select(each => new SiteComparison(each.Site, each.Result))];
         if (WantsJson)
         {
             Console.Out.WriteLine(JsonOf(summary, result, bytes, kept).ToJsonString());
         }
 
-        foreach (string line in WantsJson ? [] : StudyText.Lines(result).Prepend("").Append(""))
+        foreach (string line in WantsJson ? [] : StudyText.Lines(result).Concat(SiteComparisons.Lines(kept)).Prepend("").Append(""))
         {
             Say(line);
         }
@@ -90,18 +90,13 @@ internal abstract class StudySession : Session
         }
     }
 
-    private static JsonObject JsonOf(JsonObject summary, StudyResult result, byte[] bytes, IReadOnlyList<(string Site, AnalysisResult Result)> kept)
+    private static JsonObject JsonOf(JsonObject summary, StudyResult result, byte[] bytes, SiteComparison[] kept)
     {
         foreach ((string name, JsonNode? value) in StudyJson.ToObject(result))
         {
             summary[name] = value!.DeepClone();
         }
 
-        return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}").And("comparisons", kept.Count == 0 ? null : JsonAnswer.List(kept, each =>
-        {
-            JsonObject json = JsonSerializer.SerializeToNode(each.Result, ResultJson.Default.AnalysisResult)!.AsObject();
-            json.Insert(0, "site", each.Site);
-            return json;
-        }));
+        return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}").And("comparisons", kept.Length == 0 ? null : SiteComparison.ToJson(kept));
     }
 }

@@ -25,6 +25,9 @@ internal sealed record NodeTask(
     /// <summary>The processes that train; null where this one does. Whoever uses the task ends them.</summary>
     public TrainerProcesses? Processes { get; init; }
 
+    /// <inheritdoc cref="FederatedTask.Table"/>
+    public TableExamples? Table { get; init; }
+
     /// <summary>Whether the trainer heeds example privacy, or refuses it by itself.</summary>
     public bool AddsNoise { get; init; } = true;
 
@@ -59,6 +62,7 @@ internal sealed record NodeTask(
             Card = task.Card,
             Design = federation.DrawsUpdates ? null : federation.Model.Design,
             Rest = task.Rest,
+            Table = task.Table,
             Processes = task.Processes,
             Evaluator = task.EvaluatorOf(centre) ?? (isWhole ? task.Evaluator : null),
         };

@@ -5,7 +5,8 @@ internal static class BriefedRun
 {
     /// <summary>The description that the site decides on; null if the seeds give none for this step.</summary>
     public static RunDescription? DescriptionOf(RunBrief brief) =>
-        brief.Description is { } said && (brief.Stage is RunStage.Sum or RunStage.AddScores || said.Run == brief.Run)
+        brief.Description is { } said && (brief.Stage is RunStage.Sum or RunStage.AddScores || said.Run == brief.Run
+            || (brief.Stage is RunStage.TrainFold or RunStage.ScoreFolds && said.Covers(brief.Run)))
             ? said : null;
 
     public static string NameOf(RunBrief brief) => DescriptionOf(brief)?.Run ?? FromStepName(brief) ?? brief.Run;

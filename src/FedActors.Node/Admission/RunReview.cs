@@ -35,6 +35,13 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
             return new(run, description, options) { Refusal = ofPolicy };
         }
 
+        if (description?.Validation is not null && (!RunData.FollowsSchema(options) || options.Federation is { Data.IsTable: false }
+            or { Model.IsOfProcess: true } or { DrawsUpdates: true } || (site.HasTrainer && options.State == site.Options.State)))
+        {
+            const string Needs = "validation.folds needs a table of the site's own, and no script or trainer of its own";
+            return new(run, description, options) { Refusal = new(Needs, Needs) };
+        }
+
         if (!site.Limit.TryEnter(lane))
         {
             string full = $"has reached its limit of {Figures.Count(options.RunsMax, "run")} at once (node.runs-max), "

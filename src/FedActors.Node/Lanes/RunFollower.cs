@@ -71,7 +71,7 @@ internal sealed class RunFollower(
             return Finish(brief);
         }
 
-        if (brief.Stage is RunStage.Sum or RunStage.Train or RunStage.Compute)
+        if (brief.Stage is RunStage.Sum or RunStage.Train or RunStage.Compute or RunStage.TrainFold or RunStage.ScoreFolds)
         {
             _rehearsal?.End();
         }
@@ -156,6 +156,10 @@ internal sealed class RunFollower(
                 }
 
                 return Now();
+            case RunStage.TrainFold or RunStage.ScoreFolds when part.Description?.Validation is not null
+                && ValidationRuns.Of(brief.Run) is not null && brief.Sites?.Contains(node.Kit.Identity.Name) != false:
+                _end = While(brief, over => FoldStep.Run(node, brief, part, over));
+                return Now();
             case RunStage.Train:
                 Train(brief, part);
                 return part.IsAccepted ? Next(brief) : Now();
@@ -237,21 +241,33 @@ internal sealed class RunFollower(
     {
         var draft = new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit);
         (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, draft, node.Site.Ledgers.Rows(part.Options));
+        _end = While(brief, over => NodeHost.RunOnce(
+            node with { Options = ForSums(part, SumsTrainer.Kind, brief) }, task, new SingleRunGate(part),
+            new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) }).Exit);
+        (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
+    }
+
+    /// <summary>Takes part in a sub-run, with a task that completes when the seed wants something else.</summary>
+    private HostExit? While(RunBrief brief, Func<Task, HostExit?> takePart)
+    {
         using var watching = new CancellationTokenSource();
         Task over = Task.Run(async () =>
         {
             while (!watching.IsCancellationRequested
                 && (await _exit.AskAsync(brief.Version, watching.Token) is not { } next
-                    || (next.Stage == RunStage.Sum && next.Run == brief.Run)))
+                    || (next.Stage == brief.Stage && next.Run == brief.Run)))
             {
                 await Task.Delay(10, watching.Token);
             }
         });
-        var run = new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) };
-        _end = NodeHost.RunOnce(
-            node with { Options = ForSums(part, SumsTrainer.Kind, brief) }, task, new SingleRunGate(part), run).Exit;
-        watching.Cancel();
-        (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
+        try
+        {
+            return takePart(over);
+        }
+        finally
+        {
+            watching.Cancel();
+        }
     }
 
     private void Train(RunBrief brief, SiteRun part)

@@ -24,6 +24,9 @@ internal sealed record HostedRun(string? Name)
     /// <summary>Whether this process has taken part in a run before.</summary>
     public bool HasServed { get; init; }
 
+    /// <summary>Whether it is a step of cross-validation. Its models are not evaluated on test rows, nor its updates kept.</summary>
+    public bool IsOfFolds => Name is not null && ValidationRuns.Of(Name) is not null;
+
     /// <summary>Whether it is the run itself, and neither a sum of statistics nor a rehearsal.</summary>
     public bool Trains => Sum is null && Over is null;
 }

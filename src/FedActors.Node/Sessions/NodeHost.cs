@@ -33,7 +33,7 @@ internal sealed class NodeHost : IAsyncDisposable
         bool addsUp = run.Sum is not null;
         _training = task is null ? null : new RunTraining(node, task, gate, needsSlot: !addsUp);
         _answering = run.Queries is { } queries ? new(_ => new QueryWork(queries.Answerer), threads: 1, waitingMax: 4) : null;
-        bool omitsEnd = (addsUp && run.Queries is null) || !node.Lane.IsQueue;
+        bool omitsEnd = (addsUp && run.Queries is null) || run.IsOfFolds || !node.Lane.IsQueue;
         _lines = new NodeLines(node.Log, _training?.Trainer, TimeProvider.System, omitsEnd);
         _fit = FitOf(node, task);
         var link = new NodeLinkOptions
@@ -43,8 +43,8 @@ internal sealed class NodeHost : IAsyncDisposable
             Downloads = node.Lane.PathOf("downloads", node.Options),
         };
         _link = node.Exit.Open(link, gate, node.Options.Rules, task?.Trainer.Examples ?? 1, run.Sum, OnLink);
-        _review = _training is null ? null : new ModelReview(_training.Models, _link, node.Log, TimeProvider.System);
-        _finished = task is null ? null : NodeClient.FinishedUpdates(node, task);
+        _review = _training is null || run.IsOfFolds ? null : new ModelReview(_training.Models, _link, node.Log, TimeProvider.System);
+        _finished = task is null || run.IsOfFolds ? null : NodeClient.FinishedUpdates(node, task);
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
         // Sums are computed again sooner than they are written to disk.

@@ -9,7 +9,10 @@ internal static class StudyPage
     {
         var page = new ResultDocument();
         DrawHead(page, result, facts);
-        ParticipantsSection.DrawFlow(page, result, facts);
+        if (!result.IsOfTraining)
+        {
+            ParticipantsSection.DrawFlow(page, result, facts);
+        }
 
         // The description of the participants comes first, so that it is Table 1.
         AnalysisResult[] analyses = [.. result.Analyses.OrderBy(one => one.Summaries is not null ? 0 : 1)];
@@ -19,7 +22,11 @@ internal static class StudyPage
         }
 
         page.Heading(2, "Results by site");
-        ParticipantsSection.DrawSites(page, result);
+        if (!result.IsOfTraining)
+        {
+            ParticipantsSection.DrawSites(page, result);
+        }
+
         foreach (AnalysisResult analysis in analyses)
         {
             foreach (ValidationResult scheme in analysis.Validation ?? [])

@@ -10,7 +10,7 @@ internal static class StudyProse
             $"We analysed {StudyNumbers.Count(result.Participants.Analysed)} rows from "
                 + $"{Figures.Count(result.Study.Sites.Count, "site")} with FedActors.",
             facts.Data?.Where is { } filter ? $"Rows were eligible if {filter}." : null,
-            result.Participants.Incomplete == 0 ? null
+            result.Participants.Incomplete == 0 || result.IsOfTraining ? null
                 : "Rows with a missing value in a column that any analysis requires were excluded (complete-case analysis).",
             "All results were computed from sums over each site's rows, which were added across sites without rounding.",
             .. analyses.SelectMany(analysis => (string?[])[analysis.Method, Validation(analysis)]).Distinct(),

@@ -16,7 +16,7 @@ internal static class StudyReport
         return
         [
             (ReportWriter.SummaryName, JsonSerializer.Serialize(result, ResultJson.Default.StudyResult)),
-            ResultCsv.File(result.Participants),
+            .. result.IsOfTraining ? [] : new[] { ResultCsv.File(result.Participants) },
             .. page.MethodTables.Select(table => ResultCsv.File(table.Key, table.Value)),
             .. ResultCsv.Files(result.Analyses),
             (ReportWriter.PageName, page.ToString()),

@@ -6,7 +6,8 @@ internal static class StudyText
     private const int Width = 110, SitesShownMax = 40;
 
     public static IEnumerable<string> Lines(StudyResult result) =>
-        [.. Lines(result.Participants, result.Study), .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
+        [.. result.IsOfTraining ? [] : Lines(result.Participants, result.Study),
+            .. result.Analyses.SelectMany(analysis => Lines(analysis).Prepend(""))];
 
     public static IEnumerable<string> Lines(AnalysisResult analysis)
     {

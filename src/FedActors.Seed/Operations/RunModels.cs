@@ -13,7 +13,7 @@ internal sealed class RunModels(RunCatalog runs)
     public bool HoldsRawTotals(Sha256Digest blob)
     {
         IRoundJournal journal = runs.Journal();
-        return runs.Store.Runs.All().Where(run => RunCatalog.IsOfTotals(run.RunId))
+        return runs.Store.Runs.All().Where(run => RunCatalog.IsOfTotals(run.RunId) && ValidationRuns.Of(run.RunId) is null)
             .Any(run => journal.Read(run.RunId, 1, ColumnLayout.Rounds).Any(record => record.NextModel == blob));
     }
 
@@ -25,7 +25,7 @@ internal sealed class RunModels(RunCatalog runs)
             return null;
         }
 
-        if (RunCatalog.IsOfTotals(run))
+        if (RunCatalog.IsOfTotals(run) && ValidationRuns.Of(run)?.Fold is null)
         {
             problem = new Problem(
                 409, Reasons.BadSettings,

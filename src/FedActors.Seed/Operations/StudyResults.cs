@@ -6,14 +6,16 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     /// <summary>Null if the run has no result.</summary>
     public StoredStudy? Find(string run)
     {
-        if (runs.Find(run) is not { } known || runs.Journal().Last(run) is not { } last || !QueryBlob.IsResult(last))
+        RegisteredRun? scores = SubRuns.OfHeldOutRows(runs.Store.Runs.All(), run).FirstOrDefault();
+        if ((scores ?? runs.Find(run)) is not { } known || runs.Journal().Last(known.RunId) is not { } last || !QueryBlob.IsResult(last))
         {
             return null;
         }
 
         byte[] json = QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
             ?? throw new IOException($"the result of run {run} is missing from the store; `fedactors verify` checks it."));
-        return new StoredStudy(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!, FactsOf(known, last, json));
+        StudyFacts facts = FactsOf(known, last, json) with { Run = run };
+        return new StoredStudy(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!, facts);
     }
 
     /// <inheritdoc cref="ISeedView.Result"/>
@@ -49,12 +51,12 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record)));
     }
 
-    private string? Newest() => runs.Store.Runs.All().Reverse().FirstOrDefault(run => StoredColumns.OptionsOf(run)?.Study is not null)?.RunId
-        ?? (runs.OwnRun is { Study: not null } own ? own.Name : null);
+    private string? Newest() => runs.Store.Runs.All().Reverse().FirstOrDefault(run => StoredColumns.OptionsOf(run) is { Study: not null } or { Validation: not null })?.RunId
+        ?? (runs.OwnRun is ({ Study: not null } or { Validation: not null }) and var own ? own.Name : null);
 
     private Problem WhyNone(FederationOptions run, RunStatus? status)
     {
-        if (run.Study is null)
+        if (run is { Study: null, Validation: null })
         {
             return Problems.BadSettings($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches the "
                 + "model, and `fedactors centres` shows how good it is.");
@@ -62,7 +64,9 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
 
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
         string? detail = status?.Detail?.TrimEnd('.');
-        string? end = status is { Phase: "ended" } ? detail ?? "it has ended early, and the leading seed's log says why"
+        string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
+            ? "its folds were not scored, and the event \"validation\" in the leading seed's log says why"
+            : status is { Phase: "ended" } ? detail ?? "it has ended early, and the leading seed's log says why"
             : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
             : new Problem(409, Reasons.NoResult,

@@ -9,7 +9,7 @@ internal static class RunSteps
         { Options.Study: not null } => [new FixCohortStep(), new ComputeStep()],
         { End: { } end } => [new RecallEndStep(end), new ScoreStep()],
         { Options.SitesAgreeOnColumns: true } =>
-            [new WaitForTurnStep(), new DescribeStep(), new SumColumnsStep(), new TrainStep(), new ScoreStep()],
-        _ => [new WaitForTurnStep(), new TrainStep(), new ScoreStep()],
+            [new WaitForTurnStep(), new DescribeStep(), new SumColumnsStep(), new ValidateStep(), new TrainStep(), new ScoreStep()],
+        _ => [new WaitForTurnStep(), new ValidateStep(), new TrainStep(), new ScoreStep()],
     };
 }

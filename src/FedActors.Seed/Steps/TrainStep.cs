@@ -8,22 +8,27 @@ namespace FedActors.Seed.Steps;
 /// <param name="brief">What nodes are told, if the run's own options do not say it.</param>
 internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
 {
+    /// <summary>The run's options with the schema that its sites have agreed on.</summary>
+    public static FederationOptions OptionsOf(RunScope run) =>
+        run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
+
+    /// <summary>What nodes need to train under these options.</summary>
+    public static RunBrief BriefOf(RunScope run, FederationOptions options) => new(options.Name, RunStage.Train)
+    {
+        Schema = run.Columns is null ? options.Data.Schema : run.Columns.Schema,
+        IsUnscaled = run.Columns?.IsUnscaled == true,
+        Model = ModelTerms.Of(options.Model),
+        Rounds = options.Run.RoundsMax,
+        Settings = ChangedSettings.ForRegions(options),
+    };
+
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
-        FederationOptions options = run.Options;
-        options = run.Columns is { } agreed ? options with { Data = options.Data with { AgreedSchema = agreed.Schema } }
-            : options;
+        FederationOptions options = OptionsOf(run);
 
         // Nodes read their rows while this seed opens the run.
         run.CloseSessions(Lane.NotYet("the run begins at this moment"));
-        run.Brief(brief ?? new RunBrief(run.Name, RunStage.Train)
-        {
-            Schema = run.Columns is null ? options.Data.Schema : run.Columns.Schema,
-            IsUnscaled = run.Columns?.IsUnscaled == true,
-            Model = ModelTerms.Of(options.Model),
-            Rounds = options.Run.RoundsMax,
-            Settings = ChangedSettings.ForRegions(options),
-        });
+        run.Brief(brief ?? BriefOf(run, options));
         SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? FederatedTaskFactory.CreateForSeed(options);
         if (Approximation.Of(FederatedTaskFactory.CardOf(options)) is { } notice)
         {

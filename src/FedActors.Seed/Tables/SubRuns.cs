@@ -6,8 +6,13 @@ namespace FedActors.Seed.Tables;
 /// </summary>
 internal static class SubRuns
 {
-    /// <summary>Whether the rounds stored under that name add up columns or scores.</summary>
-    public static bool IsSubRun(string name) => SumsRun.RunOf(name) is not null || ScoresRun.Of(name) is not null;
+    /// <summary>Whether the rounds stored under that name add up columns or scores, or train a fold.</summary>
+    public static bool IsSubRun(string name) =>
+        SumsRun.RunOf(name) is not null || ScoresRun.Of(name) is not null || ValidationRuns.Of(name) is not null;
+
+    /// <summary>The sub-runs that score the folds of a run, the newest first.</summary>
+    public static IEnumerable<RegisteredRun> OfHeldOutRows(IEnumerable<RegisteredRun> known, string run) =>
+        known.Where(each => ValidationRuns.Of(each.RunId) is { Fold: null } scores && scores.Run == run).Reverse();
 
     /// <summary>The sub-runs that add up columns, grouped by their run, the oldest first.</summary>
     public static ILookup<string, RegisteredRun> OfColumns(IEnumerable<RegisteredRun> known) =>

@@ -54,15 +54,16 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     public Refusal? RefusalOfOlder(PeerIdentity node)
     {
-        if (_gate.Read(() => _brief) is not { Stage: not RunStage.Ended, Description.Study: not null } brief)
+        if (_gate.Read(() => _brief) is not { Stage: not RunStage.Ended, Description: { Study: not null } or { Validation: not null } } brief)
         {
             return null;
         }
 
+        string what = brief.Description.Study is null ? "cross-validated scores" : "analyses";
         _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
-        Decisions.Hear(node, Acceptance.Declined, "its node is of an earlier release, which cannot compute analyses; upgrade it");
+        Decisions.Hear(node, Acceptance.Declined, $"its node is of an earlier release, which cannot compute {what}; upgrade it");
         return new Refusal(Reasons.UnsupportedVersion,
-            $"run {brief.Run} computes analyses, which need protocol version {ProtocolVersion.Queries}. Upgrade this node to take part; "
+            $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this node to take part; "
             + "until then it waits for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
     }
 

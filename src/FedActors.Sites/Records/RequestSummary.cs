@@ -42,7 +42,8 @@ internal static class RequestSummary
         [
             ("Rows", Rows(request)),
             ("Columns", Columns(request)),
-            ("Method", Method(run.Method)),
+            ("Method", Method(run.Method) + (run.Validation is not { Count: var folds } ? ""
+                : $"; first trains it {folds} more times, each without one fold of the training rows, to cross-validate it")),
             .. run.Method.Script is { } inputs ? [("Script", $"this site's script gets {inputs}")]
             : Array.Empty<(string, string)>(),
             (ProtectionHeading, string.Join(Separator, Protection(run.Protection))),
@@ -135,6 +136,12 @@ internal static class RequestSummary
         if (!isPrivate && Allows(SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores))
         {
             yield return $"loss, accuracy and counts of right and wrong predictions on the test rows{masked}";
+        }
+
+        if (run.Validation is not null && Allows(SiteMetrics.TestScores))
+        {
+            yield return "sums of the errors on the held-out rows and their counts by predicted probability, masked from three sites on"
+                + (run.Protection.IsMasked ? "" : ", and this site's own scores if its policy allows them");
         }
 
         if (run.Method.WantsMetrics && Allows(SiteMetrics.NamedMetrics))

@@ -19,7 +19,7 @@ internal sealed record SiteLogQuery
     public bool HidesRounds { get; init; }
 
     /// <summary>The run that an operator started, given its name or that of one of its short runs.</summary>
-    public static string MainRun(string run) => SumsRun.RunOf(run) ?? ScoresRun.Of(run)?.Run ?? run;
+    public static string MainRun(string run) => SumsRun.RunOf(run) ?? ScoresRun.Of(run)?.Run ?? ValidationRuns.Of(run)?.Run ?? run;
 
     /// <summary>
     /// The entries in order of time. They are streamed, and <see cref="Last"/> reads little more of the file than it needs.

@@ -22,6 +22,9 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>The sites of a run of analyses, in ordinal order; null if it takes whichever accept it.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
+    /// <summary>The folds in which a trained model is cross-validated first; null if it is not.</summary>
+    public FoldTerms? Validation { get; init; }
+
     public static RunDescription Of(FederationOptions options)
     {
         RunOptions run = options.Run;
@@ -41,13 +44,15 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
             AgreesOnColumns = options.SitesAgreeOnColumns,
             Study = options.Study,
             Sites = options.Study is null || run.Sites.Count == 0 ? null : [.. run.Sites.Order(StringComparer.Ordinal)],
+            Validation = options is { Study: null, Validation.Folds: var folds } ? new FoldTerms(folds, options.Seed) : null,
         };
     }
 
     public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.RunDescription));
 
-    /// <summary>Whether that is this run, or one of the short runs that add up its column statistics and test scores.</summary>
-    public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run;
+    /// <summary>Whether that is this run, or one of the sub-runs for its column statistics, folds and test scores.</summary>
+    public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run
+        || (ValidationRuns.Of(run) is var (main, fold, _) && main == Run && (fold ?? 0) < Validation?.Count);
 
     /// <summary>Whether these may be the sites of a run of analyses with this description.</summary>
     public bool Admits(IReadOnlyList<string> sites) =>
@@ -72,7 +77,8 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
                 : terms.UploadsMin < Protection.UploadsMin ? $"its sum may have as few as {terms.UploadsMin} sites" : null;
         }
 
-        return terms.RunId == Run ? Method.Violation(task) ?? Protection.Violation(task, terms) : null;
+        return terms.RunId == Run || ValidationRuns.Of(terms.RunId)?.Fold is not null
+            ? Method.Violation(task) ?? Protection.Violation(task, terms) : null;
     }
 }
 

@@ -26,4 +26,10 @@ internal enum RunStage
 
     /// <summary>To answer the queries of a run of analyses, if the site is one of <see cref="RunBrief.Sites"/>.</summary>
     Compute,
+
+    /// <summary>To train as for <see cref="Train"/>, without the fold that the brief's run names.</summary>
+    TrainFold,
+
+    /// <summary>To answer the queries that score the held-out rows of all folds.</summary>
+    ScoreFolds,
 }

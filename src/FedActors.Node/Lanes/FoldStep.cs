@@ -1,0 +1,76 @@
+using FedActors.Learning.Trainers;
+
+namespace FedActors.Node.Lanes;
+
+/// <summary>A site's part in cross-validating a trained model: it trains without a fold, or scores its held-out rows.</summary>
+internal static class FoldStep
+{
+    /// <summary>Takes part until the seed wants something else.</summary>
+    /// <param name="over">Completes when it does.</param>
+    /// <returns>The exit code if a stop was asked for; else null.</returns>
+    public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, Task over)
+    {
+        RunDescription description = part.Description!;
+        NodeOptions own = LocalSchema.ForTraining(brief, part, node.Log);
+        own = own with { ExitWhenRunEnds = false, Rules = own.Rules with { Policy = own.Rules.Policy is { } policy ? policy with { Runs = [brief.Run] } : null } };
+        NodeTask task = node.TaskFor(own);
+        (_, int? fold, string tag) = ValidationRuns.Of(brief.Run)!.Value;
+        TrainedFolds folds = task.Table!.FoldsOf(0, description.Validation!, heldOutMin: description.Protection.IsMasked ? 1 : own.Rules.CellMin);
+        bool hasSameRows = HasSameRows(own, $"{part.Run} {tag}", part);
+        if (fold is not { } heldOut)
+        {
+            return Score(node with { Options = own }, brief, part, folds, hasSameRows, over);
+        }
+
+        node.Log.Event(LogLevel.Information, "validation", $"run {part.Run}: training without fold {heldOut + 1}", ("run", part.Run));
+        task = task with { Trainer = new ManagedTrainer(task.Table.Spec, folds.Without(heldOut)), ExamplesPerClass = null, DataLines = [] };
+        return NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Over = over }).Exit;
+    }
+
+    private static HostExit? Score(NodeContext node, RunBrief brief, SiteRun part, TrainedFolds folds, bool hasSameRows, Task over)
+    {
+        (DataSetRules rules, RunDescription description) = (node.Options.Rules, part.Description!);
+        bool isMasked = brief.IsMasked || description.Protection.IsMasked;
+        if (!hasSameRows)
+        {
+            node.Log.Event(LogLevel.Warning, "validation",
+                $"run {part.Run}: this site's rows have changed while the folds were trained, so they count in no score", ("run", part.Run));
+        }
+
+        // A run that masks its updates promises that nothing of a single site leaves.
+        var site = new SiteData(0, new Dictionary<string, double[]>())
+        {
+            CellMin = rules.CellMin, IsMasked = isMasked,
+            Permissions = !hasSameRows ? SitePermissions.None
+                : StudyPolicy.PermissionsOf(rules) & ~(description.Protection.IsMasked ? SitePermissions.FiguresBySite : 0),
+            Keep = hasSameRows ? result => node.Site.Keep(part.Run, result, node.Log) : null,
+        };
+        var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", isMasked);
+        var answerer = new TrainedScoringAnswerer(folds, node.Kit.Identity.Name, site, models => IsApproved(models, description))
+        {
+            Answered = (layout, answer) => release.Values = AnswerText.Of(layout, answer),
+        };
+        var approved = new QuerySite(isMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(brief.Run)));
+        var run = new HostedRun(brief.Run) { Sum = release, Over = over, Queries = (approved, new QuietAnswerer(answerer, node.Log)) };
+        NodeOptions own = node.Options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
+        return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
+    }
+
+    private static bool IsApproved(FoldModels models, RunDescription description) =>
+        models.Folds.Count == description.Validation!.Count && models.Alone.Local.Epochs <= description.Method.Epochs
+        && models.Folds.All(model => model is null || model.Rounds <= description.Method.Rounds);
+
+    /// <summary>Other rows make other folds, so that a fold's model may have seen rows that are now held out.</summary>
+    private static bool HasSameRows(NodeOptions options, string validation, SiteRun part)
+    {
+        string directory = Directory.CreateDirectory(Path.Combine(options.State, "folds")).FullName;
+        string file = Path.Combine(directory, $"{Sha256Digest.Of(Encoding.UTF8.GetBytes(validation))}");
+        byte[] rows = SHA256.HashData(MemoryMarshal.AsBytes(part.Data!.Rows!.Fingerprints.AsSpan()));
+        if (!File.Exists(file))
+        {
+            DurableFile.Replace(file, stream => stream.Write(rows));
+        }
+
+        return File.ReadAllBytes(file).SequenceEqual(rows);
+    }
+}

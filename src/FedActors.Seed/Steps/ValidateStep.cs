@@ -1,0 +1,158 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>
+/// Cross-validates a trained model before the run's own rounds: a sub-run trains each fold, and a computation scores the held-out
+/// rows. Each has a journal, so a new leader continues where the last one was.
+/// </summary>
+internal sealed class ValidateStep : IRunStep
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        if (run.Options.Validation is not { Folds: var count } || run.Store.LastEntry(run.Name) is not null)
+        {
+            return;
+        }
+
+        FederationOptions main = TrainStep.OptionsOf(run);
+        SeedTask task = FederatedTaskFactory.CreateForSeed(main);
+        await RequireTablesAsync(run, cancellation);
+        var models = new FoldModel?[count];
+        for (int fold = 0; fold < count; fold++)
+        {
+            models[fold] = await TrainAsync(run, ValidationRuns.Fold(main, fold), task, $"training without fold {fold + 1} of {count}", cancellation);
+        }
+
+        string first = ValidationRuns.Fold(main, 0).Name;
+        byte[] start = Weights(run, first, task, run.Store.Runs.Find(first)!.InitialModel);
+        await ScoreAsync(run, main, new FoldModels(start, models, TrainingAlone.Of(main.Run)), cancellation);
+    }
+
+    /// <summary>Has the sites report in, unless they have just done so to agree on their columns.</summary>
+    private static async Task RequireTablesAsync(RunScope run, CancellationToken cancellation)
+    {
+        if (run.Columns is null)
+        {
+            run.CloseSessions(Lane.NotYet("the sites report for the validation first"));
+            run.Term.WhileLeading(() => run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait)));
+            await SitesAsync(run, Math.Max(run.Options.Run.MembersMin, run.Options.Run.UploadsMin), cancellation);
+        }
+
+        if (run.Lane.Tables.Present.FirstOrDefault(site => site.HasOwnData) is { } other)
+        {
+            throw new MalformedInputException("validation.folds", $"{other.Site} is a region or has data of its own, and cannot hold rows "
+                + "out. Remove validation.folds, or use analysis.kind = glm.");
+        }
+    }
+
+    private static async Task<ReportedTable[]> SitesAsync(RunScope run, int needed, CancellationToken cancellation)
+    {
+        while (true)
+        {
+            ReportedTable[] sites = [.. run.Lane.Tables.Present.Where(site => site.ReadsSchema).OrderBy(site => site.Site, StringComparer.Ordinal)];
+            if (sites.Length >= needed)
+            {
+                return sites;
+            }
+
+            run.Wait(new RunNotice.NodesMissing(sites.Length, needed));
+            await Task.Delay(PollInterval, cancellation);
+        }
+    }
+
+    private static async Task<FoldModel> TrainAsync(RunScope run, FederationOptions fold, SeedTask task, string step, CancellationToken cancellation)
+    {
+        if (run.Store.Runs.Find(fold.Name) is not { } known || StoredEnds.Of(run.Store, known, fold.Run, run.Term.Seed.Clock()) is null)
+        {
+            AggregatorHostOptions options = run.Aggregator.OptionsFor(fold, task) with { Quorum = run.Quorum.ForAggregator };
+            RunEnd end = await LeadAsync(run, options, TrainStep.BriefOf(run, fold) with { Stage = RunStage.TrainFold }, step, cancellation);
+            if (end is { Reason: RunEndReason.Failed or RunEndReason.Stopped } or { CommittedRounds: 0 })
+            {
+                throw new IOException($"{step} has failed: {run.Lane.WithNames(end.Detail)}");
+            }
+        }
+
+        RoundRecord last = run.Store.LastEntry(fold.Name)!.Open(run.Store.Name);
+        return new FoldModel(Weights(run, fold.Name, task, last.Best?.Model ?? last.NextModel), (last.Best?.Round ?? last.Round).Value);
+    }
+
+    /// <summary>If a site refuses, the run has no scores, and still trains its model.</summary>
+    private static async Task ScoreAsync(RunScope run, FederationOptions main, FoldModels models, CancellationToken cancellation)
+    {
+        FederationOptions scores = ValidationRuns.Scores(main);
+        if (run.Store.LastEntry(scores.Name)?.Open(run.Store.Name) is { } last && QueryBlob.IsResult(last))
+        {
+            return;
+        }
+
+        FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)
+            ?? CohortOf(run, await SitesAsync(run, Math.Max(1, QuorumChange.MaskedMin(main.Run)), cancellation)).Fix(run.Store, scores);
+        int classes = main.Data.SchemaInForce is not { } schema ? main.Data.Declared.Classes : schema.Label.IsClass ? schema.OutputCount : 0;
+        var source = new TrainedScoring(TrainedFolds.TargetOf(classes), cohort.Study, models, [.. FoldValidation.NotesOn(main)]);
+        var brief = TrainStep.BriefOf(run, scores) with { Stage = RunStage.ScoreFolds, Sites = cohort.Study.Sites, IsMasked = cohort.Study.IsMasked };
+        RunEnd end = await LeadAsync(run, run.Aggregator.OptionsFor(scores, source, cohort.ToQueryOptions()), brief, "scoring the held-out rows", cancellation);
+        bool isDone = end.Reason == RunEndReason.TargetReached;
+        run.Log.Event(isDone ? LogLevel.Information : LogLevel.Warning, "validation", isDone
+            ? $"run {run.Name} is cross-validated; `fedactors results` shows the scores"
+            : $"run {run.Name} has no cross-validated scores: {run.Lane.WithNames(end.Detail)}", ("run", run.Name));
+    }
+
+    private static FixedCohort CohortOf(RunScope run, ReportedTable[] sites)
+    {
+        var study = new Study([], [.. sites.Select(site => site.Site)])
+        {
+            CellMin = sites.Max(site => site.Table?.CellMin ?? DataSetRules.CellMinDefault),
+            IsMasked = sites.Length >= SecAggSetting.CohortMin, Seed = run.Options.Seed,
+        };
+        return new FixedCohort(study, [.. sites.Select(site => site.Client.Value)], sites.Length) { Description = $"{run.Lane.Tables.DescriptionDigest}" };
+    }
+
+    /// <summary>Leads a sub-run to its end, and passes on to it that an operator pauses or resumes the run.</summary>
+    private static async Task<RunEnd> LeadAsync(RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
+    {
+        // A node that asks for no briefs knows no folds, and would train on all its rows.
+        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites cross-validate the model first; connect again.", Retryable: true, RetryAfterMilliseconds: 300);
+        run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));
+        run.Wait(new RunNotice.Validating(step));
+        AggregatorHost host = run.Aggregator.Start(
+            options with { Observe = (_, happened) => Show(run, step, happened) }, node => run.Lane.Tables.IsAsking(node.Client!.Value) ? null : unaware);
+        run.Brief(brief);
+        for (bool wasPaused = false; await Task.WhenAny(host.Result, Task.Delay(PollInterval, cancellation)) != host.Result;)
+        {
+            cancellation.ThrowIfCancellationRequested();
+            if ((run.Store.Runs.Find(run.Name)?.Wish == RunWish.Pause) != wasPaused)
+            {
+                wasPaused = !wasPaused;
+                host.Actor.Tell(new RunInput.SetWish(wasPaused ? RunWish.Pause : RunWish.Run));
+            }
+        }
+
+        run.Brief(new RunBrief(run.Name, RunStage.Wait));
+        run.CloseSessions(
+            new Refusal(Reasons.RunEnded, $"{step} has ended", Retryable: true, RetryAfterMilliseconds: 100), Lane.NotYet("the run's next step begins"));
+        return await host.Result;
+    }
+
+    private static void Show(RunScope run, string step, RunEvent happened)
+    {
+        RunNotice? notice = happened switch
+        {
+            RunEvent.RoundCommitted { Record.Round: var round } => new RunNotice.Validating($"{step}, after round {round}"),
+            RunEvent.WaitingForMembers { Missing: [_, ..] missing } =>
+                new RunNotice.Validating($"{step} waits for {string.Join(", ", missing.Select(run.Lane.NameOf))}"),
+            RunEvent.WaitingForMembers waiting => new RunNotice.Validating($"{step} waits for nodes, {waiting.Members} of {waiting.Needed} are here"),
+            RunEvent.RoundFailed failed => new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(failed.Reason)}"),
+            RunEvent.Paused => new RunNotice.Paused(),
+            _ => null,
+        };
+        if (notice is not null)
+        {
+            run.Lane.Progress.Wait(notice);
+        }
+    }
+
+    private static byte[] Weights(RunScope run, string fold, SeedTask task, Sha256Digest model) => FoldModels.Pack(
+        run.Store.OpenModels(fold, task.Shape, run.Term.Seed.Self, run.Term.Epoch, run.Term.Seed.Options.ModelsKept).Find(model)
+        ?? throw new IOException($"the model {model.Short} of {fold} is missing from the store; `fedactors verify` checks it"));
+}
