@@ -44,7 +44,7 @@ internal sealed class CoxMethod : IPredictiveMethod
             new Design(frame, fitted.Coding).LinearPredictor(data, fitted.Coefficients), frame.Outcome(data), frame.Times(data));
     }
 
-    private static ModelFrame FrameOf(AnalysisSettings settings, Study study) =>
+    public static ModelFrame FrameOf(AnalysisSettings settings, Study study) =>
         new(Formula.Parse(settings.Text("formula"), isSurvival: true), study, OutcomeKind.Binary, EventOf(settings));
 
     private static string? EventOf(AnalysisSettings settings) => settings.Has("event") ? settings.Text("event") : null;

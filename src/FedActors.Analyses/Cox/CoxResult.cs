@@ -23,8 +23,8 @@ internal static class CoxResult
         return new AnalysisResult($"Cox regression of {plan.Frame.OutcomeLabel}")
         {
             Formula = plan.Frame.Formula.Text,
-            Method = $"Cox proportional hazards model, {baseline}, "
-                + $"with {(plan.IsEfron ? "Efron" : "Breslow")}'s rule for ties and Wald intervals.{grid}{bins}",
+            Method = $"Cox proportional hazards model {baseline}. Ties are handled by "
+                + $"{(plan.IsEfron ? "Efron" : "Breslow")}'s method, and intervals are Wald intervals.{grid}{bins}",
             Terms = terms,
             RatioName = "hazard ratio",
             References = design.References,

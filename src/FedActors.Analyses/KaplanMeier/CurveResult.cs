@@ -61,12 +61,15 @@ internal sealed class CurveResult
         double[] ticks = Ticks(curves.Select(curve => curve.Points.LastOrDefault()?.Time ?? 0).DefaultIfEmpty().Max());
         string test = !HasTest ? "" : " Groups are compared by the log-rank test"
             + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
+        string steps = _plan.CellMin == 1 ? "" : $" For disclosure control, each step of a curve covers at least {_plan.CellMin} "
+            + $"events, and curves and medians end where fewer than {_plan.CellMin} rows are at risk. The values at the steps are "
+            + "exact; between steps a curve is drawn too high.";
         return new AnalysisResult(
             _plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
         {
             Formula = _plan.Frame.Formula.Text,
             Method = $"Kaplan-Meier estimates with times rounded up to multiples of {_grid.Width}, and 95% intervals from "
-                + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}",
+                + $"Greenwood's formula on the {(_plan.IsLogLog ? "log-log" : "log")} scale.{test}{steps}",
             Statistics = _statistics,
             Tables = [ByGroup(), .. atTimes],
             Curves = [.. curves.Select(curve => CurveOf(curve.Group, curve.Points, ticks))],
@@ -136,13 +139,6 @@ internal sealed class CurveResult
         {
             yield return "These times are not on the grid, "
                 + $"so their survival is that of the grid time before: {string.Join(", ", between)}.";
-        }
-
-        if (_plan.CellMin > 1)
-        {
-            yield return $"Because of the disclosure threshold, each step of a curve covers at least {_plan.CellMin} events, "
-                + $"and curves and medians end where fewer than {_plan.CellMin} rows are at risk. The values at the steps are "
-                + "exact; between steps the curve is drawn too high.";
         }
 
         if (_groups.Where(group => group.Estimate is null).Select(group => group.Label).ToList() is { Count: > 0 } omitted)

@@ -1,3 +1,4 @@
+using FedActors.Analyses.Cox;
 using FedActors.Analyses.Formulas;
 using FedActors.Analyses.Glm;
 
@@ -17,6 +18,7 @@ internal sealed class FittedModel
         }
 
         Family = Frame.Time is null ? GlmOptions.Read(new AnalysisSettings(note.Analysis.Settings)).Family : null;
+        Cox = Family is null ? CoxModel.Read(note.Result.Model.Value) : null;
         var schema = new Schema
         {
             Columns = [.. Frame.Variables.Concat(Frame.Offsets).Select(variable => variable.Column).Distinct().Select(InputOf)],
@@ -40,6 +42,9 @@ internal sealed class FittedModel
     /// <summary>Null for a Cox model.</summary>
     public Family? Family { get; }
 
+    /// <summary>Null for a GLM.</summary>
+    public CoxModel? Cox { get; }
+
     /// <summary>Its schema has the columns that a prediction needs, with the levels that the model was fitted to.</summary>
     public ModelCard Card { get; }
 
@@ -53,9 +58,7 @@ internal sealed class FittedModel
     public static ModelFrame FrameOf(AnalysisSpec analysis, Study study)
     {
         var settings = new AnalysisSettings(analysis.Settings);
-        return analysis.Kind == "glm" ? GlmOptions.Read(settings).FrameIn(study) : new ModelFrame(
-            Formula.Parse(settings.Text("formula"), isSurvival: true), study, OutcomeKind.Binary,
-            settings.Has("event") ? settings.Text("event") : null);
+        return analysis.Kind == "glm" ? GlmOptions.Read(settings).FrameIn(study) : CoxMethod.FrameOf(settings, study);
     }
 
     /// <summary>How the cells of a study's column are read.</summary>

@@ -39,6 +39,11 @@ internal sealed class FittedPredictor : IPredictor
 
     public bool IsFloat64 => true;
 
+    /// <summary>The times at which a Cox model gives the survival. Its baseline must reach them.</summary>
+    public IReadOnlyList<double> Times { get; init; } = [];
+
+    public IReadOnlyList<string> FurtherScores => _model.Cox is null ? [] : ["hazardRatio", .. Times.Select(time => $"S({time})")];
+
     public IReadOnlyList<string> Warnings => _model.Result.Terms!.Any(term => term.Note == "separation")
         ? ["the model was fitted under separation, so its predictions near 0 or 1 are too certain"] : [];
 
@@ -114,14 +119,15 @@ internal sealed class FittedPredictor : IPredictor
     private Prediction Score(Prediction answer, double predictor, SiteData data, int row)
     {
         double value = _model.Family?.Mean(predictor) ?? predictor, truth = _model.Frame.Outcome(data)[row];
-        if (!double.IsFinite(predictor) || !double.IsFinite(value))
+        if (!double.IsFinite(predictor) || !double.IsFinite(_model.Cox is null ? value : Math.Exp(value)))
         {
             Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets).FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
             return answer with { Problem = cause is null ? "the row's numbers are too large" : $"{cause.Name}: {Transform.Requirement(cause.Node)}" };
         }
 
         bool isClass = _model.Schema.Label.IsClass;
-        double[] scores = isClass ? [_model.Family!.Mean(-predictor), value] : [value];
+        double[] scores = isClass ? [_model.Family!.Mean(-predictor), value] : _model.Cox is not { } cox ? [value]
+            : [value, Math.Exp(value), .. Times.Select(time => cox.Survival(value, time)!.Value)];
         if (isClass && truth is 0 or 1)
         {
             _counts?.Add((int)truth, scores);

@@ -12,14 +12,16 @@ internal static class PredictCommand
         Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy beside the predictions, such as a patient's number.");
         Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas, and semicolons between fields, as spreadsheets of many languages expect them.");
         Option<string?> run = Options.Text("--config", "FILE.conf", "For a model of pictures that a script or module of yours computes: the configuration that trained it.");
+        Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: adds the survival up to this time.");
         return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each picture, with a trained model.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
-            data, to, keep, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
+            data, to, keep, at, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
         }.Does(parsed =>
         {
             var answers = new Answers(parsed.GetValue(data)!, parsed.GetValue(to) is "-" ? null : parsed.GetValue(to), parsed.GetValue(commas), parsed.WantsJson);
             (string path, ModelCard card) = ModelSource.Look(parsed);
+            double[] times = TimesOf(parsed.GetValue(at)!, () => ModelSource.OpenFitted(parsed));
             if (card.Schema is { Picture: not null } pictures)
             {
                 return OfPictures(path, card, pictures, answers, parsed.GetValue(run), () => ModelSource.Open(parsed));
@@ -31,16 +33,23 @@ internal static class PredictCommand
                 ModelSource.Require("--data", answers.Data);
             }
 
-            return ModelSource.OpenFitted(parsed) is { } fitted ? OfTable(fitted, said, parsed.GetValue(keep)!, answers)
+            return ModelSource.OpenFitted(parsed) is { } fitted ? OfTable(fitted, said, parsed.GetValue(keep)!, times, answers)
                 : OfTable(ModelSource.Open(parsed), said, parsed.GetValue(keep)!, answers);
         });
     }
 
-    private static int OfTable(FittedModel model, TableOptions said, string[] kept, Answers answers)
+    private static double[] TimesOf(string[] texts, Func<FittedModel?> model) =>
+        texts.Length == 0 ? []
+        : model()?.Cox?.Baseline is not [.., { Time: var end }]
+        ? throw new UsageException("--time needs a Cox model with one baseline hazard: fit it with baseline = common and no strata.")
+        : [.. texts.Select(text => double.TryParse(text, NumberStyles.Float, provider: null, out double time) && time >= 0 && time <= end
+            ? time : throw new UsageException($"--time is {text}; expected a number from 0 to {end}, where the baseline ends.")).Distinct()];
+
+    private static int OfTable(FittedModel model, TableOptions said, string[] kept, double[] times, Answers answers)
     {
         answers.RequirePlace();
         Table table = TablePredictor.OpenTable(answers.Data, model.Schema, said);
-        return answers.Write(new FittedPredictor(model, table, kept), model.Card, kept, "row");
+        return answers.Write(new FittedPredictor(model, table, kept) { Times = times }, model.Card, kept, "row");
     }
 
     private static int OfTable(TrainedModel model, TableOptions said, string[] kept, Answers answers)

@@ -39,7 +39,10 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         if (WantsJson)
         {
             using Stream output = Console.OpenStandardOutput();
-            using var answer = new PredictionJson(output, classes, kept) { IsFloat64 = predictor.IsFloat64 };
+            using var answer = new PredictionJson(output, classes, kept)
+            {
+                IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores,
+            };
             answer.Begin(card);
             if (To is null)
             {
@@ -67,7 +70,10 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
     {
         // Without the mark Excel takes "München" for "MÃ¼nchen"; programs that read lines would take it for a part of the first name.
         using var text = new StreamWriter(file, new UTF8Encoding(encoderShouldEmitUTF8Identifier: HasDecimalCommas && To is not null), leaveOpen: true);
-        var csv = new PredictionCsv(text, HasDecimalCommas) { IsFloat64 = predictor.IsFloat64 };
+        var csv = new PredictionCsv(text, HasDecimalCommas)
+        {
+            IsFloat64 = predictor.IsFloat64, FurtherScores = predictor.FurtherScores,
+        };
         csv.WriteHeader(kept, classes);
         foreach (Prediction row in predictor.Run())
         {
@@ -107,13 +113,16 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 
     public bool IsFloat64 { get; init; }
 
+    public IReadOnlyList<string> FurtherScores { get; init; } = [];
+
     /// <param name="classes">The classes; empty where a value is predicted.</param>
     public void WriteHeader(IEnumerable<string> kept, IReadOnlyList<string> classes) =>
-        WriteLine([.. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), "problem"]);
+        WriteLine([.. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), .. FurtherScores, "problem"]);
 
     public void Write(Prediction row, IReadOnlyList<string> classes)
     {
-        IEnumerable<string> scores = row.Problem is null ? row.Scores.Select(Number) : Enumerable.Repeat("", Math.Max(1, classes.Count));
+        IEnumerable<string> scores = row.Problem is null ? row.Scores.Select(Number)
+            : Enumerable.Repeat("", Math.Max(1, classes.Count) + FurtherScores.Count);
         string[] answer = classes.Count == 0 ? [.. scores] : [row.Class < 0 ? "" : Text(classes[row.Class]), .. scores];
         WriteLine([.. row.Kept.Select(Text), .. answer, Text(row.Problem ?? "")]);
     }

@@ -10,6 +10,8 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
 
     public bool IsFloat64 { get; init; }
 
+    public IReadOnlyList<string> FurtherScores { get; init; } = [];
+
     public void Begin(ModelCard card)
     {
         _json.WriteStartObject();
@@ -81,7 +83,10 @@ internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string
         }
         else if (classes.Count == 0)
         {
-            WriteScore("prediction", row.Scores[0]);
+            foreach ((string name, double score) in FurtherScores.Prepend("prediction").Zip(row.Scores))
+            {
+                WriteScore(name, score);
+            }
         }
         else
         {

@@ -11,6 +11,9 @@ internal interface IPredictor
     /// <summary>Whether the scores have the precision of float64. Otherwise only the digits of float32 are written.</summary>
     bool IsFloat64 => false;
 
+    /// <summary>The names of the scores that follow a predicted value.</summary>
+    IReadOnlyList<string> FurtherScores => [];
+
     /// <summary>What makes the answers doubtful and is known before the first, as sentences.</summary>
     IReadOnlyList<string> Warnings => [];
 
