@@ -149,6 +149,17 @@ public sealed class DescribeTests
         Assert.Equal([5, 0, 0, 0], result.Summaries!.Select(summary => FiguresOf(summary).Count(figure => figure is not null)));
     }
 
+    [Fact]
+    public void A_measurement_forms_no_groups()
+    {
+        var age = new StudyColumn("age", [.. Enumerable.Range(40, 21).Select(years => $"{years}")]) { HoldsNumbers = true };
+
+        var error =
+            Assert.Throws<AnalysisException>(() => new DescribeMethod().Create(Settings("age", []), new Study([age], [])));
+
+        Assert.Equal("by", error.Setting);
+    }
+
     private static double?[] FiguresOf(ColumnSummary own) =>
         [own.Mean, own.StandardDeviation, own.LowerQuartile, own.Median, own.UpperQuartile];
 

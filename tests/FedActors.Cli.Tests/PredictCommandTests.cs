@@ -42,6 +42,25 @@ public sealed class PredictCommandTests : IDisposable
     }
 
     [Fact]
+    public void A_Cox_model_with_a_common_baseline_gives_the_survival_up_to_a_time()
+    {
+        File.WriteAllText(_directory["times.csv"], "site,crp,days,died\na,0,1,1\nb,1,1,1\na,0,2,1\nb,1,2,1\na,,3,0\n");
+        File.WriteAllText(_directory["cox.conf"], """
+            data.csv { file = times.csv, key = site }
+            analysis { kind = cox, formula = "Surv(days, died) ~ crp", ties = breslow, baseline = common, grid = 1 }
+            """);
+        Assert.Equal(0, CliProcess.Run(_directory.Path, "run", "cox.conf", "--out", "cox").Code);
+        CliOutcome At(string time) =>
+            CliProcess.Run(_directory.Path, "predict", "--model", "cox/model.safetensors", "--data", "times.csv", "--time", time);
+
+        string[] lines = At("1").Output.Split('\n');
+
+        Assert.Equal(("prediction,hazardRatio,S(1),problem", ",,,crp is missing"), (lines[0], lines[5]));
+        Assert.StartsWith("0,1,0.60653065971", lines[1], StringComparison.Ordinal);
+        Assert.Contains("expected a number from 0 to 2", At("3").Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void What_the_run_took_for_missing_is_missing_unless_somebody_says_otherwise()
     {
         Assert.Equal(0, CliProcess.Run(_directory.Path, "run", "run.conf", "--out", "gaps", "--set", "name=gaps", "--set", "data.csv.missing=[\"-999\"]").Code);

@@ -31,12 +31,11 @@ internal sealed class DescribeMethod : IAnalysisMethod
 
     public Computation Create(AnalysisSettings settings, Study study)
     {
-        StudyColumn? by = settings.Has("by") ? Find(study, "by", settings.Text("by")) : null;
+        StudyColumn? by = settings.Has("by") ? Find(study, "by", settings.Text("by")).AsGroups("by") : null;
         StudyColumn[] columns = settings.Has("columns")
             ? [.. settings.Texts("columns").Select(name => Find(study, "columns", name)).Distinct()]
             : [.. study.Columns.Where(column => column != by && !column.IsAuxiliary)];
-        return by is { Levels: null } ? throw new AnalysisException($"\"{by.Name}\" is not a category.") { Setting = "by" }
-            : Computation.Of(new DescribeComputation(new DescribePlan(study, columns, by)), DescribeJson.Default);
+        return Computation.Of(new DescribeComputation(new DescribePlan(study, columns, by)), DescribeJson.Default);
     }
 
     private static StudyColumn Find(Study study, string setting, string name) =>

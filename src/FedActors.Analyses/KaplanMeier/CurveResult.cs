@@ -62,8 +62,8 @@ internal sealed class CurveResult
         string test = !HasTest ? "" : " Groups are compared by the log-rank test"
             + (_plan.Strata is null ? "." : $", stratified by {_plan.Strata.Names}.");
         string steps = _plan.CellMin == 1 ? "" : $" For disclosure control, each step of a curve covers at least {_plan.CellMin} "
-            + $"events, and curves and medians end where fewer than {_plan.CellMin} rows are at risk. The values at the steps are "
-            + "exact; between steps a curve is drawn too high.";
+            + $"events, and curves and medians end where fewer than {_plan.CellMin} rows are at risk. "
+            + "The values at the steps are exact; between steps a curve is drawn too high.";
         return new AnalysisResult(
             _plan.Groups.Columns.Count == 0 ? "Kaplan-Meier curve" : $"Kaplan-Meier curves by {_plan.Groups.Names}")
         {

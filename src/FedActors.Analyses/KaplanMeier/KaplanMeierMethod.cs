@@ -38,7 +38,7 @@ internal sealed class KaplanMeierMethod : IAnalysisMethod
     public Computation Create(AnalysisSettings settings, Study study)
     {
         var frame = new ModelFrame(FormulaOf(settings), study, OutcomeKind.Binary, EventOf(settings));
-        var groups = new Crossing([.. frame.Variables.Select(variable => variable.Column).Distinct()]);
+        var groups = new Crossing([.. frame.Variables.Select(variable => variable.Column.AsGroups("formula")).Distinct()]);
         SiteStrata? strata = frame.Strata.Count == 0 ? null : new(frame);
         var plan = new CurvePlan(frame, groups, strata, TimeGrid.Read(settings), TimesOf(settings), IsLogLog(settings));
         return Computation.Of(new KaplanMeierComputation(plan), CurveJson.Default);

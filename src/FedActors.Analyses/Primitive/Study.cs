@@ -51,4 +51,11 @@ public sealed record StudyColumn(string Name, IReadOnlyList<string>? Levels = nu
     /// <summary>Whether the tables hold numbers, and it has levels only because an analysis uses it as a category.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HoldsNumbers { get; init; }
+
+    /// <summary>This column, to form groups by. Many different numbers are more likely a measurement than codes.</summary>
+    /// <exception cref="AnalysisException">It has such numbers.</exception>
+    internal StudyColumn AsGroups(string setting) =>
+        Levels is not null && (!HoldsNumbers || Levels.Count <= 20 || Name == Study.SiteColumn) ? this
+        : throw new AnalysisException($"\"{Name}\" has too many different numbers to form groups. If they are codes, add it to "
+            + "data.csv.categorical; otherwise use a column of classes.") { Setting = setting };
 }
