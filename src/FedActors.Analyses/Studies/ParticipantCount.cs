@@ -30,7 +30,7 @@ internal static class ParticipantCount
         int cellMin = data.IsMasked ? 1 : data.CellMin;
         long? incomplete = Shown(rows.Incomplete, cellMin);
         (sum.Integers("incomplete")[0], sum.Integers("incomplete withheld")[0]) = (incomplete ?? 0, incomplete is null ? 1 : 0);
-        foreach ((int i, long? missing) in ShownOfOverlapping(rows.Missing.Select(count => (long?)count), incomplete, cellMin).Index())
+        foreach ((int i, long? missing) in ShownBeside(rows.Missing.Select(count => (long?)count), incomplete, cellMin).Index())
         {
             (sum.Integers("missing")[i], sum.Integers("missing withheld")[i]) = (missing ?? 0, missing is null ? 1 : 0);
             sum.Integers("unlisted")[i] = rows.IsUnlisted[i] ? 1 : 0;
@@ -46,9 +46,9 @@ internal static class ParticipantCount
 
         long analysed = total.Integers("analysed")[0];
         long? incomplete = Shown(Totals("incomplete")[0], study.CellMin);
-        long?[] missing = ShownOfOverlapping(Totals("missing"), incomplete, study.CellMin);
-        long?[] analysedBySite = ShownOfParts(BySite("analysed"), analysed, study.CellMin);
-        long?[] incompleteBySite = ShownOfParts(BySite("incomplete"), incomplete, study.CellMin);
+        long?[] missing = ShownBeside(Totals("missing"), incomplete, study.CellMin);
+        long?[] analysedBySite = ShownBeside(BySite("analysed"), analysed, study.CellMin);
+        long?[] incompleteBySite = ShownBeside(BySite("incomplete"), incomplete, study.CellMin);
         long[] holdsBack = total.Integers("holds back");
         var participants = new Participants(analysed, incomplete)
         {
@@ -64,23 +64,16 @@ internal static class ParticipantCount
     }
 
     /// <summary>
-    /// Counts that add up to a published total. Further ones are withheld until the total minus those shown is neither one site's
-    /// count nor small.
+    /// The counts that may be published beside their total. The total minus those shown is the sum of the withheld ones, or a lower
+    /// bound of it if rows count twice. While that is small, the smallest count is withheld too.
     /// </summary>
-    internal static long?[] ShownOfParts(long?[] counts, long? total, int cellMin) => Withhold(
-        counts, shown => total - shown.Sum() is { } rest && (IsSmall(rest, cellMin) || (rest > 0 && shown.Count(count => count is null) == 1)));
-
-    /// <summary>Counts of rows that may overlap. The total minus those shown is a lower bound for the withheld ones.</summary>
-    internal static long?[] ShownOfOverlapping(IEnumerable<long?> counts, long? total, int cellMin) => Withhold(
-        [.. counts.Select(count => Shown(count, cellMin))], shown => total - shown.Sum() is { } rest && IsSmall(rest, cellMin));
-
-    /// <summary>Withholds the smallest positive count, and then the zeros, while a withheld count can be recovered.</summary>
-    private static long?[] Withhold(long?[] counts, Func<long?[], bool> reveals)
+    internal static long?[] ShownBeside(IEnumerable<long?> counts, long? total, int cellMin)
     {
-        long?[] shown = [.. counts];
-        while (shown.Contains(null) && shown.Any(count => count is not null) && reveals(shown))
+        long?[] shown = [.. counts.Select(count => Shown(count, cellMin))];
+        while (shown.Contains(null) && total - shown.Sum() is { } rest && IsSmall(rest, cellMin)
+            && shown.Where(count => count > 0).Min() is { } least)
         {
-            shown[Array.IndexOf(shown, shown.Where(count => count > 0).Min() ?? 0)] = null;
+            shown[Array.IndexOf(shown, least)] = null;
         }
 
         return shown;

@@ -27,7 +27,7 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
                 Directory.Delete(directory.Path, recursive: true);
             }
 
-            return Fail(SummaryOf(options, outcome.End), outcome.End, stop, $"go on: {command}");
+            return Fail(file, SummaryOf(options, outcome.End), outcome.End, stop, $"go on: {command}");
         }
 
         if (directory.CommittedRounds == outcome.End.CommittedRounds)

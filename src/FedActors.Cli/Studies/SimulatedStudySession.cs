@@ -28,7 +28,7 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         (QueryOutcome outcome, string command) = (simulated.Outcome, CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]));
         var summary = SummaryOf(options, outcome.End).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
-        return outcome.Result is not { } bytes ? Fail(summary, outcome.End, stop, $"start again: {command}") : Show(summary, study, bytes, result =>
+        return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}") : Show(summary, study, bytes, result =>
         [
             $"{outcome.End.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; "
                 + $"the sites sent {simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0}",

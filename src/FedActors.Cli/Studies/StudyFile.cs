@@ -61,7 +61,22 @@ internal sealed class StudyFile
         {
             throw StudyReader.Place(StudyReader.SectionOf(Root, error.Analysis), error.Cause);
         }
+        catch (AgreementException error)
+        {
+            ConfigSection[] sections = [Root.Section(StudySettings.One), .. Options.Study!.Analyses.Select(each => StudyReader.SectionOf(Root, each.Name))];
+            throw error.Setting is { } setting ? sections.First(section => section.HasValue(setting)).Error(setting, error.Message)
+                : new MalformedInputException("the sites' tables", error.Message);
+        }
     }
+
+    /// <summary>A run's failure with the file and line of the setting that it names, if it names one.</summary>
+    public string Locate(string failure) => (
+        from analysis in Options.Study!.Analyses
+        from setting in analysis.Settings.Keys
+        let start = new AnalysisFailedException(analysis.Name, new AnalysisException("") { Setting = setting }).Message
+        where failure.StartsWith(start, StringComparison.Ordinal)
+        select StudyReader.Place(StudyReader.SectionOf(Root, analysis.Name), new AnalysisException(failure[start.Length..]) { Setting = setting }).Message)
+        .FirstOrDefault(failure);
 
     /// <summary>Into how many sites one table is divided; null for one site for each key.</summary>
     private int? CountOf(FederationOptions options)
@@ -91,7 +106,7 @@ internal sealed class StudyFile
             where match.Success
             select StudyReader.Place(
                 StudyReader.SectionOf(Root, analysis.Name),
-                new AnalysisException(text == column ? problem : $"at position {match.Index + 1}: {problem}") { Setting = setting.Key });
+                new AnalysisException(text == column ? problem : $"at character {match.Index + 1}: {problem}") { Setting = setting.Key });
         return plan.Validation?.FoldColumn == column ? Root.Error("validation.fold-column", problem) : found.FirstOrDefault();
     }
 }

@@ -50,14 +50,14 @@ internal abstract class StudySession : Session
 
     /// <summary>Says why there is no result.</summary>
     /// <returns>The exit code.</returns>
-    protected int Fail(JsonObject summary, RunEnd end, StopRequest stop, string howToGoOn)
+    protected int Fail(StudyFile file, JsonObject summary, RunEnd end, StopRequest stop, string howToGoOn)
     {
         if (WantsJson)
         {
             Console.Out.WriteLine(summary.ToJsonString());
         }
 
-        ErrorLine.Print(end.Reason == RunEndReason.Failed ? end.Detail : $"stopped without a result: {end.Detail}\n{howToGoOn}");
+        ErrorLine.Print(end.Reason == RunEndReason.Failed ? file.Locate(end.Detail) : $"stopped without a result: {end.Detail}\n{howToGoOn}");
         return stop.IsRequested ? ExitCode.Interrupted : ExitCode.Failed;
     }
 

@@ -14,7 +14,7 @@ internal static class StudyLevels
 
         // N, O and S at one site are three levels, although each letter also means yes or no in some language.
         bool isYesNo = merged.Kind == ColumnKind.YesNo && found.All(each => each.Column.IsEmpty || each.Column.Kind != ColumnKind.Category);
-        if (isYesNo && distinct.Count > 2)
+        if (isYesNo && distinct.Count > 2 && distinct.Any(word => Wording.Key(word) is [not ('y' or 'n' or '0' or '1')]))
         {
             notes.Add($"column \"{name}\": the sites' words {Cells.List(distinct)} are taken for {Cells.List(merged.Categories)}");
         }
@@ -23,6 +23,11 @@ internal static class StudyLevels
         {
             notes.Add($"column \"{name}\": at {SchemaMerge.Names(ticked)} it has only ticks, so an empty cell counts as no. "
                 + "With \"\" in data.csv.missing there, it is missing");
+        }
+
+        if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name) && Twins(distinct, found) is var (one, other))
+        {
+            notes.Add($"column \"{name}\": \"{one}\" and \"{other}\" are two levels. If they mean the same, map one with data.csv.spellings");
         }
 
         return Arrange(plan, name, StudyNeeds.For(plan.Levels, name)
@@ -43,11 +48,18 @@ internal static class StudyLevels
             $"analysis.reference gives \"{reference}\" for the column \"{name}\", whose complete rows have the levels {Cells.List(levels)}."
             + $"{(Wording.Nearest(reference, levels) is { } near ? $" Is it \"{near}\"?" : "")} Choose one of them.")
         {
-            IsOfSettings = true,
+            Setting = StudySettings.Reference,
         };
     }
 
     public static bool AreNumbers(IReadOnlyList<string>? levels) => levels?.All(level => NumberOf(level) is not null) == true;
+
+    /// <summary>Two levels that differ only in punctuation at their ends, or that are alike and never at the same site.</summary>
+    private static (string, string)? Twins(IReadOnlyList<string> levels, (string Site, SiteColumn Column)[] found) => AreNumbers(levels) ? null
+        : levels.GroupBy(level => CategoryKey.Of(level.Trim('.', ',', ';', ':', '\'', '"'))).FirstOrDefault(same => same.Count() > 1) is { } same
+            ? (same.First(), same.Last())
+        : ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? []))) is { } twins && Wording.AreAlike(twins.Usual.Word, twins.Other.Word)
+            ? (twins.Usual.Word, twins.Other.Word) : null;
 
     private static double? NumberOf(string level) =>
         double.TryParse(level, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && double.IsFinite(number) ? number : null;

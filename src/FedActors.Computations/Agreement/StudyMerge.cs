@@ -21,7 +21,10 @@ internal sealed class StudyMerge
         RequireEverywhere();
         var merge = new SchemaMerge([.. _sites.Select(each => (each.Site, each.Table with { Columns = [.. each.Table.Columns.Select(ForMerge)] }))]);
         var notes = new List<string>();
-        List<StudyColumn> columns = [.. merge.Columns(notes).Select(ColumnOf)];
+
+        // "." expands in the order of the tables. Otherwise the order of the formulas is the one that readers expect.
+        List<string> order = _needs.UsesAllColumns ? [] : [.. Named];
+        List<StudyColumn> columns = [.. merge.Columns(notes).Where(IsUsable).Select(ColumnOf).OrderBy(column => (uint)order.IndexOf(column.Name))];
 
         // Sites differ in their site column, and numbers may well differ from site to site.
         _notes.AddRange(notes.Where(note => !columns.Any(column =>
@@ -33,8 +36,8 @@ internal sealed class StudyMerge
             columns.Add(new StudyColumn(site, StudyLevels.Arrange(_plan, site, names)) { IsAuxiliary = true });
         }
 
-        RequireUsed(columns, "reference", _plan.References?.Keys);
-        RequireUsed(columns, "levels", _plan.Levels?.Keys);
+        RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
+        RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
         return new Study(columns, names) { CellMin = merge.CellMin, Notes = _notes.Count > 0 ? _notes : null };
     }
@@ -49,7 +52,7 @@ internal sealed class StudyMerge
             throw new AgreementException($"analysis.{setting} names the column \"{unused}\", which no analysis uses."
                 + $"{(Wording.Nearest(unused, names) is { } near ? $" Is it \"{near}\"?" : "")} Correct or remove it.")
             {
-                IsOfSettings = true,
+                Setting = setting,
             };
         }
     }
@@ -77,6 +80,18 @@ internal sealed class StudyMerge
                     + $"{(DataRequest.Names(Named, name) && !StudyNeeds.IsSite(name) ? " and remove it from the analysis" : "")}.");
             }
         }
+    }
+
+    /// <summary>A column that is only described along with all others must not fail the run because no site may describe it.</summary>
+    private bool IsUsable(SchemaColumn column)
+    {
+        if (_needs.UsesAllColumns || DataRequest.Names(Named, column.Name) || Found(column.Name).Any(each => !each.Column.IsEmpty))
+        {
+            return true;
+        }
+
+        _notes.Add($"column \"{column.Name}\" is left out: no site has enough rows with the same kind of value to describe it");
+        return false;
     }
 
     private StudyColumn ColumnOf(SchemaColumn merged)

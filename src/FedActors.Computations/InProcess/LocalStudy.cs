@@ -9,22 +9,13 @@ internal sealed class LocalStudy
 
     /// <param name="options">The run, with masks decided.</param>
     /// <param name="sites">The sites of one region have its name.</param>
-    /// <exception cref="MalformedInputException">The tables do not go together, or an analysis does not fit their columns.</exception>
+    /// <exception cref="AgreementException">The tables do not go together.</exception>
+    /// <exception cref="AnalysisFailedException">An analysis does not fit their columns.</exception>
     public LocalStudy(FederationOptions options, AnalysisNeeds needs, IEnumerable<(string Site, StudyTable Table)> sites)
     {
         (_options, _sites) = (options, [.. sites]);
-        try
-        {
-            Study = StudyMerge.Run(options.Study!, needs, [.. _sites.Select(each => (each.Site, StudyDescription.Of(each.Table, cellMin: 1)))]) with
-            {
-                IsMasked = options.Run.Encryption is not null, Seed = options.Seed,
-            };
-        }
-        catch (AgreementException error)
-        {
-            throw new MalformedInputException(options.Name, error.Message);
-        }
-
+        (string, SiteTable)[] described = [.. _sites.Select(each => (each.Site, StudyDescription.Of(each.Table, cellMin: 1)))];
+        Study = StudyMerge.Run(options.Study!, needs, described) with { IsMasked = options.Run.Encryption is not null, Seed = options.Seed };
         Source = new StudySource(options.Study!, options.Methods, Study);
     }
 

@@ -7,7 +7,10 @@ internal sealed class DataRequestException(string source, string message, string
     /// <summary>In <see cref="ForOperator"/> if the run names an unknown column. A seed looks for it in the sites' decisions.</summary>
     public const string NoSuchColumn = "the site offers no such column";
 
-    /// <summary>A sentence that may leave the site: it has words of the request only, and no value, count, path or other column.</summary>
+    /// <summary>
+    /// A sentence that may leave a site that discloses its columns: it has no value, count or path, and no other column than the
+    /// offered one that a misspelled name resembles.
+    /// </summary>
     public string ForOperator { get; } = forOperator;
 
     /// <summary>The column that a study names and the table does not offer; null for other problems.</summary>

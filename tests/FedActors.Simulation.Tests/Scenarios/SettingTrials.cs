@@ -45,6 +45,7 @@ internal sealed class SettingTrials : IDisposable
         "model.kind = module", "data.source = none, model.kind = flower", "data.source = none, model.kind = nvflare",
         "data { source = csv, csv { file = a.xlsx, label = y } }",
         "data { source = sql, sql { driver = sqlite, query = q, label = y } }",
+        "analysis.kind = describe, data.source = declared",
     ];
 
     private static readonly Dictionary<string, string[]> Examples = new()
@@ -52,6 +53,9 @@ internal sealed class SettingTrials : IDisposable
         ["model.hidden"] = ["[3]"], ["model.layers"] = ["[\"dense 4\"]"], ["model.from"] = ["first.safetensors"],
         ["data.schema"] = ["{ label = y, columns = [{ name = a, kind = number }] }"],
         ["data.agreed-schema"] = ["{ label = y, classes = [no, yes], columns = [{ name = a, kind = number }] }"],
+        ["analysis.kind"] = ["describe, data.source = declared"],
+        ["analyses"] = ["{ one.kind = describe }, data.source = declared"],
+        ["analysis.reference"] = ["{ z = up }"], ["analysis.levels"] = ["{ z = [up, down] }"],
         ["data.csv.file"] = ["other.csv"], ["data.where"] = ["\"a > 0\""], ["data.declared.picture"] = ["[1, 4, 4]"],
         ["training.parameters"] = ["[\"*.bias\"]"], ["training.class-weights"] = ["[1, 2, 3, 4]"], ["strategy.name"] = ["fedadam"],
         ["data.regression"] = ["true"], ["data.csv.header"] = ["false"], ["compression.error-feedback"] = ["true"], ["privacy.accountant"] = ["pld", "rdp"],
@@ -115,6 +119,7 @@ internal sealed class SettingTrials : IDisposable
             : type.StartsWith("number", StringComparison.Ordinal) ? ["0.3", "0.01", "2", "0.9", "50"]
             : type.StartsWith("duration", StringComparison.Ordinal) ? ["20 ms", "3 s", "100 s"]
             : type.StartsWith("size", StringComparison.Ordinal) ? ["2 GiB"]
+            : type.StartsWith("value or list", StringComparison.Ordinal) ? ["z"]
             : type.StartsWith("list of whole", StringComparison.Ordinal) ? ["[2, 3]"]
             : type.StartsWith("list of texts", StringComparison.Ordinal) ? ["[b]", "[\"2\"]", "[\"layers.0.*\"]"]
             : path.EndsWith("spellings", StringComparison.Ordinal) ? ["{ up = down }"]
@@ -217,6 +222,11 @@ internal sealed class SettingTrials : IDisposable
     /// <summary>What a seed gives its aggregator, and tells the nodes.</summary>
     private static string Led(FederationOptions run)
     {
+        if (run.Study is not null)
+        {
+            return Options(run);
+        }
+
         SeedTask task = FederatedTaskFactory.CreateForSeed(run);
         ModelVector first = task.InitialModel();
         float[] model = [.. Enumerable.Range(0, first.Dimension).Select(i => MathF.Sin(i) / 4)];
