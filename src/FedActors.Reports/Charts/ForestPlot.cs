@@ -85,6 +85,7 @@ internal sealed class ForestPlot
             return [.. new Axis(0, 1, min, max, 4).Ticks.Where(tick => tick > 0)];
         }
 
+        (min, max) = (Math.Min(min, 0.99), Math.Max(max, 1.01));
         double[] fine = Covering(1, 2, 5);
         return fine.Length <= TicksMax ? fine : Covering(1, 3) is { Length: <= TicksMax } middle ? middle : Covering(1);
 

@@ -16,6 +16,7 @@ internal static class ResultStyle
         .results table { width: auto; min-width: min(100%, 620px); border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums;
           border-block: 1.5px solid var(--ink); }
         .results th, .results td { padding: 3px 8px; border: 0; color: inherit; text-align: right; white-space: nowrap; }
+        .results table:not(.forest) td { padding-left: 20px; }
         .results thead tr { border-bottom: 1px solid var(--ink); }
         .results thead th { font-weight: 600; white-space: normal; vertical-align: bottom; padding-block: 6px; }
         .results th:first-child { min-width: 9em; text-align: left; white-space: normal; overflow-wrap: anywhere; }
@@ -47,7 +48,8 @@ internal static class ResultStyle
         .results .panels .frame { max-width: 430px; }
         @media screen and (max-width: 700px) {
           .results table { font-size: 13px; } .results th, .results td { padding-inline: 5px; } .results .wide { height: 230px; }
-          .results table:not(.forest) th:first-child { position: sticky; left: 0; background: var(--card); }
+          .results table:not(.forest) th:first-child { position: sticky; left: 0; min-width: 7em; background: var(--card); }
+          .results table:not(.forest) td { padding-left: 5px; white-space: normal; } .results th.level { padding-left: 14px; }
           .results .forest, .results .forest thead, .results .forest tbody, .results .forest tfoot { display: block; }
           .results .forest tr { display: grid; grid-template-columns: minmax(0, 1fr) auto 4.4em; }
           .results .forest tr > * { min-width: 0 !important; width: auto !important; }
@@ -59,7 +61,7 @@ internal static class ResultStyle
         @media print {
           .results .scroll { overflow: visible; } .results table { font-size: 11.5px; } .results tr { break-inside: avoid; }
           .results figure:not(:has(tr:nth-child(30), .frame ~ .frame ~ .frame)) { break-inside: avoid; }
-          .results table:not(.forest) td { white-space: normal; }
+          .results table:not(.forest) td { padding-left: 5px; white-space: normal; }
         }
         """;
 }

@@ -9,7 +9,7 @@ internal static partial class StudyNumbers
     {
         ["aic"] = "AIC", ["bic"] = "BIC", ["auc"] = "AUC", ["rmse"] = "RMSE", ["r2"] = "R²", ["r squared"] = "R²", ["f"] = "F",
         ["p value"] = "p-value", ["log likelihood"] = "log-likelihood", ["log rank"] = "log-rank", ["wald"] = "Wald",
-        ["chi squared"] = "χ²", ["likelihood ratio"] = "likelihood-ratio", ["df"] = "degrees of freedom",
+        ["chi squared"] = "χ²", ["df"] = "degrees of freedom",
     };
 
     /// <summary>A whole number in full; any other with three significant digits, and one decimal at least.</summary>
@@ -54,10 +54,8 @@ internal static partial class StudyNumbers
 
     public static string Capitalised(string text) => text is [>= 'a' and <= 'z', ..] ? $"{(char)(text[0] - 32)}{text[1..]}" : text;
 
-    private static int Decimals(double value, int digits) =>
-        value == 0 || !double.IsFinite(value) ? 0 : Math.Max(0, digits - 1 - (int)Math.Floor(Math.Log10(Math.Abs(value))));
-
-    private static string Fixed(double value, int decimals)
+    /// <summary>With so many decimals, unless the value is extreme. A zero has no sign.</summary>
+    public static string Fixed(double value, int decimals)
     {
         if (!double.IsFinite(value))
         {
@@ -72,6 +70,9 @@ internal static partial class StudyNumbers
         string text = value.ToString($"{(Math.Abs(value) < 10_000 ? 'F' : 'N')}{Math.Min(decimals, 9)}");
         return text.AsSpan().ContainsAnyExcept("-0.") ? text : text.TrimStart('-');
     }
+
+    private static int Decimals(double value, int digits) =>
+        value == 0 || !double.IsFinite(value) ? 0 : Math.Max(0, digits - 1 - (int)Math.Floor(Math.Log10(Math.Abs(value))));
 
     [GeneratedRegex("[A-Z]+(?![a-z])|[A-Z]")]
     private static partial Regex Capital();

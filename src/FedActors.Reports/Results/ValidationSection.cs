@@ -62,7 +62,7 @@ internal static class ValidationSection
 
         HeldOutScores[] rows = [.. sites, scheme.All];
         var scores = Scores.Where(score => rows.Any(row => score.Of(row) is not null)).ToArray();
-        string title = $"{model} by site: {scheme.Scheme}";
+        string title = $"{model}: {scheme.Scheme}, by site";
         string note = string.Join(' ', sites.Where(site => site.Note is not null).GroupBy(site => site.Note!, site => site.Site)
             .Select(group => Sentence($"{string.Join(", ", group)}: {group.Key}")));
         if (scores is not [var main, .. var others] || main.Of(scheme.All) is not { } pooled
@@ -78,9 +78,9 @@ internal static class ValidationSection
             title, ["Site", $"{main.Name} (95% CI)", .. others.Select(score => score.Name), "Rows"],
             rows.Select(row => Row(
                 row.Site ?? "All sites",
-                [Cell(main.Of(row)), .. others.Select(score => Number(score.Of(row)?.Estimate.ToString("0.000"))), Count(row.Rows)],
+                [Cell(main.Of(row)), .. others.Select(score => Estimate(score.Of(row))), Count(row.Rows)],
                 plot.Strip(main.Of(row)))),
-            $"The vertical line is the {main.Name} of all sites. {note}", plot);
+            $"The vertical line marks the estimate for all sites. {note}", plot);
     }
 
     private static void DrawCurves(ResultDocument page, ValidationResult scheme)
@@ -108,6 +108,8 @@ internal static class ValidationSection
     }
 
     private static string Cell(Interval? score) => Number(score is null ? null : StudyNumbers.WithInterval(score, decimalsMin: 3));
+
+    private static string Estimate(Interval? score) => Number(score is null ? null : StudyNumbers.Fixed(score.Estimate, 3));
 
     private static string Sentence(string text) => $"{text.TrimEnd('.')}.";
 }

@@ -36,7 +36,12 @@ internal static class StudyPage
         }
 
         page.Heading(2, "Methods");
-        page.Paragraph(StudyProse.Methods(result, analyses, facts));
+        page.Paragraph(StudyProse.Methods(result, facts));
+        foreach (AnalysisResult analysis in analyses.Where(analysis => analysis.Method is not null))
+        {
+            page.Append($"<p><b>{Text(TitleOf(analysis, analyses))}.</b> {Text(StudyProse.Method(analysis))}</p>\n");
+        }
+
         page.Heading(2, "Protections");
         page.Definitions("entries", StudyProse.Protections(result.Study, facts).Select(entry => (entry.Name, Text(entry.Text))));
         page.Heading(2, "The run");
@@ -92,7 +97,7 @@ internal static class StudyPage
             page.Table(table);
         }
 
-        if (analysis.Statistics is { Count: > 0 } statistics)
+        if (analysis is { Statistics: { Count: > 0 } statistics, Summaries: null })
         {
             page.Definitions("statistics", statistics.Select(
                 pair => (StudyNumbers.StatisticName(pair.Key), Number(StudyNumbers.Statistic(pair.Key, pair.Value)))));

@@ -3,7 +3,7 @@ namespace FedActors.Reports.Studies;
 /// <summary>What a report says in words about methods, protections and the run. Each sentence depends on a fact of the run.</summary>
 internal static class StudyProse
 {
-    public static string Methods(StudyResult result, IEnumerable<AnalysisResult> analyses, StudyFacts facts)
+    public static string Methods(StudyResult result, StudyFacts facts)
     {
         string?[] sentences =
         [
@@ -13,12 +13,14 @@ internal static class StudyProse
             result.Participants.Incomplete == 0 || result.IsOfTraining ? null
                 : "Rows with a missing value in a column that any analysis requires were excluded (complete-case analysis).",
             "All results were computed from sums over each site's rows, which were added across sites without rounding.",
-            .. analyses.SelectMany(analysis => (string?[])[analysis.Method, Validation(analysis)]).Distinct(),
-            analyses.Any(analysis => analysis.Terms?.Any(term => term.PValue is not null) == true)
+            result.Analyses.Any(analysis => analysis.Terms?.Any(term => term.PValue is not null) == true)
                 ? "The p-values of coefficients are two-sided and not adjusted for multiple comparisons." : null,
         ];
         return string.Join(' ', sentences.OfType<string>());
     }
+
+    public static string Method(AnalysisResult analysis) => analysis.Method + (analysis.Validation is { Count: > 0 } schemes
+        ? $" Predictive performance was assessed by {string.Join(" and by ", schemes.Select(scheme => scheme.Scheme))}." : "");
 
     public static IEnumerable<(string Name, string Text)> Protections(Study study, StudyFacts facts)
     {
@@ -31,7 +33,8 @@ internal static class StudyProse
             : "Each site masked its sums (secure aggregation), so the seed saw only totals over all sites. "
                 + "Masks do not hide figures that are computed for a single site, such as results by site.");
         yield return ("Disclosure threshold", study.CellMin <= 1 ? "None. Small counts are shown as they are."
-            : $"{study.CellMin} rows, the highest of the sites' thresholds. Smaller counts other than zero are withheld.");
+            : $"{study.CellMin} rows, the highest of the sites' thresholds. Smaller counts other than zero are withheld."
+                + (study.IsMasked ? " The seed sees masked totals before it applies the threshold to them." : ""));
         if (isCluster)
         {
             yield return ("Approval", "Each site accepted the run's description under its own policy before it sent anything "
@@ -64,17 +67,15 @@ internal static class StudyProse
             ("Sites", string.Join(", ", result.Study.Sites), false), ("Data set", facts.Data?.Set, false),
             ("Row filter", facts.Data?.Where, true),
             .. (facts.Plan?.Analyses ?? []).Select(analysis => ($"Analysis {analysis.Name}", (string?)Settings(analysis), true)),
+            ("Fold column", facts.Plan?.Validation?.FoldColumn, false),
             ("Random seed", $"{result.Study.Seed}", false), ("Rounds", facts.Rounds?.ToString(), false),
             ("Finished", facts.Finished?.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'"), false),
-            ("Description (SHA-256)", facts.DescriptionDigest, true), ("Result (SHA-256)", facts.ResultDigest, true),
-            ("Last record (SHA-256)", facts.RecordDigest, true), ("Command", facts.Command, true),
+            ("Description digest", facts.DescriptionDigest, true), ("Result digest", facts.ResultDigest, true),
+            ("Last record's digest", facts.RecordDigest, true), ("Command", facts.Command, true),
             ("Report written by", $"FedActors {typeof(StudyProse).Assembly.GetName().Version!.ToString(3)}", false),
         ];
         return entries.Where(entry => entry.Text is not null).Select(entry => (entry.Name, entry.Text!, entry.IsCode));
     }
-
-    private static string? Validation(AnalysisResult analysis) => analysis.Validation is { Count: > 0 } schemes
-        ? $"Predictive performance was assessed by {string.Join(" and by ", schemes.Select(scheme => scheme.Scheme))}." : null;
 
     private static string Settings(AnalysisSpec analysis) => string.Join(", ", analysis.Settings
         .Select(pair => $"{pair.Key} = {(pair.Value is [var one] ? Quoted(one) : $"[{string.Join(", ", pair.Value.Select(Quoted))}]")}")
