@@ -4,7 +4,7 @@ namespace FedActors.Reports.Charts;
 internal sealed class ForestPlot
 {
     // A wider axis would squeeze all other intervals into a point. Those that exceed it end in an arrow.
-    private const double RatioMax = 1000;
+    private const double RatioMax = 1000, BeyondEstimatesMax = 5;
     private const int TicksMax = 6;
 
     private readonly Func<double, double> _position;
@@ -23,9 +23,12 @@ internal sealed class ForestPlot
     }
 
     /// <summary>A logarithmic axis around 1.</summary>
-    public static ForestPlot Ratios(IEnumerable<Interval> intervals)
+    public static ForestPlot Ratios(IReadOnlyList<Interval> intervals)
     {
-        double[] values = [1, .. Values(intervals).Select(value => Math.Clamp(value, 1 / RatioMax, RatioMax))];
+        double[] estimates = [1, .. intervals.Select(one => one.Estimate)];
+        double low = Math.Max(1 / RatioMax, estimates.Min() / BeyondEstimatesMax);
+        double high = Math.Min(RatioMax, estimates.Max() * BeyondEstimatesMax);
+        double[] values = [1, .. Values(intervals).Select(value => Math.Clamp(value, low, high))];
         double[] ticks = RatioTicks(values.Min(), values.Max());
         return new ForestPlot(value => 100 * Math.Log(value / ticks[0]) / Math.Log(ticks[^1] / ticks[0]), ticks, 1);
     }
@@ -58,6 +61,9 @@ internal sealed class ForestPlot
 
         return strip.Finish();
     }
+
+    public bool Exceeds(Interval interval) =>
+        !IsInside(_position(interval.Lower ?? interval.Estimate)) || !IsInside(_position(interval.Upper ?? interval.Estimate));
 
     public string Scale()
     {

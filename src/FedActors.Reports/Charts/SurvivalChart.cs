@@ -6,13 +6,16 @@ internal static class SurvivalChart
     /// <summary>As many as there are colours that readers with a colour deficiency can tell apart.</summary>
     public const int CurvesMax = 6;
 
+    /// <summary>More bands than this hide the curves.</summary>
+    public const int BandsMax = 4;
+
     /// <param name="end">The last time on the axis, which the panels of one analysis share; above 0.</param>
-    public static string Draw(IReadOnlyList<SurvivalCurve> curves, double end, string timeName)
+    public static string Draw(IReadOnlyList<SurvivalCurve> curves, double end, string timeName, bool hasBands)
     {
         var across = new Axis(100, 0, 0, 1, 5);
         var plot = new FluidPlot("wide", $"Survival curves of {string.Join(", ", curves.Select(curve => curve.Group))}");
         plot.Axes(curves[0].AtRisk.Select(count => (X(count.Time), $"{count.Time:G6}")), FluidPlot.TicksOf(across), timeName);
-        foreach ((int i, SurvivalCurve curve) in curves.Index())
+        foreach ((int i, SurvivalCurve curve) in curves.Index().Where(_ => hasBands))
         {
             SurvivalPoint[] bounded = [.. curve.Points.Select(point => point with
             {

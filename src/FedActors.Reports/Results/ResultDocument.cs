@@ -6,6 +6,8 @@ internal sealed class ResultDocument
     /// <summary>Stands for a figure that is withheld or does not exist.</summary>
     public const string Dash = "–";
 
+    private const int ColumnsMax = 5;
+
     private readonly StringBuilder _html = new();
     private readonly Dictionary<int, ResultTable> _tables = [];
     private int _tableCount, _figureCount;
@@ -38,33 +40,23 @@ internal sealed class ResultDocument
     public void Figure(string caption, string html) =>
         Append($"<figure>\n{html}<figcaption><b>Figure {++_figureCount}.</b> {Text(caption)}</figcaption>\n</figure>\n");
 
+    /// <summary>A table that is wider than a sheet of paper continues in further blocks, which repeat the names of the rows.</summary>
     public void Table(ResultTable table)
     {
-        Table(table.Title, table.Header, table.Rows.Select(row => Row(row is [var name, ..] ? name : "", row.Skip(1).Select(Text))),
-            table.Note);
+        int columns = table.Rows.Append(table.Header).Max(row => row.Count) - 1;
+        int blocks = columns <= ColumnsMax + 1 ? 1 : (columns + ColumnsMax - 1) / ColumnsMax, width = (columns + blocks - 1) / blocks;
+        Captioned(table.Title, table.Note, string.Concat(Enumerable.Range(0, blocks).Select(block => Grid(
+            table.Header.Take(1).Concat(Part(table.Header, block)),
+            table.Rows.Select(row => Row(row is [var name, ..] ? name : "", Part(row, block).Select(Text))), forest: null))));
         _tables[_tableCount] = table;
+
+        IEnumerable<string> Part(IReadOnlyList<string> row, int block) => row.Skip(1 + (block * width)).Take(width);
     }
 
     /// <param name="rowsHtml">Each from <see cref="Row"/>.</param>
     /// <param name="forest">The plot in each row's first cell, which has no heading; null for none.</param>
-    public void Table(string title, IEnumerable<string> heads, IEnumerable<string> rowsHtml, string? note, ForestPlot? forest = null)
-    {
-        List<string> cells = [.. heads.Select(head => $"<th scope=\"col\">{Heading(head)}</th>")];
-        if (forest is not null)
-        {
-            cells.Insert(1, "<td class=\"plot\"></td>");
-        }
-
-        Append($"<figure>\n<figcaption><b>Table {++_tableCount}.</b> {Text(title)}</figcaption>\n<div class=\"scroll\">");
-        Append($"<table{(forest is null ? "" : " class=\"forest\"")}>\n<thead><tr>{string.Concat(cells)}</tr></thead>\n");
-        Append($"<tbody>\n{string.Concat(rowsHtml)}</tbody>\n");
-        if (forest is not null)
-        {
-            Append($"<tfoot><tr><th></th><td class=\"plot\">{forest.Scale()}</td><td colspan=\"{cells.Count - 2}\"></td></tr></tfoot>\n");
-        }
-
-        Append($"</table></div>\n{(string.IsNullOrEmpty(note) ? "" : $"<p class=\"note\">{Text(note)}</p>\n")}</figure>\n");
-    }
+    public void Table(string title, IEnumerable<string> heads, IEnumerable<string> rowsHtml, string? note, ForestPlot? forest = null) =>
+        Captioned(title, note, Grid(heads, rowsHtml, forest));
 
     /// <param name="name">Leading spaces indent it.</param>
     /// <param name="stripHtml">The row's part of a forest plot.</param>
@@ -74,6 +66,24 @@ internal sealed class ResultDocument
         + $"{string.Concat(cellsHtml.Select(cell => $"<td>{cell}</td>"))}</tr>\n";
 
     public override string ToString() => _html.ToString();
+
+    private void Captioned(string title, string? note, string html) =>
+        Append($"<figure>\n<figcaption><b>Table {++_tableCount}.</b> {Text(title)}</figcaption>\n{html}"
+            + $"{(string.IsNullOrEmpty(note) ? "" : $"<p class=\"note\">{Text(note)}</p>\n")}</figure>\n");
+
+    private static string Grid(IEnumerable<string> heads, IEnumerable<string> rowsHtml, ForestPlot? forest)
+    {
+        List<string> cells = [.. heads.Select(head => $"<th scope=\"col\">{Heading(head)}</th>")];
+        string foot = "";
+        if (forest is not null)
+        {
+            foot = $"<tfoot><tr><th></th><td class=\"plot\">{forest.Scale()}</td><td colspan=\"{cells.Count - 1}\"></td></tr></tfoot>\n";
+            cells.Insert(1, "<td class=\"plot\"></td>");
+        }
+
+        return $"<div class=\"scroll\"><table{(forest is null ? "" : " class=\"forest\"")}>\n"
+            + $"<thead><tr>{string.Concat(cells)}</tr></thead>\n<tbody>\n{string.Concat(rowsHtml)}</tbody>\n{foot}</table></div>\n";
+    }
 
     /// <summary>A line may break after an underscore, but not within "(n = 740)".</summary>
     private static string Heading(string text) => Text(text).Replace("_", "_<wbr>").Replace("(n = ", "(n\u00a0=\u00a0");

@@ -31,7 +31,8 @@ internal static partial class StudyNumbers
             return Value(estimate);
         }
 
-        int decimals = Math.Max(Decimals(upper - lower, 2), Math.Abs(estimate) switch { < 10 => decimalsMin, < 100 => 1, _ => 0 });
+        double size = isRatio ? estimate : Math.Max(Math.Abs(lower), Math.Abs(upper));
+        int decimals = Math.Max(Decimals(upper - lower, 2), size switch { < 10 => decimalsMin, < 100 => 1, _ => 0 });
         return $"{One(estimate)} ({One(lower)} to {One(upper)})";
 
         string One(double value) => Fixed(value, !isRatio ? decimals : value >= 1000 ? 0 : Math.Max(decimals, Decimals(value, 2)));

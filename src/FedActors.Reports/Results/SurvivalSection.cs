@@ -15,9 +15,12 @@ internal static class SurvivalSection
         string time = TimeName(result.Formula, study);
         int panels = (curves.Count + SurvivalChart.CurvesMax - 1) / SurvivalChart.CurvesMax;
         bool isWithheld = curves.Any(curve => curve.AtRisk.Any(count => count.Rows is null));
+        int perPanel = (curves.Count + panels - 1) / panels;
+        bool hasBands = perPanel <= SurvivalChart.BandsMax;
         page.Figure(
-            $"Kaplan-Meier estimates with pointwise 95% confidence bands.{(isWithheld ? " A dash is a withheld count." : "")}",
-            string.Concat(curves.Chunk((curves.Count + panels - 1) / panels).Select(some => SurvivalChart.Draw(some, end, time))));
+            $"Kaplan-Meier estimates{(hasBands ? " with pointwise 95% confidence bands" : "; survival.csv has their intervals")}."
+            + (isWithheld ? " A dash is a withheld count." : ""),
+            string.Concat(curves.Chunk(perPanel).Select(some => SurvivalChart.Draw(some, end, time, hasBands))));
     }
 
     private static string TimeName(string? formula, Study study) =>

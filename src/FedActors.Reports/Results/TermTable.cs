@@ -14,7 +14,7 @@ internal sealed class TermTable
     private TermTable(AnalysisResult result, IReadOnlyList<TermEstimate> terms)
     {
         (_result, _terms) = (result, terms);
-        IEnumerable<Interval> plotted = terms.Select(Plotted).OfType<Interval>();
+        Interval[] plotted = [.. terms.Select(Plotted).OfType<Interval>()];
         _plot = HasRatios ? ForestPlot.Ratios(plotted) : ForestPlot.Linear(plotted, 0);
     }
 
@@ -59,10 +59,10 @@ internal sealed class TermTable
     {
         foreach ((string column, string reference) in _result.References ?? new Dictionary<string, string>())
         {
-            string level = term.Name.StartsWith(column, StringComparison.Ordinal) ? term.Name[column.Length..] : "";
-            if (term.Label == $"{column}: {level} vs {reference}")
+            (string label, string before, string after) = (term.Label ?? "", $"{column}: ", $" vs {reference}");
+            if (label.StartsWith(before, StringComparison.Ordinal) && label[before.Length..].EndsWith(after, StringComparison.Ordinal))
             {
-                return (column, level, reference);
+                return (column, label[before.Length..^after.Length], reference);
             }
         }
 
@@ -100,6 +100,7 @@ internal sealed class TermTable
         string[] others = [.. (_result.References ?? new Dictionary<string, string>())
             .Where(pair => !grouped.Contains(pair.Key)).Select(pair => $"{pair.Key} = {pair.Value}")];
         return $"CI, confidence interval; SE, standard error.{(HasRatios ? " The axis is logarithmic." : "")}"
+            + (_terms.Select(Plotted).OfType<Interval>().Any(_plot.Exceeds) ? " An arrow marks an interval that exceeds it." : "")
             + " The effect of a numeric term is per unit."
             + (Footnoted is { } intercept ? $" Intercept (SE): {Cells(intercept)[1]}." : "")
             + (others.Length > 0 ? $" Reference levels: {string.Join("; ", others)}." : "")

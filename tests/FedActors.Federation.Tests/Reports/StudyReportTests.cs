@@ -91,6 +91,15 @@ public sealed class StudyReportTests
     }
 
     [Fact]
+    public void A_wide_table_continues_in_blocks_and_stays_whole_in_its_file()
+    {
+        string[] cells = ["age", .. Enumerable.Range(1, 7).Select(column => $"c{column}")];
+        Dictionary<string, string> files = Files(Result(new AnalysisResult("Own") { Tables = [new("Wide", cells, [cells])] }));
+        Assert.Contains("Wide age c1 c2 c3 c4 age c1 c2 c3 c4 age c5 c6 c7 age c5 c6 c7 Results", Words(files["index.html"]));
+        Assert.EndsWith($"\n{string.Join(',', cells)}\n", files["table-1.csv"]);
+    }
+
+    [Fact]
     public void Protections_are_claimed_only_if_the_run_had_them()
     {
         string[] claims = ["stayed at their sites", "saw only totals", "5 rows", "sites permitted", "signatures for 12 answers"];
