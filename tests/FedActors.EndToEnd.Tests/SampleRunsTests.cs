@@ -24,8 +24,9 @@ public sealed class SampleRunsTests : IDisposable
     [Fact]
     public async Task The_banks_train_and_as_processes_refuse_the_round_beyond_their_budget()
     {
-        Copy("Banks", "budget");
-        AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"), "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.2053");
+        Copy("Banks", "budget", "scorecard.conf");
+        AssertAsOnPage("Banks", await RunAsync("samples/Banks/run"),
+            "accuracy 75.7 %, loss 0.5004", "AUC 0.804", "epsilon 3.2053", "1.720 (1.682 to 1.758)", "0.811 (0.805 to 0.817)");
         AssertAsOnPage("Banks", await RunAsync($"PORT={FreePorts.Take()} samples/Banks/budget"), "trains nothing in round 11: it would exceed this site's budget for its examples");
     }
 
@@ -40,7 +41,7 @@ public sealed class SampleRunsTests : IDisposable
     [Fact]
     public async Task The_hospitals_end_where_their_port_is_taken_and_train_on_another()
     {
-        Copy("Hospitals");
+        Copy("Hospitals", "study.conf");
         using (var taken = new TcpListener(IPAddress.Loopback, FreePorts.Take()))
         {
             taken.Start();
@@ -49,8 +50,30 @@ public sealed class SampleRunsTests : IDisposable
 
         string output = await RunAsync($"PORT={FreePorts.Take()} samples/Hospitals/run");
         Assert.All(
-            ["3 sites agree on 5 columns", "counted 3/3", "fedactors model show samples/Hospitals/model.safetensors", "healthy,", ": sound"],
+            ["4 sites agree on 5 columns", "counted 4/4", "fedactors model show samples/Hospitals/model.safetensors", "healthy,", ": sound"],
             word => Assert.Contains(word, output, StringComparison.Ordinal));
+        AssertAsOnPage("Hospitals", output, "2.71 (2.14 to 3.43)", "0.81 (0.70 to 0.93)");
+    }
+
+    [Fact]
+    public async Task The_tutorial_of_analyses_gives_the_same_coefficients_in_one_process_and_on_a_masked_cluster()
+    {
+        Copy("Hospitals");
+        string tutorial = File.ReadAllText(Path.Combine(Cluster.Root, "docs", "ANALYSES.md")).Split("\n## ")[1];
+        string commands = string.Concat(tutorial.Split("```bash\n")[1..].Select(block => block.Split("```")[0]));
+        File.WriteAllText(
+            Path.Combine(_directory.FullName, "tutorial"),
+            $"set -e\ntrap 'kill $(jobs -p) 2>/dev/null || true; wait' EXIT\n{commands.Replace("7443", $"{FreePorts.Take()}")}");
+        await RunAsync("timeout 300 bash tutorial");
+
+        string Read(string file) => File.ReadAllText(Path.Combine(_directory.FullName, "runs", "heart", file));
+        Assert.Equal(Read("local-report/coefficients.csv"), Read("report/coefficients.csv"));
+        string page = Read("report/index.html");
+        Assert.Contains("saw only totals", page, StringComparison.Ordinal);
+        foreach (string figure in (string[])["2044", "2.71 (2.14 to 3.43)", "0.878", "0.81 (0.70 to 0.93)"])
+        {
+            Assert.All([tutorial, page], text => Assert.Contains(figure, text, StringComparison.Ordinal));
+        }
     }
 
     private static void AssertAsOnPage(string name, string output, params string[] words) => Assert.All(words, word =>
