@@ -22,7 +22,7 @@ public sealed class AnalysisClusterTests
     private static readonly TimeSpan Distance = TimeSpan.FromMilliseconds(100);
 
     [Fact]
-    public void A_masked_regression_gives_the_bits_of_run_and_can_be_fetched_after_a_restart()
+    public async Task A_masked_regression_gives_the_bits_of_run_and_can_be_fetched_after_a_restart()
     {
         using var cluster = new Cluster("");
         Site seed = cluster.Seed(OwnRun);
@@ -50,6 +50,15 @@ public sealed class AnalysisClusterTests
         Assert.Equal(Terms(result), Terms(OperatorCommand.Ask("results", "--run", "wards", "--to", directory, "--kit", kit)));
         Assert.NotEmpty(Directory.GetFiles(directory, "*.safetensors"));
         RequireSound(cluster);
+
+        using var page = new PageTests.PageProcess(kit);
+        using var browser = new HttpClient();
+        CancellationToken stop = TestContext.Current.CancellationToken;
+        await browser.GetStringAsync(page.Link, stop);
+        string shown = await browser.GetStringAsync(new Uri(new Uri(page.Link), "/v1/page/report?run=wards"), stop);
+        Assert.Equal(
+            File.ReadAllText(Path.Combine(directory, "report", "coefficients.csv")),
+            JsonElement.Parse(shown).GetProperty("files").GetProperty("coefficients.csv").GetString());
     }
 
     [Fact]

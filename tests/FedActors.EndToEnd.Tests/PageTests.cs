@@ -77,6 +77,8 @@ public sealed partial class PageTests
         Assert.False(told.GetProperty("mayWish").GetBoolean());
         Assert.Equal(0, told.GetProperty("queued").GetArrayLength());
         Assert.Equal(HttpStatusCode.Forbidden, (await site.GetAsync(new Uri(data, "/v1/page/next-run"), Stop)).StatusCode);
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.GetAsync(new Uri(data, "/v1/page/report?run=trial"), Stop)).StatusCode);
+        Assert.Equal(HttpStatusCode.NotFound, (await browser.GetAsync(new Uri(new Uri(link), "/v1/page/report?run=trial"), Stop)).StatusCode);
         Assert.Equal(HttpStatusCode.Forbidden, (await site.PostAsJsonAsync(new Uri(data, "/v1/runs/trial/wish"), new { wish = "run" }, Stop)).StatusCode);
     }
 
@@ -136,7 +138,7 @@ public sealed partial class PageTests
     private static partial Regex Tags();
 
     /// <summary>The command, until it is disposed.</summary>
-    private sealed class PageProcess : IDisposable
+    internal sealed class PageProcess : IDisposable
     {
         private readonly Process _process;
 
