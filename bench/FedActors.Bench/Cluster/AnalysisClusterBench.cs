@@ -19,20 +19,21 @@ internal static class AnalysisClusterBench
     /// <summary>The four hospitals. The clock runs from the launch of <c>fedactors start --wait</c> to its end.</summary>
     public static void StartToResult(BenchReport report) => With(report, rows => rows.GroupBy(row => row.Split(',')[0]), sites =>
     {
-        double[] seconds = [.. Enumerable.Range(0, report.IsQuick ? 2 : 6).Select(_ => sites.Run("secagg-plus").Seconds)];
-        report.Ours("from start to result, 4 nodes, masked: first run", seconds[0], "s", atMost: 2);
-        report.Ours("the same, later runs", Median(seconds[1..]), "s", atMost: 2, note: $"load average {Machine.LoadNow():0.0}");
+        Timing[] runs = [.. Enumerable.Range(0, report.IsQuick ? 2 : 6).Select(_ => sites.Run("secagg-plus"))];
+        report.Ours("from start to result, 4 nodes, masked: first run", runs[0].Seconds, "s", atMost: 2, note: Note(runs[..1]));
+        report.Ours("the same, later runs", Median(runs[1..].Select(run => run.Seconds)), "s", atMost: 2, note: Note(runs[1..]));
     });
 
     /// <summary>The same rows dealt to ten sites. Plain and masked runs take turns, after one of each that compiles the code.</summary>
     public static void MaskedRound(BenchReport report) => With(report, rows => rows.Index().GroupBy(row => row.Index % 10, row => row.Item), sites =>
     {
-        (double[] Plain, double[] Masked)[] turns =
-            [.. Enumerable.Range(0, report.IsQuick ? 2 : 8).Select(_ => (sites.Run("none").Rounds, sites.Run("secagg-plus").Rounds)).Skip(1)];
-        double plain = Median(turns.SelectMany(turn => turn.Plain)), masked = Median(turns.SelectMany(turn => turn.Masked));
-        report.Limit("a plain round of 10 nodes", plain * 1000, "ms");
-        report.Ours("a masked round over a plain one", masked / plain, "times", atMost: 1.5, note: $"{masked * 1000:0.0} ms, medians");
-        report.Ours("the first masked round, which agrees on keys", Median(turns.Select(turn => turn.Masked[0])) * 1000, "ms");
+        (Timing Plain, Timing Masked)[] turns =
+            [.. Enumerable.Range(0, report.IsQuick ? 2 : 8).Select(_ => (sites.Run("none"), sites.Run("secagg-plus"))).Skip(1)];
+        double plain = Median(turns.SelectMany(turn => turn.Plain.Rounds));
+        double masked = Median(turns.SelectMany(turn => turn.Masked.Rounds));
+        report.Limit("a plain round of 10 nodes", plain * 1000, "ms", Note([.. turns.Select(turn => turn.Plain)]));
+        report.Ours("a masked round over a plain one", masked / plain, "times", atMost: 1.5, note: Note([.. turns.Select(turn => turn.Masked)]));
+        report.Ours("the first masked round, which agrees on keys", Median(turns.Select(turn => turn.Masked.Rounds[0])) * 1000, "ms");
     });
 
     private static void With(BenchReport report, Func<IEnumerable<string>, IEnumerable<IEnumerable<string>>> divide, Action<Sites> measure)
@@ -49,6 +50,13 @@ internal static class AnalysisClusterBench
     }
 
     private static double Median(IEnumerable<double> values) => values.Order().ToArray() is var sorted ? sorted[sorted.Length / 2] : 0;
+
+    private static string Note(Timing[] runs) =>
+        $"seed and nodes use {Median(runs.Select(run => run.ProcessorSeconds)):0.00} s of processor time a run";
+
+    /// <param name="Seconds">How long the command took.</param>
+    /// <param name="Rounds">The seconds of each round.</param>
+    private sealed record Timing(double Seconds, double ProcessorSeconds, double[] Rounds);
 
     /// <summary>A seed whose own run only waits, and a node for each table.</summary>
     private sealed class Sites : IDisposable
@@ -74,13 +82,14 @@ internal static class AnalysisClusterBench
             SchemaBench.AwaitCalm([.. _nodes, _seed]);
         }
 
-        /// <returns>How long the command took, and each round.</returns>
-        public (double Seconds, double[] Rounds) Run(string encryption)
+        public Timing Run(string encryption)
         {
-            (int from, long began) = (_seed.LineCount, Stopwatch.GetTimestamp());
+            double Used() => _nodes.Append(_seed).Sum(process => ProcessFacts.ProcessorSeconds(process.Id));
+            (int from, double used, long began) = (_seed.LineCount, Used(), Stopwatch.GetTimestamp());
             _operator.StartNow($"run-{++_runs}", $"{Analysis}\naggregation.encryption = {encryption}", "--wait");
             double seconds = Stopwatch.GetElapsedTime(began).TotalSeconds;
-            return (seconds, [.. _seed.Lines("round", from).Select(line => line.Fields.GetProperty("seconds").GetDouble())]);
+            return new Timing(
+                seconds, Used() - used, [.. _seed.Lines("round", from).Select(line => line.Fields.GetProperty("seconds").GetDouble())]);
         }
 
         public void Dispose()
