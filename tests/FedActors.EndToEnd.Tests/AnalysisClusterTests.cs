@@ -111,6 +111,10 @@ public sealed class AnalysisClusterTests
         JsonElement result = OperatorCommand.Ask("results", "--wait", "--kit", kit);
         Assert.Equal(["node-0", "node-1", "node-2"], result.GetProperty("study").GetProperty("sites").EnumerateArray().Select(site => site.GetString()));
         Assert.Equal(Terms(InOneProcess(cluster, sites: 3)), Terms(result));
+
+        JsonElement restarted = OperatorCommand.Ask("resume", "--without", "node-1", "--kit", kit);
+        Assert.Equal("wards-2", restarted.GetProperty("runId").GetString());
+        Assert.Equal(["node-0", "node-2"], restarted.GetProperty("sites").EnumerateArray().Select(site => site.GetString()));
     }
 
     private static Site[] StartNodes(Cluster cluster)

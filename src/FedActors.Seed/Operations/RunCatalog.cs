@@ -72,8 +72,11 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         RunEnd? end = Store.ConcurrentRuns.EndOf(run);
         bool isActive = Store.ConcurrentRuns.Active().Contains(run);
         RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true, IsStudy: study is not null);
-        (string phase, string? detail) = isActive || led is not null ? ("waiting", null)
-            : Queued().Contains(run) ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
+        bool isQueued = Queued().Contains(run);
+
+        // Looked up again, because the run may have left the queue and begun since the first look.
+        (string phase, string? detail) = isActive || (led ?? state.Find(run)) is not null ? ("waiting", null)
+            : isQueued ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
             : ("ended", notice?.Cause);
         return new RunStatus(
             run, WishOf(Find(run)?.Wish ?? RunWish.Run), phase, last?.Round.Value ?? 0, study is null ? options.RoundsMax : 0, null,

@@ -31,6 +31,13 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             return null;
         }
 
+        // Whoever has edited the seed's file must not take the earlier result for that of the new settings.
+        if (runs.OwnRun is { Study: not null } own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
+        {
+            problem = Problems.BadSettings($"Run {run}: {conflict}");
+            return null;
+        }
+
         // Read first: a run that had ended by then has its result in the store. Only a leader that has opened the queue knows.
         RunStatus? status = state.Queue.Status() is null ? null : runs.StatusOf(run);
         if (Find(run) is { } found)

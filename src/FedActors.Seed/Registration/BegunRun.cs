@@ -49,6 +49,13 @@ internal static class BegunRun
         }
     }
 
+    /// <summary>How the options differ from those with which the run has committed rounds, with the fix; null if they do not.</summary>
+    public static string? Conflict(FederationStore store, FederationOptions options) =>
+        store.Runs.Find(options.Name) is { } known && known.Configuration != options.Configuration && store.LastEntry(options.Name) is not null
+            ? $"it has begun with other settings than this seed's file has: {ChangedSettings.Between(known, options)}. "
+                + "Restore them, or give the run another name to compute it with these."
+            : null;
+
     /// <summary>The test split is no part of a run's identity, and a begun run keeps its own.</summary>
     private static SeedOptions WithSplit(SeedOptions options, FederationStore store)
     {

@@ -6,7 +6,7 @@ internal static class RunSteps
     public static IReadOnlyList<IRunStep> Of(PlannedRun run) => run switch
     {
         { Options.Study: not null, End: { } end } => [new RecallEndStep(end)],
-        { Options.Study: not null } => [new FixCohortStep(), new ComputeStep()],
+        { Options.Study: not null } => [new RequireSettingsStep(), new FixCohortStep(), new ComputeStep()],
         { End: { } end } => [new RecallEndStep(end), new ScoreStep()],
         { Options.SitesAgreeOnColumns: true } =>
             [new WaitForTurnStep(), new DescribeStep(), new SumColumnsStep(), new ValidateStep(), new TrainStep(), new ScoreStep()],

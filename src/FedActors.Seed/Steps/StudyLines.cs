@@ -36,6 +36,11 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                     ("round", record.Round.Value), ("purpose", _purpose), ("counted", record.Accepted.Count), ("seconds", seconds),
                     ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value));
                 break;
+            case RunEvent.RoundFailed failed:
+                // What follows says more: whom the run waits for, or which site has refused.
+                run.Log.Event(LogLevel.Debug, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} has failed: {failed.Reason}",
+                    ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
+                break;
             default:
                 _others.Observe(now, happened);
                 break;

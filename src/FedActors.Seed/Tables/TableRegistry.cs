@@ -62,7 +62,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         string what = brief.Description.Study is null ? "cross-validated scores" : "analyses";
         _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
         Decisions.Hear(node, Acceptance.Declined, $"its node is of an earlier release, which cannot compute {what}; upgrade it");
-        return new Refusal(Reasons.UnsupportedVersion,
+        return new Refusal(Reasons.NotInCohort,
             $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this node to take part; "
             + "until then it waits for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
     }

@@ -71,7 +71,7 @@ public sealed class QueryTransferTests : IAsyncDisposable
     [Fact]
     public async Task A_node_of_an_earlier_release_gets_no_session_and_no_brief_of_such_a_run()
     {
-        var refusal = new Refusal(Reasons.UnsupportedVersion, "upgrade", Retryable: true);
+        var refusal = new Refusal(Reasons.NotInCohort, "upgrade", Retryable: true);
         await using SeedFixture seed = await StartAsync(new EmptyView { ToOlder = refusal });
         using HttpClient http = seed.Http();
         TestSocket socket = await seed.Dial();
