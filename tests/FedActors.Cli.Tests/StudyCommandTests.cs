@@ -11,7 +11,8 @@ public sealed class StudyCommandTests : IDisposable
 
     // R: glm(y ~ dose + ward, binomial) on the rows of Row.
     private static readonly (string Name, double Estimate, double Error)[] OfR =
-        [("(Intercept)", -3.481903213, 0.654667226), ("dose", 0.5775915392, 0.0970981359), ("wardb", -0.2519039215, 0.6038585223)];
+        [("(Intercept)", -3.481903213, 0.654667226), ("dose", 0.5775915392, 0.0970981359),
+            ("wardb", -0.2519039215, 0.6038585223)];
 
     private readonly WorkDirectory _directory = new();
 
@@ -34,7 +35,8 @@ public sealed class StudyCommandTests : IDisposable
         JsonElement result = Json(command, $"{Analysis}\n{data}");
 
         AssertTerms(OfR, result);
-        Assert.Equal(sites.Split(' '), result.GetProperty("study").GetProperty("sites").EnumerateArray().Select(site => site.GetString()));
+        Assert.Equal(
+            sites.Split(' '), result.GetProperty("study").GetProperty("sites").EnumerateArray().Select(site => site.GetString()));
         Assert.Equal(isMasked, result.GetProperty("study").GetProperty("isMasked").GetBoolean());
         Assert.Equal(3, result.GetProperty("participants").GetProperty("missing").GetProperty("dose").GetInt32());
     }
@@ -46,7 +48,8 @@ public sealed class StudyCommandTests : IDisposable
 
         Assert.Matches(@"all +117 +3\n(.*\n)+ +wardb ", first.Output.ReplaceLineEndings("\n"));
         AssertTerms(OfR, JsonElement.Parse(File.ReadAllText(_directory["runs/study/result.json"])));
-        Assert.All(["model.safetensors", "report/index.html"], file => Assert.True(File.Exists(_directory[$"runs/study/{file}"])));
+        Assert.All(
+            ["model.safetensors", "report/index.html"], file => Assert.True(File.Exists(_directory[$"runs/study/{file}"])));
         Assert.Equal(0, CliProcess.Run(_directory.Path, "verify", "--store", "sqlite:runs/study").Code);
         Assert.Contains("study-2", CliProcess.Run(_directory.Path, "run", "study.conf").Output);
     }
@@ -69,14 +72,17 @@ public sealed class StudyCommandTests : IDisposable
     {
         string? folder = DatasetLocation.Find("analyses");
         Assert.SkipWhen(folder is null, "The reference results are absent: the folder analyses under FEDACTORS_DATA.");
-        JsonElement expected = JsonElement.Parse(File.ReadAllText($"{folder}/statistics.json")).GetProperty(kind).GetProperty(name);
+        JsonElement expected = JsonElement.Parse(File.ReadAllText($"{folder}/statistics.json")).GetProperty(kind)
+            .GetProperty(name);
         JsonElement recipe = expected.GetProperty("recipe");
 
-        JsonElement result = Json("run", $"analysis {{ kind = {kind}, {setting}, formula = \"{recipe.GetProperty("formula")}\" }}\n"
+        JsonElement result =
+            Json("run", $"analysis {{ kind = {kind}, {setting}, formula = \"{recipe.GetProperty("formula")}\" }}\n"
             + $"data.csv {{ file = {recipe.GetProperty("file")}, key = site }}", "--data", folder);
 
         AssertTerms([.. expected.GetProperty("terms").EnumerateArray().Select(term => (
-            $"{term.GetProperty("term")}", term.GetProperty("estimate").GetDouble(), term.GetProperty("se").GetDouble()))], result);
+            $"{term.GetProperty("term")}", term.GetProperty("estimate").GetDouble(), term.GetProperty("se").GetDouble()))],
+                result);
     }
 
     private static string Row(int row) =>

@@ -24,7 +24,8 @@ internal sealed class CodedRows
 
         int[] rows = StudyTable.CompleteAmong(required.Distinct(), table.AllRows);
         Dictionary<string, double[]> columns = study.Columns.Index().ToDictionary(
-            each => each.Item.Name, each => rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));
+            each => each.Item.Name, each =>
+                rows.Length == table.AllRows ? coded[each.Index] : Array.ConvertAll(rows, row => coded[each.Index][row]));
         columns[Study.GroupColumn] = GroupsOf(table.Groups, rows);
         (Incomplete, HoldsBack) = (table.AllRows - rows.Length, table.HoldsBack);
         Data = new SiteData(rows.Length, columns)
@@ -43,25 +44,31 @@ internal sealed class CodedRows
     /// <summary>For each column of the study, how many rows are incomplete because they lack it.</summary>
     public long[] Missing { get; }
 
-    /// <summary>For each column of the study, whether a complete row has a value that is none of its levels, or no number.</summary>
+    /// <summary>
+    /// For each column of the study, whether a complete row has a value that is none of its levels, or no number.
+    /// </summary>
     public bool[] IsUnlisted { get; }
 
     private static double[] SiteValues(StudyColumn column, string site, int rows) =>
         StudyNeeds.IsSite(column.Name) && column.Levels?.ToList().IndexOf(site) is >= 0 and var level
             ? [.. Enumerable.Repeat((double)level, rows)]
-            : throw new DisclosureException($"the query names the column \"{column.Name}\", which the run's description does not");
+            : throw new DisclosureException(
+                $"the query names the column \"{column.Name}\", which the run's description does not");
 
     private static double[] Code(ValueColumn own, StudyColumn agreed, int[] complete, out bool isUnlisted)
     {
         if (agreed.Levels is null && own.Words is null)
         {
-            isUnlisted = agreed.IsDate != (own.Profile.Kind == ColumnKind.Date) && complete.Any(row => !double.IsNaN(own.Values[row]));
-            return agreed.Unit == SchemaColumn.Percent && own.Profile.IsPercent ? Array.ConvertAll(own.Values, share => 100 * share) : own.Values;
+            isUnlisted = agreed.IsDate != (own.Profile.Kind == ColumnKind.Date)
+                && complete.Any(row => !double.IsNaN(own.Values[row]));
+            return agreed.Unit == SchemaColumn.Percent && own.Profile.IsPercent
+                ? Array.ConvertAll(own.Values, share => 100 * share) : own.Values;
         }
 
         // Among numbers, words such as "not measured" are missing values.
         own = own.AsCategory();
-        double[] levels = agreed.Levels is null ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
+        double[] levels = agreed.Levels is null
+            ? [.. own.Words!.Select(word => Cells.Usual.IsMissingNumber(word) ? double.NaN : -1)]
             : LevelsOf(own, agreed.Levels);
         double[] values = Array.ConvertAll(own.Values, word => double.IsNaN(word) ? word : levels[(int)word]);
         isUnlisted = levels.Contains(-1) && complete.Any(row => values[row] == -1);
@@ -72,13 +79,15 @@ internal sealed class CodedRows
     private static double[] LevelsOf(ValueColumn own, IReadOnlyList<string> levels)
     {
         var index = new CategoryIndex(levels);
-        bool IsSame(string word, int level) => own.Profile.Kind != ColumnKind.Category || CategoryKey.Of(levels[level]) == CategoryKey.Of(word);
+        bool IsSame(string word, int level) =>
+            own.Profile.Kind != ColumnKind.Category || CategoryKey.Of(levels[level]) == CategoryKey.Of(word);
         return [.. own.Words!.Select(word => index.Of(word) is >= 0 and var level && IsSame(word, level) ? level : -1)];
     }
 
     private static double[] GroupsOf(int[]? groups, int[] rows)
     {
         var numbers = new Dictionary<int, int>();
-        return [.. rows.Select((row, i) => groups is null ? i : numbers.TryAdd(groups[row], numbers.Count) ? numbers.Count - 1 : numbers[groups[row]])];
+        return [.. rows.Select((row, i) => groups is null ? i : numbers.TryAdd(groups[row], numbers.Count) ? numbers.Count - 1
+            : numbers[groups[row]])];
     }
 }

@@ -17,12 +17,14 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
             throw NotOffered(absent, offered);
         }
 
-        ColumnProfile[] rest = [.. _offered.Where(column => !DataRequest.Names([.. named, Study.SiteColumn, key?.Name ?? ""], column.Name))];
+        ColumnProfile[] rest =
+            [.. _offered.Where(column => !DataRequest.Names([.. named, Study.SiteColumn, key?.Name ?? ""], column.Name))];
         if (needs.UsesAllColumns && rest.FirstOrDefault(column => column.PassedOver is not null) is { } identifier)
         {
             const string Fix = "Add it to data.ignored, or name it in the formula if it is a covariate.";
             throw new DataRequestException(
-                table.Profile.Source, $"\".\" in the formula would use the column \"{identifier.Name}\", but {identifier.PassedOver}. {Fix}",
+                table.Profile.Source,
+                $"\".\" in the formula would use the column \"{identifier.Name}\", but {identifier.PassedOver}. {Fix}",
                 $"\".\" in the formula would use a column that looks like an identifier. The site's log names it. {Fix}");
         }
 
@@ -30,7 +32,8 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
         return
         [
             .. _offered.Where(column => DataRequest.Names(named, column.Name) || (rest.Contains(column) && IsTaken(column)))
-                .Select(column => (column, DataRequest.Names(needs.Columns, column.Name) || (needs.UsesAllColumns && !StudyNeeds.IsSite(column.Name)))),
+                .Select(column => (column, DataRequest.Names(needs.Columns, column.Name)
+                    || (needs.UsesAllColumns && !StudyNeeds.IsSite(column.Name)))),
         ];
     }
 
@@ -38,7 +41,8 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
     private DataRequestException NotOffered(string name, string[] offered)
     {
         string near = Wording.Nearest(name, offered) is { } nearest ? $" Is it \"{nearest}\"?" : "";
-        string problem = table.Profile.Find(name) is not null ? "which the settings of data exclude (ignored, columns, key or group). Remove it there."
+        string problem = table.Profile.Find(name) is not null
+            ? "which the settings of data exclude (ignored, columns, key or group). Remove it there."
             : $"and there is no such column.{near} The table has {Cells.List(offered)}.";
         return new DataRequestException(
             table.Profile.Source, $"the analysis names \"{name}\", {problem}",

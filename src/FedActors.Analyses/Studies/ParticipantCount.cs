@@ -24,7 +24,8 @@ internal static class ParticipantCount
         bool isShown = data.Permits(SitePermissions.FiguresBySite);
         sum.Integers("analysed")[0] = data.Rows;
         sum.Integers("analysed by site")[data.Site] = isShown ? data.Rows : Withheld;
-        sum.Integers("incomplete by site")[data.Site] = isShown && !IsSmall(rows.Incomplete, data.CellMin) ? rows.Incomplete : Withheld;
+        sum.Integers("incomplete by site")[data.Site] = isShown && !IsSmall(rows.Incomplete, data.CellMin)
+            ? rows.Incomplete : Withheld;
         sum.Integers("holds back")[data.Site] = rows.HoldsBack ? 1 : 0;
 
         int cellMin = data.IsMasked ? 1 : data.CellMin;
@@ -41,7 +42,8 @@ internal static class ParticipantCount
     public static Participants Read(Study study, SumReader total)
     {
         RequireListed(study, total.Integers("unlisted"));
-        long?[] Totals(string name) => [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
+        long?[] Totals(string name) =>
+            [.. total.Integers(name).Zip(total.Integers($"{name} withheld"), (count, held) => held > 0 ? (long?)null : count)];
         long?[] BySite(string name) => [.. total.Integers($"{name} by site").Select(count => count < 0 ? (long?)null : count)];
 
         long analysed = total.Integers("analysed")[0];
@@ -56,9 +58,11 @@ internal static class ParticipantCount
             {
                 HoldsBack = holdsBack[i] > 0,
             })],
-            Missing = study.Columns.Zip(missing).Where(each => each.Second != 0).ToDictionary(each => each.First.Name, each => each.Second),
+            Missing = study.Columns.Zip(missing).Where(each => each.Second != 0)
+                .ToDictionary(each => each.First.Name, each => each.Second),
         };
-        return analysed > 0 ? participants : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
+        return analysed > 0 ? participants
+            : throw new MalformedInputException("study", "no row has a value in every column that the analyses "
             + $"need. Rows lack {string.Join(", ", participants.Missing.OrderByDescending(each => each.Value).Take(8).Select(each =>
                 $"\"{each.Key}\" ({each.Value?.ToString(provider: null) ?? "withheld"})"))}. Leave out the columns that are mostly empty.");
     }

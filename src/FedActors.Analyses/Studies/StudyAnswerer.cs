@@ -12,7 +12,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         {
             try
             {
-                StudyQuery asked = JsonSerializer.Deserialize(query.Span, StudyMessages.Default.StudyQuery) ?? throw new JsonException();
+                StudyQuery asked = JsonSerializer.Deserialize(query.Span, StudyMessages.Default.StudyQuery)
+                    ?? throw new JsonException();
                 Prepared study = _prepared = _prepared?.Text == asked.Study.GetRawText() ? _prepared! : Prepare(asked.Study);
                 bool isCount = asked.Analyses.Count == 0;
                 site.Admit?.Invoke(study.Study, isCount ? null : asked.Analysed ?? throw new JsonException(), asked.Incomplete);
@@ -48,7 +49,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             throw new QueryRefusedException("the query does not fit the approved analyses and the site's columns");
         }
 
-        SumLayout layout = StudyComputations.Layout(plan, i => queries[i] is { } query ? Guard(i, () => study.Computations[i].Layout(query)) : null);
+        SumLayout layout = StudyComputations.Layout(plan, i => queries[i] is { } query
+            ? Guard(i, () => study.Computations[i].Layout(query)) : null);
         var sum = new SumWriter(layout);
         foreach ((int i, JsonElement? query) in queries.Index().Where(each => each.Item is not null))
         {
@@ -69,7 +71,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
             && read.Columns.All(column => column?.Name is not null && column.Levels?.Contains(null!) != true)
             && read.Columns.DistinctBy(column => column.Name).Count() == read.Columns.Count ? read : throw new JsonException();
         string? flaw = !study.Sites.Contains(site.Name) ? "the query's study does not list this site"
-            : study.IsMasked != site.IsMasked ? $"the query's study is {(study.IsMasked ? "" : "not ")}masked, unlike the run that the site accepted"
+            : study.IsMasked != site.IsMasked
+            ? $"the query's study is {(study.IsMasked ? "" : "not ")}masked, unlike the run that the site accepted"
             : study.CellMin < site.CellMin ? $"the query's threshold for totals is below node.policy.cell-min = {site.CellMin}"
             : null;
         var rows = new CodedRows(table, flaw is null ? study : throw new QueryRefusedException(flaw), site);
@@ -79,7 +82,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
                 + "Leave out columns that it lacks, or run without it");
         }
 
-        Computation[] computations = [.. plan.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
+        Computation[] computations =
+            [.. plan.Analyses.Select((analysis, i) => Guard(i, () => StudyComputations.Create(analysis, plan, methods, study)))];
         return new Prepared(json.GetRawText(), study, rows, computations);
     }
 
@@ -91,7 +95,8 @@ internal sealed class StudyAnswerer(StudyPlan plan, MethodCatalogue methods, Stu
         }
         catch (Exception error) when (error is not (OutOfMemoryException or OperationCanceledException))
         {
-            throw new QueryRefusedException($"analysis \"{plan.Analyses[analysis].Name}\": " + (error is DisclosureException or AnalysisException
+            throw new QueryRefusedException(
+                $"analysis \"{plan.Analyses[analysis].Name}\": " + (error is DisclosureException or AnalysisException
                 ? error.Message : $"the method \"{plan.Analyses[analysis].Kind}\" failed at the site: {site.Explain(error)}"));
         }
     }

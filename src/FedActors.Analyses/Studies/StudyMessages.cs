@@ -12,7 +12,8 @@ internal sealed record StudyState(int Rounds, Participants? Participants, IReadO
 internal sealed record StudyQuery(JsonElement Study, IReadOnlyList<JsonElement?> Analyses, long? Analysed, long? Incomplete);
 
 [JsonSourceGenerationOptions(
-    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true)]
+    PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, RespectNullableAnnotations = true,
+    RespectRequiredConstructorParameters = true)]
 [JsonSerializable(typeof(StudyState))]
 [JsonSerializable(typeof(StudyQuery))]
 internal sealed partial class StudyMessages : JsonSerializerContext;

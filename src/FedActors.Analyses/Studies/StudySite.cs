@@ -21,6 +21,8 @@ internal sealed record StudySite(string Name)
     /// <summary>Sees each answer before it is masked, for the site's log.</summary>
     public Action<SumLayout, long[]>? Answered { get; init; }
 
-    /// <summary>Receives a method's unexpected exception, whose message may quote rows, and returns the words that may leave.</summary>
+    /// <summary>
+    /// Receives a method's unexpected exception, whose message may quote rows, and returns the words that may leave.
+    /// </summary>
     public Func<Exception, string> Explain { get; init; } = error => error.GetType().Name;
 }

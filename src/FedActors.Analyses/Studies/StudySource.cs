@@ -30,14 +30,16 @@ internal sealed class StudySource : IQuerySource
 
         JsonElement?[] queries = Each(i => _computations[i].Ask(now.Analyses[i]));
         string[] asking = [.. _plan.Analyses.Where((_, i) => queries[i] is not null).Select(analysis => analysis.Name)];
-        return asking.Length == 0 ? null : QueryOf(now, queries, LayoutOf(queries), $"{string.Join(", ", asking)}: step {now.Rounds}");
+        return asking.Length == 0 ? null
+            : QueryOf(now, queries, LayoutOf(queries), $"{string.Join(", ", asking)}: step {now.Rounds}");
     }
 
     public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total)
     {
         StudyState now = Read(state);
         StudyState next = now.Participants is null
-            ? new(1, ParticipantCount.Read(_study, Complete(ParticipantCount.Layout(_study), total)), Each(i => _computations[i].Start()))
+            ? new(1, ParticipantCount.Read(_study, Complete(ParticipantCount.Layout(_study), total)),
+                Each(i => _computations[i].Start()))
             : now with { Rounds = now.Rounds + 1, Analyses = Step(now, total) };
 
         // Only an update can fail a run, so whatever the next call would throw is thrown here.
@@ -51,10 +53,13 @@ internal sealed class StudySource : IQuerySource
         StudyState last = Read(state);
         AnalysisResult[] results = Each(i =>
         {
-            AnalysisResult result = _computations[i].Finish(last.Analyses[i]) with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
-            return IsWritable(result) ? result : throw new AnalysisException("its result has a figure that is infinite or no number.");
+            AnalysisResult result =
+                _computations[i].Finish(last.Analyses[i]) with { Name = _plan.Analyses[i].Name, Kind = _plan.Analyses[i].Kind };
+            return IsWritable(result) ? result
+                : throw new AnalysisException("its result has a figure that is infinite or no number.");
         });
-        return JsonSerializer.SerializeToUtf8Bytes(new StudyResult(_study, last.Participants!, results), ResultJson.Default.StudyResult);
+        return JsonSerializer.SerializeToUtf8Bytes(
+            new StudyResult(_study, last.Participants!, results), ResultJson.Default.StudyResult);
     }
 
     private static bool IsWritable(AnalysisResult result)
@@ -70,7 +75,8 @@ internal sealed class StudySource : IQuerySource
         }
     }
 
-    private static StudyState Read(ReadOnlyMemory<byte> state) => JsonSerializer.Deserialize(state.Span, StudyMessages.Default.StudyState)!;
+    private static StudyState Read(ReadOnlyMemory<byte> state) =>
+        JsonSerializer.Deserialize(state.Span, StudyMessages.Default.StudyState)!;
 
     private static byte[] Write(StudyState state) => JsonSerializer.SerializeToUtf8Bytes(state, StudyMessages.Default.StudyState);
 
@@ -89,7 +95,8 @@ internal sealed class StudySource : IQuerySource
             return next.GetRawText() == now.Analyses[i].GetRawText()
                 ? throw new AnalysisException("its state is unchanged after a round, so it would ask the same query forever. "
                     + "The state must keep its progress in public properties or fields, and Ask must return null at the end.")
-                : now.Rounds >= RoundsMax ? throw new AnalysisException($"it has not finished after {RoundsMax} rounds. Ask must return null at the end.")
+                : now.Rounds >= RoundsMax
+                ? throw new AnalysisException($"it has not finished after {RoundsMax} rounds. Ask must return null at the end.")
                 : next;
         });
     }
@@ -99,7 +106,8 @@ internal sealed class StudySource : IQuerySource
         var sums = new SumReader(layout, total);
 
         // A region answers for several sites.
-        return sums.Integers(StudyComputations.SitesField)[0] is var sites and <= int.MaxValue && sites >= _study.Sites.Count ? sums : throw new MalformedInputException(
+        long sites = sums.Integers(StudyComputations.SitesField)[0];
+        return sites >= _study.Sites.Count && sites <= int.MaxValue ? sums : throw new MalformedInputException(
             "study", $"the total is not that of the study's {_study.Sites.Count} sites: an answer is damaged. Start the run again.");
     }
 
@@ -119,7 +127,8 @@ internal sealed class StudySource : IQuerySource
     private Query QueryOf(StudyState now, JsonElement?[] queries, SumLayout layout, string purpose)
     {
         var query = new StudyQuery(_studyJson, queries, now.Participants?.Analysed, now.Participants?.Incomplete);
-        return new(JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery), layout.Length) { Purpose = purpose };
+        byte[] body = JsonSerializer.SerializeToUtf8Bytes(query, StudyMessages.Default.StudyQuery);
+        return new(body, layout.Length) { Purpose = purpose };
     }
 
     /// <summary>Calls the method of each analysis, and names the analysis if that throws.</summary>
@@ -139,7 +148,8 @@ internal sealed class StudySource : IQuerySource
 
 /// <summary>An analysis of a study cannot go on.</summary>
 internal sealed class AnalysisFailedException(string analysis, AnalysisException cause)
-    : MalformedInputException($"analysis \"{analysis}\"", $"{(cause.Setting is { } setting ? $"{setting}: " : "")}{cause.Message}")
+    : MalformedInputException(
+        $"analysis \"{analysis}\"", $"{(cause.Setting is { } setting ? $"{setting}: " : "")}{cause.Message}")
 {
     public string Analysis => analysis;
 

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Studies;
 
-/// <summary>A site's columns for a study, before the sites have agreed on kinds and levels. It includes the incomplete rows.</summary>
+/// <summary>
+/// A site's columns for a study, before the sites have agreed on kinds and levels. It includes the incomplete rows.
+/// </summary>
 internal sealed class StudyTable
 {
     private readonly long[] _lines;
@@ -49,12 +51,15 @@ internal sealed class StudyTable
         (ColumnProfile Column, bool IsRequired)[] chosen = new ColumnChoice(table, needs, key).Run();
         GroupColumn? groups = table.Options.Group is not { } group ? null
             : new(table.PlaceOf(SchemaFit.Require(table.Profile, group).Name)!.Value, new Cells(table.Options.MissingWords));
-        var reader = new ValueReader(table, [.. chosen.Select(each => (each.Column, StudyNeeds.For(plan.Levels, each.Column.Name)))]);
+        var reader =
+            new ValueReader(table, [.. chosen.Select(each => (each.Column, StudyNeeds.For(plan.Levels, each.Column.Name)))]);
         bool IsCategory(string name) =>
-            StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name) || StudyNeeds.For(plan.References, name) is not null;
+            StudyNeeds.IsSite(name) || DataRequest.Names(needs.Categorical, name)
+                || StudyNeeds.For(plan.References, name) is not null;
         ValueColumn[] columns = [.. reader.Run(groups is null ? null : groups.Add)
             .Select(column => IsCategory(column.Name) ? FewLevels(column.AsCategory(), table.Profile.Source) : column)];
-        return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(), new(() => rows.Fingerprints))
+        return new(columns, [.. chosen.Select(each => each.IsRequired)], table.Lines, groups?.OfRows.ToArray(),
+            new(() => rows.Fingerprints))
         {
             Options = table.Options,
         };
@@ -100,7 +105,8 @@ internal sealed class StudyTable
 
     private static ValueColumn FewLevels(ValueColumn column, string source)
     {
-        string problem = $"the analysis uses \"{column.Name}\" as a category, but it has more than {ColumnScan.WordsMax} different values. "
+        string problem =
+            $"the analysis uses \"{column.Name}\" as a category, but it has more than {ColumnScan.WordsMax} different values. "
             + "Use it as a number, or group its values.";
         return column.Words!.Count <= ColumnScan.WordsMax ? column : throw new DataRequestException(source, problem, problem);
     }

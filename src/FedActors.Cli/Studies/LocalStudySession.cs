@@ -2,7 +2,9 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary><c>fedactors run</c> for analyses: all sites in this process, and journal, result, report and models in one directory.</summary>
+/// <summary>
+/// <c>fedactors run</c> for analyses: all sites in this process, and journal, result, report and models in one directory.
+/// </summary>
 internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parsed)
 {
     /// <returns>The exit code.</returns>
@@ -12,13 +14,16 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
         StudyFile file = Load(root, SettingPlace.Run, request.Changes.DataDirectory);
         FederationJob.SayWhatIsIgnored(request, root);
         LocalStudy study = file.Agree();
-        FederationOptions options = request.Changes.Threads is { } threads ? file.Options with { Threads = threads } : file.Options;
-        request = request is { OutputDirectory: null, Store: null, IsResumed: false } ? request with { OutputDirectory = Unused(options.Name) } : request;
+        FederationOptions options = request.Changes.Threads is { } threads ? file.Options with { Threads = threads }
+            : file.Options;
+        request = request is { OutputDirectory: null, Store: null, IsResumed: false }
+            ? request with { OutputDirectory = Unused(options.Name) } : request;
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
         bool isNew = !Directory.Exists(directory.Path) || !Directory.EnumerateFileSystemEntries(directory.Path).Any();
         (QueryOutcome outcome, RoundRecord? last) = Run(options, study, directory, stop.Token);
         string[] store = request.Store is { } shared ? ["--store", shared] : [];
-        string command = CommandText.Of(["run", request.File, "--out", directory.Path, .. store, .. CommandText.Changes(request.Changes), "--resume"]);
+        string command = CommandText.Of(
+            ["run", request.File, "--out", directory.Path, .. store, .. CommandText.Changes(request.Changes), "--resume"]);
         if (outcome.Result is not { } bytes)
         {
             if (isNew && outcome.End.Reason == RunEndReason.Failed && request.Store is null)
@@ -32,30 +37,39 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
 
         if (directory.CommittedRounds == outcome.End.CommittedRounds)
         {
-            ErrorLine.Warn(["the run had finished, so this is its stored result. Leave out --resume to analyse the tables as they are now."]);
+            ErrorLine.Warn(
+                ["the run had finished, so this is its stored result. Leave out --resume to analyse the tables as they are now."]);
         }
 
-        StudyFacts facts = FactsOf(file, StudyHost.Process, outcome, command) with { RecordDigest = $"{last!.Hash}", Finished = DateTimeOffset.UtcNow };
+        StudyFacts facts = FactsOf(file, StudyHost.Process, outcome, command) with
+        {
+            RecordDigest = $"{last!.Hash}", Finished = DateTimeOffset.UtcNow,
+        };
         return Show(SummaryOf(options, outcome.End).And("directory", directory.Path), study, bytes, result =>
         [
-            .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords).Select(path => $"wrote {path}"),
+            .. StudyFiles.Write(directory.Path, result, facts, ReportDirectory, options.Data.Csv.Table.MissingWords)
+                .Select(path => $"wrote {path}"),
             $"check its {facts.Rounds} rounds: {CommandText.Of("verify", "--store", $"{directory.Store}")}",
         ]);
     });
 
     /// <summary>People try one formula after the other, so each run that names no directory gets a new one.</summary>
-    private static string Unused(string name) => Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))
+    private static string Unused(string name) =>
+        Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))
         .First(path => !Path.Exists(path));
 
-    private static (QueryOutcome Outcome, RoundRecord? Last) Run(FederationOptions options, LocalStudy study, RunDirectory directory, CancellationToken stop)
+    private static (QueryOutcome Outcome, RoundRecord? Last) Run(
+        FederationOptions options, LocalStudy study, RunDirectory directory, CancellationToken stop)
     {
-        var queries = new QueryOptions([.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))], study.Study.IsMasked)
+        var queries =
+            new QueryOptions([.. Enumerable.Range(0, study.SiteCount).Select(site => new ClientId(site))], study.Study.IsMasked)
         {
             Names = study.Study.Sites,
         };
         using StoredRun stored = directory.Open(options, shape: null, columns: null);
         QueryOutcome outcome = InProcessQueries.Run(
-            options.Run.ForQueries(queries), options.Configuration, study.Source, study.AnswererOf, options.ThreadCount, stored, stored.Models, null, stop);
+            options.Run.ForQueries(queries), options.Configuration, study.Source, study.AnswererOf, options.ThreadCount, stored,
+            stored.Models, null, stop);
         return (outcome, stored.Last(options.Run.RunId));
     }
 }

@@ -17,7 +17,8 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
         StudyFile file = Load(root, SettingPlace.Simulate, overrides.DataDirectory);
         FederationOptions options = file.Options;
         ClusterOptions world = ScenarioReader.Read(
-            root, options with { Run = options.Run with { CohortSize = options.Data.Centres, Encryption = null } }, Path.GetDirectoryName(Path.GetFullPath(path))!);
+            root, options with { Run = options.Run with { CohortSize = options.Data.Centres, Encryption = null } },
+            Path.GetDirectoryName(Path.GetFullPath(path))!);
         HostSettings.RejectUnknown(root);
         LocalStudy study = file.Agree(world.Regions);
         var computation = new SimulatedComputation(study.Source, study.SiteCount, study.AnswererOf, study.Study.IsMasked)
@@ -25,10 +26,12 @@ internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(p
             Names = study.Study.Sites, RowsOf = study.RowsOf, Configuration = file.Options.Configuration,
         };
         SimulatedOutcome simulated = SimulatedQueries.Run(world, computation, null, stop.Token);
-        (QueryOutcome outcome, string command) = (simulated.Outcome, CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]));
+        (QueryOutcome outcome, string command) =
+            (simulated.Outcome, CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]));
         var summary = SummaryOf(options, outcome.End).And("virtualSeconds", simulated.Elapsed.TotalSeconds)
             .And("uploadedBytes", simulated.UploadedBytes).And("downloadedBytes", simulated.DownloadedBytes);
-        return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}") : Show(summary, study, bytes, result =>
+        return outcome.Result is not { } bytes ? Fail(file, summary, outcome.End, stop, $"start again: {command}")
+            : Show(summary, study, bytes, result =>
         [
             $"{outcome.End.CommittedRounds} rounds in {simulated.Elapsed.TotalSeconds:0.##} simulated seconds; "
                 + $"the sites sent {simulated.UploadedBytes:N0} bytes and received {simulated.DownloadedBytes:N0}",

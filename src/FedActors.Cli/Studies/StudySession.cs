@@ -12,7 +12,8 @@ internal abstract class StudySession : Session
     {
         if (parsed.GetValue(Options.Contributions))
         {
-            throw new UsageException("--contributions weighs model updates, and a run of analyses has none. validation.folds compares each site.");
+            throw new UsageException(
+                "--contributions weighs model updates, and a run of analyses has none. validation.folds compares each site.");
         }
     }
 
@@ -27,7 +28,8 @@ internal abstract class StudySession : Session
         return file;
     }
 
-    protected static StudyFacts FactsOf(StudyFile file, StudyHost host, QueryOutcome outcome, string command) => new(file.Options.Name, host)
+    protected static StudyFacts FactsOf(StudyFile file, StudyHost host, QueryOutcome outcome, string command) =>
+        new(file.Options.Name, host)
     {
         Purpose = file.Options.Description is { Length: > 0 } purpose ? purpose : null,
         Plan = file.Options.Study,
@@ -57,7 +59,8 @@ internal abstract class StudySession : Session
             Console.Out.WriteLine(summary.ToJsonString());
         }
 
-        ErrorLine.Print(end.Reason == RunEndReason.Failed ? file.Locate(end.Detail) : $"stopped without a result: {end.Detail}\n{howToGoOn}");
+        ErrorLine.Print(end.Reason == RunEndReason.Failed ? file.Locate(end.Detail)
+            : $"stopped without a result: {end.Detail}\n{howToGoOn}");
         return stop.IsRequested ? ExitCode.Interrupted : ExitCode.Failed;
     }
 
@@ -73,7 +76,8 @@ internal abstract class StudySession : Session
             Console.Out.WriteLine(JsonOf(summary, result, bytes, kept).ToJsonString());
         }
 
-        foreach (string line in WantsJson ? [] : StudyText.Lines(result).Concat(SiteComparisons.Lines(kept)).Prepend("").Append(""))
+        foreach (string line in WantsJson ? []
+            : StudyText.Lines(result).Concat(SiteComparisons.Lines(kept)).Prepend("").Append(""))
         {
             Say(line);
         }
@@ -97,6 +101,7 @@ internal abstract class StudySession : Session
             summary[name] = value!.DeepClone();
         }
 
-        return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}").And("comparisons", kept.Length == 0 ? null : SiteComparison.ToJson(kept));
+        return summary.And("resultDigest", $"{Sha256Digest.Of(bytes)}")
+            .And("comparisons", kept.Length == 0 ? null : SiteComparison.ToJson(kept));
     }
 }

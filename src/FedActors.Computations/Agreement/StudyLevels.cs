@@ -13,10 +13,12 @@ internal static class StudyLevels
         IReadOnlyList<string> distinct = SchemaMerge.Distinct(words);
 
         // N, O and S at one site are three levels, although each letter also means yes or no in some language.
-        bool isYesNo = merged.Kind == ColumnKind.YesNo && found.All(each => each.Column.IsEmpty || each.Column.Kind != ColumnKind.Category);
+        bool isYesNo = merged.Kind == ColumnKind.YesNo
+            && found.All(each => each.Column.IsEmpty || each.Column.Kind != ColumnKind.Category);
         if (isYesNo && distinct.Count > 2 && distinct.Any(word => Wording.Key(word) is [not ('y' or 'n' or '0' or '1')]))
         {
-            notes.Add($"column \"{name}\": the sites' words {Cells.List(distinct)} are taken for {Cells.List(merged.Categories)}");
+            notes.Add(
+                $"column \"{name}\": the sites' words {Cells.List(distinct)} are taken for {Cells.List(merged.Categories)}");
         }
 
         if (found.Where(each => each.Column.IsTicked).Select(each => each.Site).ToArray() is [_, ..] ticked)
@@ -25,9 +27,11 @@ internal static class StudyLevels
                 + "With \"\" in data.csv.missing there, it is missing");
         }
 
-        if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name) && Twins(distinct, found) is var (one, other))
+        if (!isYesNo && StudyNeeds.For(plan.Levels, name) is null && !StudyNeeds.IsSite(name)
+            && Twins(distinct, found) is var (one, other))
         {
-            notes.Add($"column \"{name}\": \"{one}\" and \"{other}\" are two levels. If they mean the same, map one with data.csv.spellings");
+            notes.Add(
+                $"column \"{name}\": \"{one}\" and \"{other}\" are two levels. If they mean the same, map one with data.csv.spellings");
         }
 
         return Arrange(plan, name, StudyNeeds.For(plan.Levels, name)
@@ -55,12 +59,24 @@ internal static class StudyLevels
     public static bool AreNumbers(IReadOnlyList<string>? levels) => levels?.All(level => NumberOf(level) is not null) == true;
 
     /// <summary>Two levels that differ only in punctuation at their ends, or that are alike and never at the same site.</summary>
-    private static (string, string)? Twins(IReadOnlyList<string> levels, (string Site, SiteColumn Column)[] found) => AreNumbers(levels) ? null
-        : levels.GroupBy(level => CategoryKey.Of(level.Trim('.', ',', ';', ':', '\'', '"'))).FirstOrDefault(same => same.Count() > 1) is { } same
-            ? (same.First(), same.Last())
-        : ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? []))) is { } twins && Wording.AreAlike(twins.Usual.Word, twins.Other.Word)
-            ? (twins.Usual.Word, twins.Other.Word) : null;
+    private static (string, string)? Twins(IReadOnlyList<string> levels, (string Site, SiteColumn Column)[] found)
+    {
+        static string Bare(string level) => CategoryKey.Of(level.Trim('.', ',', ';', ':', '\'', '"'));
+        if (AreNumbers(levels))
+        {
+            return null;
+        }
+
+        if (levels.GroupBy(Bare).FirstOrDefault(alike => alike.Count() > 1) is { } same)
+        {
+            return (same.First(), same.Last());
+        }
+
+        ClassTwins? twins = ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? [])));
+        return twins is { Usual.Word: var one, Other.Word: var other } && Wording.AreAlike(one, other) ? (one, other) : null;
+    }
 
     private static double? NumberOf(string level) =>
-        double.TryParse(level, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && double.IsFinite(number) ? number : null;
+        double.TryParse(level, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && double.IsFinite(number)
+            ? number : null;
 }

@@ -35,17 +35,21 @@ internal sealed record LocalTables(IReadOnlyList<(string Site, StudyTable Table)
         using SiteRows all = Open(options.Data.Csv.File);
         var division = new SiteDivision(options, all.Table, count);
         StudyTable table = StudyTable.Read(all, options.Study!, needs, division.ReadKeys());
-        return new([.. division.Divide(table, needs).Select(site => (site.Site, site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))], notes);
+        return new([.. division.Divide(table, needs)
+            .Select(site => (site.Site, site.Rows.Length == table.AllRows ? table : table.Subset(site.Rows)))], notes);
     }
 
     /// <summary>A site is named after its file, or after its folder if the files have the same name.</summary>
     private static string[] NamesOf(IReadOnlyList<string> files)
     {
         static string Stem(string file) =>
-            Path.GetFileNameWithoutExtension(Path.TrimEndingDirectorySeparator(file.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? file[..^3] : file));
+            Path.GetFileNameWithoutExtension(
+                Path.TrimEndingDirectorySeparator(file.EndsWith(".gz", StringComparison.OrdinalIgnoreCase) ? file[..^3] : file));
         static bool AreNames(string[] names) => !names.Contains("") && names.DistinctBy(CategoryKey.Of).Count() == names.Length;
-        string[] stems = [.. files.Select(Stem)], folders = [.. files.Select(file => Path.GetFileName(Path.GetDirectoryName(file)) ?? "")];
+        string[] stems = [.. files.Select(Stem)],
+            folders = [.. files.Select(file => Path.GetFileName(Path.GetDirectoryName(file)) ?? "")];
         return AreNames(stems) ? stems : AreNames(folders) ? folders : throw new MalformedInputException(
-            "data.csv.files", $"each site is named after its file or its folder, and these do not all differ: {Cells.List(files)}. List each file once, or rename it.");
+            "data.csv.files",
+            $"each site is named after its file or its folder, and these do not all differ: {Cells.List(files)}. List each file once, or rename it.");
     }
 }

@@ -9,7 +9,8 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
     private readonly List<string> _keys = [];
     private readonly Dictionary<string, string> _byCell = new(StringComparer.Ordinal), _byKey = new(StringComparer.Ordinal);
     private readonly Cells _cells = new(table.Options.MissingWords);
-    private readonly int? _place = options.Data.Csv.Table.Key is { } key ? table.PlaceOf(SchemaFit.Require(table.Profile, key).Name) : null;
+    private readonly int? _place = options.Data.Csv.Table.Key is { } key
+        ? table.PlaceOf(SchemaFit.Require(table.Profile, key).Name) : null;
 
     private string? Key => options.Data.Csv.Table.Key;
 
@@ -25,7 +26,8 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
         Dictionary<string, string>.AlternateLookup<ReadOnlySpan<char>> known = _byCell.GetAlternateLookup<ReadOnlySpan<char>>();
         foreach (CellRows row in table.EachRow())
         {
-            _keys.Add(known.TryGetValue(row[place], out string? key) ? key : known[row[place]] = KeyOf(row, row[place].ToString()));
+            _keys.Add(known.TryGetValue(row[place], out string? key) ? key
+                : known[row[place]] = KeyOf(row, row[place].ToString()));
         }
 
         return new DividingColumn(Key!, NamesSites);
@@ -37,26 +39,31 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
     {
         if (NamesSites)
         {
-            return _byKey.Count > SitesMax ? throw new MalformedInputException(table.Profile.Source, $"the column \"{Key}\" (data.csv.key) names "
+            return _byKey.Count > SitesMax
+                ? throw new MalformedInputException(table.Profile.Source, $"the column \"{Key}\" (data.csv.key) names "
                     + $"{_byKey.Count} sites, and one process runs at most {SitesMax}. Set data.centres to pack them into fewer.")
-                : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => _keys[row]).OrderBy(site => site.Key, StringComparer.Ordinal)
+                : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => _keys[row])
+                    .OrderBy(site => site.Key, StringComparer.Ordinal)
                     .Select(site => (site.Key, site.ToArray()))];
         }
 
         // The rows of a group stay together.
         int[][]? groups = rows.Groups is not { } ofRows ? null
-            : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => (ofRows[row], _keys.ElementAtOrDefault(row))).Select(group => group.ToArray())];
+            : [.. Enumerable.Range(0, rows.AllRows).GroupBy(row => (ofRows[row], _keys.ElementAtOrDefault(row)))
+                .Select(group => group.ToArray())];
         int[] dealt = [.. groups?.Select(group => group[0]) ?? Enumerable.Range(0, rows.AllRows)];
         int[][] parts = options.Partition.CreatePartitioner().Partition(InputOf(rows, needs, dealt), count!.Value, options.Seed);
         return [.. parts.Select((part, i) => (
-            $"site-{$"{i + 1}".PadLeft($"{parts.Length}".Length, '0')}", groups is null ? part : [.. part.SelectMany(group => groups[group]).Order()]))];
+            $"site-{$"{i + 1}".PadLeft($"{parts.Length}".Length, '0')}",
+            groups is null ? part : [.. part.SelectMany(group => groups[group]).Order()]))];
     }
 
     private bool NamesSites => options.Partition.Kind == PartitionKind.Natural && (count is null || count == _byKey.Count);
 
     private string KeyOf(CellRows row, string cell)
     {
-        string name = _cells.IsMissing(cell) ? throw row.Refuse($"column \"{Key}\": the value is missing, and it decides the row's site. Fill it in.")
+        string name = _cells.IsMissing(cell)
+            ? throw row.Refuse($"column \"{Key}\": the value is missing, and it decides the row's site. Fill it in.")
             : CategoryKey.Plain(table.Options.SpelledValue(cell, Key!));
         return _byKey.TryAdd(CategoryKey.Of(name), name) ? name : _byKey[CategoryKey.Of(name)];
     }
@@ -69,10 +76,13 @@ internal sealed class SiteDivision(FederationOptions options, Table table, int? 
             return PartitionInput.Unlabelled(dealt.Length, keys);
         }
 
-        ValueColumn? outcome = rows.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], needs.Outcome ?? ""))?.AsCategory();
+        ValueColumn? outcome =
+            rows.Columns.FirstOrDefault(column => DataRequest.Names([column.Name], needs.Outcome ?? ""))?.AsCategory();
         return outcome is { Words.Count: > 0 and <= 100 and var classes }
-            ? PartitionInput.Labelled([.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys)
-            : throw new MalformedInputException("partition.kind", $"{SettingType.Kebab(options.Partition.Kind)} divides by class, and the first "
+            ? PartitionInput.Labelled(
+                [.. dealt.Select(row => double.IsNaN(outcome.Values[row]) ? 0 : (int)outcome.Values[row])], classes, keys)
+            : throw new MalformedInputException(
+                "partition.kind", $"{SettingType.Kebab(options.Partition.Kind)} divides by class, and the first "
                 + "model of the run has no outcome with at most 100 values. Use iid, quantity, natural or continuous.");
     }
 }

@@ -2,7 +2,9 @@ using static FedActors.Configuration.Sections.StudySettings;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>Reads the analyses of a run. The settings of a method that is not installed here are kept unchecked, for the seeds.</summary>
+/// <summary>
+/// Reads the analyses of a run. The settings of a method that is not installed here are kept unchecked, for the seeds.
+/// </summary>
 internal static class StudyReader
 {
     private const int NameLengthMax = 60;
@@ -12,7 +14,8 @@ internal static class StudyReader
     public static FederationOptions Read(ConfigSection root, FederationOptions options)
     {
         ConfigSection one = root.Section(One), several = root.Section(Several);
-        foreach (string unset in one.Value.Fields.Where(field => field.Value.Value.Kind == HoconKind.Null).Select(field => field.Key))
+        foreach (string unset in one.Value.Fields.Where(field => field.Value.Value.Kind == HoconKind.Null)
+            .Select(field => field.Key))
         {
             one.HasValue(PathOf(unset));
         }
@@ -22,10 +25,12 @@ internal static class StudyReader
             return options;
         }
 
-        (string Name, ConfigSection Section)[] named = [.. Stated(several).Select(name => (RequireName(several, name), several.Section(PathOf(name))))];
+        (string Name, ConfigSection Section)[] named =
+            [.. Stated(several).Select(name => (RequireName(several, name), several.Section(PathOf(name))))];
         if (named.Length > 0 && Stated(one).FirstOrDefault(name => name is not (Reference or Levels)) is { } stray)
         {
-            throw one.Error(PathOf(stray), $"found it beside {Several}; move it into one of them, for example {Several}.{named[0].Name}.{stray}.");
+            throw one.Error(PathOf(stray),
+                $"found it beside {Several}; move it into one of them, for example {Several}.{named[0].Name}.{stray}.");
         }
 
         AnalysisSpec[] analyses = named.Length == 0 ? [ReadOne(one, null, options.Methods)]
@@ -60,12 +65,14 @@ internal static class StudyReader
 
     private static string PathOf(string key) => $"\"{JsonEncodedText.Encode(key)}\"";
 
-    private static IEnumerable<string> Stated(ConfigSection section) => section.Value.Fields.Keys.Where(key => section.HasValue(PathOf(key)));
+    private static IEnumerable<string> Stated(ConfigSection section) =>
+        section.Value.Fields.Keys.Where(key => section.HasValue(PathOf(key)));
 
     private static string RequireName(ConfigSection several, string name) =>
         name.Length is > 0 and <= NameLengthMax && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
             && several.Value.Fields.Keys.Count(other => other.Equals(name, StringComparison.OrdinalIgnoreCase)) == 1 ? name
-        : throw several.Error(PathOf(name), $"the name of an analysis also names files, so it needs 1 to {NameLengthMax} letters, digits, hyphens "
+        : throw several.Error(
+            PathOf(name), $"the name of an analysis also names files, so it needs 1 to {NameLengthMax} letters, digits, hyphens "
             + "or underscores, and must differ from the others by more than capitals.");
 
     private static AnalysisSpec ReadOne(ConfigSection section, string? name, MethodCatalogue methods)
@@ -104,18 +111,24 @@ internal static class StudyReader
     private static HoconException Unknown(ConfigSection section, string key, IAnalysisMethod method, MethodCatalogue methods)
     {
         string[] allowed = [.. method.Settings.Select(setting => setting.Name).Concat(Common).Order(StringComparer.Ordinal)];
-        string[] others = [.. methods.Methods.Where(other => other.Settings.Any(setting => setting.Name == key)).Select(other => other.Kind)];
+        string[] others =
+            [.. methods.Methods.Where(other => other.Settings.Any(setting => setting.Name == key)).Select(other => other.Kind)];
         string hint = others.Length > 0 ? $" It belongs to {string.Join(" and ", others)}."
             : Names.Nearest(key, allowed) is { } near ? $" Did you mean '{near}'?" : "";
         return section.Error(
-            PathOf(key), $"found an unknown setting for kind = {method.Kind}.{hint} Allowed are {string.Join(", ", allowed)}. Correct or remove it.");
+            PathOf(key),
+            $"found an unknown setting for kind = {method.Kind}.{hint} Allowed are {string.Join(", ", allowed)}. Correct or remove it.");
     }
 
     private static IReadOnlyList<string> ReadLevels(ConfigSection section, string path) =>
-        section.Strings(path) is [_, ..] levels && !levels.Any(string.IsNullOrWhiteSpace) && levels.DistinctBy(CategoryKey.Of).Count() == levels.Count
-            ? levels : throw section.Error(path, "wanted are one or more levels, all different and none empty, for example [low, middle, high].");
+        section.Strings(path) is [_, ..] levels && !levels.Any(string.IsNullOrWhiteSpace)
+            && levels.DistinctBy(CategoryKey.Of).Count() == levels.Count
+            ? levels : throw section.Error(
+                path, "wanted are one or more levels, all different and none empty, for example [low, middle, high].");
 
-    /// <summary>All analyses share their columns, so a statement about a column holds for all, whichever section has it.</summary>
+    /// <summary>
+    /// All analyses share their columns, so a statement about a column holds for all, whichever section has it.
+    /// </summary>
     private static SortedDictionary<string, T>? ByColumn<T>(
         ConfigSection[] sections, string setting, Func<ConfigSection, string, T> read, Func<T, T, bool> areSame)
         where T : class
@@ -126,8 +139,9 @@ internal static class StudyReader
             foreach (string column in Stated(section))
             {
                 T value = read(section, PathOf(column));
-                all[column] = StudyNeeds.For(all, column) is not { } earlier || areSame(earlier, value) ? value : throw section.Error(
-                    PathOf(column), $"it differs from an earlier one, and all analyses of a run share it. State it once, in {One}.{setting}.");
+                bool agrees = StudyNeeds.For(all, column) is not { } earlier || areSame(earlier, value);
+                all[column] = agrees ? value : throw section.Error(PathOf(column),
+                    $"it differs from an earlier one, and all analyses of a run share it. State it once, in {One}.{setting}.");
             }
         }
 

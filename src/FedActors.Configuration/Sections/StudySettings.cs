@@ -16,27 +16,35 @@ internal static class StudySettings
 
     /// <summary>Whether the file describes a run of analyses. A file that lists every default does not.</summary>
     public static bool AreIn(ConfigSection root) =>
-        root.Section(One).Value.Fields.Values.Any(field => field.Value.Kind != HoconKind.Null) || root.Section(Several).Value.Fields.Count > 0;
+        root.Section(One).Value.Fields.Values.Any(field => field.Value.Kind != HoconKind.Null)
+            || root.Section(Several).Value.Fields.Count > 0;
 
     private static IReadOnlyList<SettingEntry> Describe()
     {
         IReadOnlyList<IAnalysisMethod> methods = MethodCatalogue.BuiltIn.Methods;
-        static SettingEntry Entry(string name, string type, string sentence) => new(name, sentence, $"{type}, or null", "null", []);
-        IEnumerable<SettingEntry> ofMethods = methods.SelectMany(method => method.Settings.Select(setting => (method.Kind, Setting: setting)))
+        static SettingEntry Entry(string name, string type, string sentence) =>
+            new(name, sentence, $"{type}, or null", "null", []);
+        IEnumerable<SettingEntry> ofMethods =
+            methods.SelectMany(method => method.Settings.Select(setting => (method.Kind, Setting: setting)))
             .GroupBy(each => each.Setting.Name).Select(same => Entry(same.Key, "value or list", string.Join(' ',
-                same.GroupBy(each => each.Setting.Description).Select(alike => $"With {string.Join(" or ", alike.Select(each => each.Kind))}: {alike.Key}"))));
+                same.GroupBy(each => each.Setting.Description)
+                    .Select(alike => $"With {string.Join(" or ", alike.Select(each => each.Kind))}: {alike.Key}"))));
         return
         [
             new(One, "An analysis that the run computes instead of training a model (docs/ANALYSES.md).", "", "",
             [
-                Entry(Kind, "text", $"The method: {string.Join(", ", methods.Select(method => method.Kind))}, or one that the seeds and sites have installed."),
+                Entry(Kind, "text",
+                    $"The method: {string.Join(", ", methods.Select(method => method.Kind))}, or one that the seeds and sites have installed."),
                 .. ofMethods,
-                Entry(Reference, "section", "The reference level of categories, such as { cp = typical }, for all analyses of the run. "
+                Entry(Reference, "section",
+                    "The reference level of categories, such as { cp = typical }, for all analyses of the run. "
                     + "Without one it is the first level."),
-                Entry(Levels, "section", "All levels of categories in their order, such as { stage = [I, II, III] }, for all analyses of the run. "
+                Entry(Levels, "section",
+                    "All levels of categories in their order, such as { stage = [I, II, III] }, for all analyses of the run. "
                     + "It is needed for a level that is too rare for any site to name."),
             ]),
-            Entry(Several, "section", "Several analyses on the same rows, by name: { table1 { kind = describe }, model { kind = glm, ... } }. "
+            Entry(Several, "section",
+                "Several analyses on the same rows, by name: { table1 { kind = describe }, model { kind = glm, ... } }. "
                 + "Each has the settings of analysis."),
         ];
     }
@@ -50,18 +58,22 @@ internal static class StudySettings
 
         static JsonArray List(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
         static JsonObject Of(AnalysisSpec analysis) => new(analysis.Settings
-            .Select(setting => KeyValuePair.Create(setting.Key, setting.Value is [var one] ? one : (JsonNode?)List(setting.Value)))
+            .Select(setting =>
+                KeyValuePair.Create(setting.Key, setting.Value is [var one] ? one : (JsonNode?)List(setting.Value)))
             .Prepend(new(Kind, analysis.Kind)));
         bool isOne = plan.Analyses is [var only] && only.Name == only.Kind;
         JsonObject one = isOne ? Of(plan.Analyses[0]) : [];
-        one[Reference] = plan.References is null ? null : new JsonObject(plan.References.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)each.Value)));
-        one[Levels] = plan.Levels is null ? null : new JsonObject(plan.Levels.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)List(each.Value))));
+        one[Reference] = plan.References is null ? null
+            : new JsonObject(plan.References.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)each.Value)));
+        one[Levels] = plan.Levels is null ? null
+            : new JsonObject(plan.Levels.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)List(each.Value))));
 
         // The stored state lists the analyses by position, and an identity's keys are sorted.
         return new JsonObject
         {
             [One] = one,
-            [Several] = isOne ? null : isIdentity ? new JsonArray([.. plan.Analyses.Select(analysis => new JsonObject { [analysis.Name] = Of(analysis) })])
+            [Several] = isOne ? null : isIdentity
+                ? new JsonArray([.. plan.Analyses.Select(analysis => new JsonObject { [analysis.Name] = Of(analysis) })])
                 : new JsonObject(plan.Analyses.Select(analysis => KeyValuePair.Create(analysis.Name, (JsonNode?)Of(analysis)))),
         };
     }

@@ -7,13 +7,15 @@ internal static class StudyRun
     [
         "model", "trainer", "training", "strategy", "compression", "selection", "privacy", "export", "aggregation", "run",
         "partition.test-share", "data.label", "data.regression", "data.test-share", "data.split", "data.declared",
-        .. new[] { "label", "regression", "test-share", "standardise", "missing-values" }.SelectMany(name => new[] { $"data.csv.{name}", $"data.sql.{name}" }),
+        .. new[] { "label", "regression", "test-share", "standardise", "missing-values" }.SelectMany(
+            name => new[] { $"data.csv.{name}", $"data.sql.{name}" }),
     ];
 
     private static readonly string[] StillUsed =
     [
-        "aggregation.encryption", "run.sites", "run.members-min", "run.uploads-min", "run.deadline", "run.receipts", "run.attempts-max",
-        "run.retry-delay", "run.resend-interval", "run.silence-max", "run.suspicion", "run.reconnect-grace", "run.time-budget", "run.started-by",
+        "aggregation.encryption", "run.sites", "run.members-min", "run.uploads-min", "run.deadline", "run.receipts",
+        "run.attempts-max", "run.retry-delay", "run.resend-interval", "run.silence-max", "run.suspicion", "run.reconnect-grace",
+        "run.time-budget", "run.started-by",
     ];
 
     /// <summary>The sites hold the data, unless a process that has all sites reads a file that names tables.</summary>
@@ -28,13 +30,16 @@ internal static class StudyRun
             Partition = usual.Partition with { Kind = isLocal && hasKey ? PartitionKind.Natural : usual.Partition.Kind },
             Data = usual.Data with
             {
-                Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
+                Source = !isLocal ? DataSource.Declared : hasFile ? DataSource.Csv
+                    : root.HasValue("data.sql.query") ? DataSource.Sql : DataSource.Declared,
                 RunMayNameLabel = true,
             },
         };
     }
 
-    /// <summary>The options without what only training uses, so that such settings change neither the run nor its identity.</summary>
+    /// <summary>
+    /// The options without what only training uses, so that such settings change neither the run nor its identity.
+    /// </summary>
     /// <exception cref="HoconException">A setting cannot hold for analyses.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions options)
     {
@@ -57,7 +62,10 @@ internal static class StudyRun
                 SentDefaults = [],
                 Split = default,
                 Request = data.Request with { Label = null, Regression = null, TestShare = null },
-                Csv = csv with { TestShare = usual.Data.Csv.TestShare, Table = csv.Table with { Label = null, IsRegression = false } },
+                Csv = csv with
+                {
+                    TestShare = usual.Data.Csv.TestShare, Table = csv.Table with { Label = null, IsRegression = false },
+                },
             },
             Run = run with
             {
@@ -97,7 +105,8 @@ internal static class StudyRun
 
     private static (string Path, string Problem)? Contradiction(ConfigSection root, FederationOptions options)
     {
-        const string Noise = "differential privacy needs a bound on what one row or site can change, and no analysis method states one. "
+        const string Noise =
+            "differential privacy needs a bound on what one row or site can change, and no analysis method states one. "
             + "Remove it: masks and the sites' disclosure thresholds protect an analysis.";
         const string Exact = "an analysis needs the exact sum of all sites' answers to each query";
         RunOptions run = options.Run;
@@ -107,7 +116,8 @@ internal static class StudyRun
             { Run.Privacy: not null } => ("privacy.mechanism", Noise),
             { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", Noise),
             { Run.Encryption.Kind: SecAggKind.Paillier } =>
-                ("aggregation.encryption", "found paillier, which adds model updates only. Set secagg: masks hide each site's answer too."),
+                ("aggregation.encryption",
+                    "found paillier, which adds model updates only. Set secagg: masks hide each site's answer too."),
             { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {Exact}. Remove it."),
             { Run.Versions: not null } => ("run.mode", $"it does not wait for every site, and {Exact}. Remove it."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
@@ -115,18 +125,22 @@ internal static class StudyRun
             { Model.From: not null } => ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
                 $"found {SettingType.Kebab(options.Data.Source)}, and an analysis needs a table. Set csv or sql, or declared for the sites' own."),
-            { Data.Schema: not null } => ("data.schema", "it describes the features of a trained model. Declare categories with analysis.levels."),
+            { Data.Schema: not null } =>
+                ("data.schema", "it describes the features of a trained model. Declare categories with analysis.levels."),
             { Data.Request.Columns: [_, ..] } when Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
                 ("data.columns", "the analyses name their columns themselves, and no formula has a \".\". Remove it."),
-            { Validation: not null } when options.Study!.Analyses.All(each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
+            { Validation: not null } when options.Study!.Analyses.All(
+                each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
                 ("validation", "no analysis of the run fits a model that predicts. Add a glm or cox analysis, or remove it."),
             _ when run.SilenceMax > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= run.SilenceMax) =>
-                ("clients.heartbeat", "wanted is more than zero and less than run.silence-max, after which a silent site counts as lost."),
+                ("clients.heartbeat",
+                    "wanted is more than zero and less than run.silence-max, after which a silent site counts as lost."),
             _ => root.HasValue("data.csv.files") && options.Data.Csv.File.Length > 0
                 ? ("data.csv.files", "data.csv.file is set too; remove one of the two.") : null,
         };
     }
 
     private static AnalysisNeeds? Needs(FederationOptions options) =>
-        options.Study!.Analyses.All(each => options.Methods.Find(each.Kind) is not null) ? StudyNeeds.Of(options.Study, options.Methods) : null;
+        options.Study!.Analyses.All(each => options.Methods.Find(each.Kind) is not null)
+            ? StudyNeeds.Of(options.Study, options.Methods) : null;
 }

@@ -22,7 +22,8 @@ internal sealed class ValueReader
         int count = _table.Lines.Length, row = 0;
         double[][] values = [.. _encoders.Select(_ => GC.AllocateUninitializedArray<double>(count))];
         int[] numeric = [.. Enumerable.Range(0, _encoders.Length).Where(i => _encoders[i].Column.Kind == ColumnKind.Number)];
-        int[] others = [.. Enumerable.Range(0, _encoders.Length).Except(numeric)], places = [.. numeric.Select(i => _encoders[i].Place)];
+        int[] others = [.. Enumerable.Range(0, _encoders.Length).Except(numeric)],
+            places = [.. numeric.Select(i => _encoders[i].Place)];
         (double[] plain, NumberSigns[] signs) = (new double[numeric.Length], new NumberSigns[numeric.Length]);
         NumberSigns[] thousands = [.. places.Select(place =>
             _table.Readings[place].OpenDecimal == '.' ? NumberSigns.CommaIsOpen : NumberSigns.PointIsOpen)];
@@ -37,7 +38,8 @@ internal sealed class ValueReader
 
             for (int i = 0; i < numeric.Length; i++)
             {
-                values[numeric[i]][row] = double.IsNaN(plain[i]) || signs[i] == thousands[i] ? Read(_encoders[numeric[i]], cells) : plain[i];
+                values[numeric[i]][row] = double.IsNaN(plain[i]) || signs[i] == thousands[i]
+                    ? Read(_encoders[numeric[i]], cells) : plain[i];
             }
 
             foreach (int column in others)
@@ -82,7 +84,8 @@ internal sealed class ValueReader
     }
 
     private DataRequestException Refusal(string column, string problem, string forOperator) => new(
-        _table.Profile.Source, $"column \"{column}\": {problem}", $"the column \"{column}\" {forOperator}. The site's log has the details.");
+        _table.Profile.Source, $"column \"{column}\": {problem}",
+        $"the column \"{column}\" {forOperator}. The site's log has the details.");
 
     private ColumnEncoder EncoderOf(ColumnProfile column, IReadOnlyList<string>? levels)
     {
@@ -97,7 +100,8 @@ internal sealed class ValueReader
         }
         else if (column is { Kind: ColumnKind.Category, Present: > 0, Categories: [] })
         {
-            throw Refusal(column.Name, $"it has more than {ColumnScan.WordsMax} different words, which is too many for a category. "
+            throw Refusal(
+                column.Name, $"it has more than {ColumnScan.WordsMax} different words, which is too many for a category. "
                 + "If it holds numbers, correct the values that are none.", "has too many different words for a category");
         }
         else if (column.Present == 0 && WordsOfEmpty(place) is [_, ..] words)
@@ -112,11 +116,15 @@ internal sealed class ValueReader
         return new ColumnEncoder(place, schema, _table.Readings[place], _cells, _table.Options) { Profile = column };
     }
 
-    /// <summary>The scan takes a column that only says "none" for empty numbers, but other sites may show that it is a level.</summary>
+    /// <summary>
+    /// The scan takes a column that only says "none" for empty numbers, but other sites may show that it is a level.
+    /// </summary>
     private string[] WordsOfEmpty(int place)
     {
         NumberSigns signs = NumberSigns.None;
-        return [.. _table.EachRow().Select(row => _cells.IsMissing(row[place]) || Cells.IsStrokes(row[place]) ? "" : row[place].ToString())
-            .Distinct().Where(word => word.Length > 0 && !NumberText.TryRead(word, '.', out _, ref signs)).DistinctBy(CategoryKey.Of)];
+        return [.. _table.EachRow()
+            .Select(row => _cells.IsMissing(row[place]) || Cells.IsStrokes(row[place]) ? "" : row[place].ToString())
+            .Distinct().Where(word => word.Length > 0 && !NumberText.TryRead(word, '.', out _, ref signs))
+            .DistinctBy(CategoryKey.Of)];
     }
 }

@@ -18,7 +18,8 @@ internal static class StudyJson
     /// <summary><c>analysis</c> repeats the first analysis that has terms, or else the first.</summary>
     public static JsonObject ToObject(StudyResult result)
     {
-        static JsonNode? Of(AnalysisResult analysis) => JsonSerializer.SerializeToNode(analysis, ResultJson.Default.AnalysisResult);
+        static JsonNode? Of(AnalysisResult analysis) =>
+            JsonSerializer.SerializeToNode(analysis, ResultJson.Default.AnalysisResult);
         return new JsonObject
         {
             ["analysis"] = Of(result.Analyses.FirstOrDefault(analysis => analysis.Terms is { Count: > 0 }) ?? result.Analyses[0]),

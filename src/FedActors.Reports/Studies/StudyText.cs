@@ -31,13 +31,15 @@ internal static class StudyText
     /// <summary>Aligns cells in columns: the first to the left, the others to the right.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<IReadOnlyList<string>> rows)
     {
-        int[] widths = [.. Enumerable.Range(0, rows.Max(row => row.Count)).Select(i => rows.Max(row => i < row.Count ? row[i].Length : 0))];
+        int[] widths =
+            [.. Enumerable.Range(0, rows.Max(row => row.Count)).Select(i => rows.Max(row => i < row.Count ? row[i].Length : 0))];
         return rows.Select(row =>
             $"  {string.Join("  ", row.Select((cell, i) => i == 0 ? cell.PadRight(widths[i]) : cell.PadLeft(widths[i])))}".TrimEnd());
     }
 
     private static IEnumerable<string> Lines(ResultTable table, string heading) =>
-        ["", .. Paragraph(table.Title == heading ? null : table.Title), .. Table([table.Header, .. table.Rows]), .. Paragraph(table.Note)];
+        ["", .. Paragraph(table.Title == heading ? null : table.Title), .. Table([table.Header, .. table.Rows]),
+            .. Paragraph(table.Note)];
 
     private static IEnumerable<string> Lines(Participants participants, Study study)
     {
@@ -56,7 +58,8 @@ internal static class StudyText
                 ["all", Shown(participants.Analysed), Shown(participants.Incomplete)],
             ]),
             .. Paragraph(missing.Length > 0 ? $"Missing values: {missing}" : null),
-            .. Paragraph(withholds ? $"A count is withheld by a site's policy, or if it is or would reveal one below {study.CellMin}." : null),
+            .. Paragraph(withholds
+                ? $"A count is withheld by a site's policy, or if it is or would reveal one below {study.CellMin}." : null),
             .. StudyWarnings.Of(study, participants).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }
@@ -65,7 +68,8 @@ internal static class StudyText
     {
         static string Figure(double? value) => value is { } known ? $"{known:G5}".Replace('E', 'e') : "-";
         string IntervalOf(TermEstimate term) => term.Note is { } note ? note
-            : ratioName is not null ? term is { Name: not "(Intercept)", Ratio: { } ratio } ? StudyNumbers.WithInterval(ratio, isRatio: true) : ""
+            : ratioName is not null && term.Name == "(Intercept)" ? ""
+            : term.Ratio is { } ratio ? StudyNumbers.WithInterval(ratio, isRatio: true)
             : term.Lower is null ? "-" : $"{Figure(term.Lower)} to {Figure(term.Upper)}";
         return
         [

@@ -31,7 +31,8 @@ public sealed class StudyColumnTests
     [InlineData("x", "", "ja,nein,ja,ja", "1,0,0,1", "nein ja")]
     [InlineData("x", "", "N,O,S,N", "S,N,N,S", "N O S")]
     [InlineData("x", "", "drug,none,drug,none", "none,none,none,none", "drug none")]
-    public void Levels_are_those_of_all_sites_with_the_reference_first(string term, string settings, string a, string b, string levels)
+    public void Levels_are_those_of_all_sites_with_the_reference_first(
+        string term, string settings, string a, string b, string levels)
     {
         static string Of(string cells) => Table("y,x", 4, row => $"{row * row},{cells.Split(',')[row]}");
 
@@ -55,37 +56,44 @@ public sealed class StudyColumnTests
     [Fact]
     public void A_site_that_has_not_measured_a_number_has_no_complete_rows()
     {
-        var trial = new StudyTrial(Glm("y ~ x"), [Table("y,x", 9, row => $"{row % 4},{row}"), "y,x\n1,not measured\n2,not measured"]);
+        var trial =
+            new StudyTrial(Glm("y ~ x"), [Table("y,x", 9, row => $"{row % 4},{row}"), "y,x\n1,not measured\n2,not measured"]);
 
-        Assert.Equal([(9, 0), (0, 2)], trial.Run().Participants.Sites.Select(site => (site.Analysed!.Value, site.Incomplete!.Value)));
+        Assert.Equal(
+            [(9, 0), (0, 2)], trial.Run().Participants.Sites.Select(site => (site.Analysed!.Value, site.Incomplete!.Value)));
     }
 
     [Fact]
     public void A_rare_level_is_neither_named_nor_merged_until_the_run_declares_it()
     {
-        string[] tables = [.. Enumerable.Repeat(Table("y,x", 30, row => $"{row % 7},{(row < 2 ? "rare" : row % 2 == 0 ? "even" : "odd")}"), 3)];
+        string[] tables =
+            [.. Enumerable.Repeat(Table("y,x", 30, row => $"{row % 7},{(row < 2 ? "rare" : row % 2 == 0 ? "even" : "odd")}"), 3)];
         var trial = new StudyTrial(Glm("y ~ x"), tables, cellMin: 5, isMasked: true);
 
         Assert.All(trial.Descriptions, site => Assert.Equal(["even", "odd"], site.Table.Columns[1].Words));
         Assert.Contains("analysis.levels", Assert.Throws<MalformedInputException>(() => trial.Run()).Message);
         Assert.Equal(
             ["(Intercept)", "xodd", "xrare"],
-            new StudyTrial(Glm("y ~ x", "analysis.levels.x = [even, odd, rare]"), tables, 5, true).Run().Analyses[0].Terms!.Select(term => term.Name));
+            new StudyTrial(Glm("y ~ x", "analysis.levels.x = [even, odd, rare]"), tables, 5, true)
+                .Run().Analyses[0].Terms!.Select(term => term.Name));
     }
 
     [Fact]
     public void The_dot_keeps_a_column_that_is_constant_at_a_site_and_refuses_an_identifier()
     {
-        string[] tables = [.. Enumerable.Range(0, 2).Select(site => Table("patient_id,y,urban,site", 30, row => $"P{site}{row:000},{row % 7},{site},x{site}"))];
+        string[] tables = [.. Enumerable.Range(0, 2)
+            .Select(site => Table("patient_id,y,urban,site", 30, row => $"P{site}{row:000},{row % 7},{site},x{site}"))];
 
         Assert.Contains("patient_id", Assert.Throws<DataRequestException>(() => new StudyTrial(Glm("y ~ ."), tables)).Message);
-        Assert.Equal(["y", "urban"], new StudyTrial(Glm("y ~ .", "data.ignored = [patient_id]"), tables).Study.Columns.Select(column => column.Name));
+        Assert.Equal(["y", "urban"],
+            new StudyTrial(Glm("y ~ .", "data.ignored = [patient_id]"), tables).Study.Columns.Select(column => column.Name));
     }
 
     [Fact]
     public void A_description_of_all_columns_leaves_out_one_that_no_site_may_describe()
     {
-        var trial = new StudyTrial("analysis.kind = describe", [Table("age,note", 30, row => $"{40 + (row % 9)},{(row < 2 ? "call" : "")}")], 5);
+        var trial = new StudyTrial(
+            "analysis.kind = describe", [Table("age,note", 30, row => $"{40 + (row % 9)},{(row < 2 ? "call" : "")}")], 5);
 
         Assert.Contains("\"note\" is left out", Assert.Single(trial.Run().Study.Notes!));
     }
@@ -104,8 +112,10 @@ public sealed class StudyColumnTests
     [InlineData("y ~ x", "", "y,x\n1,low\n2,high", "numbers at a and words at b")]
     [InlineData("y ~ x", "", "y,x\n1,5 lb\n2,7 lb\n3,9 lb", "kg at a, lb at b")]
     [InlineData("y ~ x", "analysis.reference.xx = 2", "y,x\n1,5\n2,7", "no analysis uses. Is it \"x\"?")]
-    public void Tables_that_do_not_go_together_are_refused(string formula, string settings, string table, string message) => Assert.Contains(
-        message, Assert.Throws<AgreementException>(() => new StudyTrial(Glm(formula, settings), ["y,x\n1,2 kg\n2,3 kg\n3,5 kg", table])).Message);
+    public void Tables_that_do_not_go_together_are_refused(string formula, string settings, string table, string message) =>
+        Assert.Contains(
+        message, Assert.Throws<AgreementException>(() =>
+            new StudyTrial(Glm(formula, settings), ["y,x\n1,2 kg\n2,3 kg\n3,5 kg", table])).Message);
 
     [Fact]
     public void Parquet_numbers_keep_every_bit()
@@ -127,5 +137,6 @@ public sealed class StudyColumnTests
 
     [Fact]
     public void Groups_are_numbered_among_the_complete_rows() => Assert.Equal(
-        [0, 1, 0, 2], new StudyTrial(Glm("y ~ x", "data.csv.group = who"), ["y,x,who\n,1,p\n1,2,q\n2,1,r\n3,5,Q\n4,4,"]).Column(0, Study.GroupColumn));
+        [0, 1, 0, 2], new StudyTrial(Glm("y ~ x", "data.csv.group = who"), ["y,x,who\n,1,p\n1,2,q\n2,1,r\n3,5,Q\n4,4,"])
+            .Column(0, Study.GroupColumn));
 }

@@ -14,14 +14,16 @@ public sealed class StudyRoundTests
     public void Analyses_side_by_side_give_what_each_gives_alone_on_the_common_rows()
     {
         string[] tables = [Lacking(3), Lacking(0)];
-        const string Both = "analyses { one { kind = glm, family = gaussian, formula = \"y ~ x\" }, two { kind = glm, family = poisson, formula = \"y ~ 1\" } }";
+        const string Both =
+            "analyses { one { kind = glm, family = gaussian, formula = \"y ~ x\" }, two { kind = glm, family = poisson, formula = \"y ~ 1\" } }";
 
         StudyResult result = new StudyTrial(Both, tables).Run();
 
         Assert.Equal(["one", "two"], result.Analyses.Select(analysis => analysis.Name));
         Assert.Equal(new StudyTrial(Glm("y ~ x"), tables).Run().Analyses[0].Terms, result.Analyses[0].Terms);
         Assert.Equal(Math.Log(((2 * 85) - 3) / 57.0), result.Analyses[1].Terms![0].Estimate!.Value, 1e-9);
-        Assert.Equal((57, 3, 3), (result.Participants.Analysed, result.Participants.Incomplete, result.Participants.Missing["x"]));
+        Assert.Equal(
+            (57, 3, 3), (result.Participants.Analysed, result.Participants.Incomplete, result.Participants.Missing["x"]));
     }
 
     [Fact]
@@ -31,7 +33,8 @@ public sealed class StudyRoundTests
 
         Participants participants = trial.Run().Participants;
 
-        Assert.All(["incomplete", "missing", "incomplete by site"], field => Assert.DoesNotContain(2, trial.Answers[0].Answer.Integers(field)));
+        Assert.All(["incomplete", "missing", "incomplete by site"], field =>
+            Assert.DoesNotContain(2, trial.Answers[0].Answer.Integers(field)));
         Assert.Equal((null, null), (participants.Incomplete, participants.Missing["x"]));
         Assert.Equal([null, 8, 9], participants.Sites.Select(site => site.Incomplete));
     }
@@ -39,7 +42,8 @@ public sealed class StudyRoundTests
     [Fact]
     public void With_masks_the_total_is_exact_and_a_second_site_hides_the_small_count()
     {
-        Participants participants = new StudyTrial(Glm("y ~ x"), [Lacking(2), Lacking(8), Lacking(9)], 5, isMasked: true).Run().Participants;
+        Participants participants = new StudyTrial(Glm("y ~ x"), [Lacking(2), Lacking(8), Lacking(9)], 5, isMasked: true)
+            .Run().Participants;
 
         Assert.Equal(19, participants.Incomplete);
         Assert.Equal([null, null, 9], participants.Sites.Select(site => site.Incomplete));
@@ -55,7 +59,8 @@ public sealed class StudyRoundTests
             long?[] shown = ParticipantCount.ShownBeside(counts.Select(count => (long?)count), counts.Sum(), 5);
 
             long rest = counts.Sum() - shown.Sum()!.Value;
-            Assert.True(counts.Sum() < 5 || rest == 0 || (rest >= 5 && shown.Count(count => count is null) > 1), string.Join(' ', counts));
+            Assert.True(counts.Sum() < 5 || rest == 0
+                || (rest >= 5 && shown.Count(count => count is null) > 1), string.Join(' ', counts));
         }
     }
 

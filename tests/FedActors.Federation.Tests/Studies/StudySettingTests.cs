@@ -66,7 +66,8 @@ public sealed class StudySettingTests
     public void Settings_of_training_get_a_warning_and_leave_the_identity_alone()
     {
         string[] paths = ["data.csv.label", "data.test-share", "model.kind", "run.rounds", "strategy.name", "training.epochs"];
-        string settings = string.Join('\n', paths.Zip(["y", "0.2", "logistic", "7", "fedadam", "3"], (path, value) => $"{path} = {value}"));
+        string settings =
+            string.Join('\n', paths.Zip(["y", "0.2", "logistic", "7", "fedadam", "3"], (path, value) => $"{path} = {value}"));
         var root = new ConfigSection(HoconDocument.ParseText(Glm("y ~ x", $"{settings}\nrun.deadline = 9 s")));
 
         FederationOptions options = FederationReader.ReadAlone(root);

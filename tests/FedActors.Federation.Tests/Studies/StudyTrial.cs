@@ -23,14 +23,16 @@ internal sealed class StudyTrial
     {
         using var directory = new TemporaryDirectory();
         var options = FederationReader.ReadText(settings, "study.conf");
-        (_plan, _cellMin, _methods) = (options.Study!, cellMin, own is null ? MethodCatalogue.BuiltIn : MethodCatalogue.BuiltIn.With(own));
+        (_plan, _cellMin, _methods) =
+            (options.Study!, cellMin, own is null ? MethodCatalogue.BuiltIn : MethodCatalogue.BuiltIn.With(own));
         AnalysisNeeds needs = StudyNeeds.Of(_plan, _methods);
         Tables = [.. tables.Select((text, site) =>
         {
             File.WriteAllText(directory[$"{site}.csv"], text);
             DataOptions data = options.Data with
             {
-                Source = DataSource.Csv, Request = DataRequest.None, Csv = options.Data.Csv with { File = directory[$"{site}.csv"] },
+                Source = DataSource.Csv, Request = DataRequest.None,
+                Csv = options.Data.Csv with { File = directory[$"{site}.csv"] },
             };
             using SiteRows rows = SiteRows.OpenForStudy(data, options.Data.Request, needs.Columns);
             return StudyTable.Read(rows, _plan, needs);
@@ -48,7 +50,8 @@ internal sealed class StudyTrial
     /// <summary>Each site's answers, in the order of the rounds.</summary>
     public List<(int Site, SumReader Answer)> Answers { get; } = [];
 
-    public static string Glm(string formula, string more = "") => $"analysis {{ kind = glm, family = gaussian, formula = \"{formula}\" }}\n{more}";
+    public static string Glm(string formula, string more = "") =>
+        $"analysis {{ kind = glm, family = gaussian, formula = \"{formula}\" }}\n{more}";
 
     /// <summary>A table of that header and rows, whose cells follow from the row's number.</summary>
     public static string Table(string header, int rows, Func<int, string> row) =>
