@@ -14,7 +14,7 @@ public sealed class SettingScopeTests : IDisposable
     [
         // They change no model.
         "description", "threads", "export.", "training.evaluate-first", "strategy.ditto.", "privacy.population", "privacy.delta", "privacy.accountant",
-        "training.example-privacy.delta", "data.synthetic.alpha",
+        "training.example-privacy.delta", "data.synthetic.alpha", "validation.",
 
         // They act on faults, delays and bounds that do not occur.
         "run.uploads-min", "run.members-min", "run.attempts-max", "run.retry-delay", "run.silence-max", "run.suspicion.", "run.recon", "run.staleness-max",
