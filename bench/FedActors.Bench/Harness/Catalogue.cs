@@ -1,5 +1,6 @@
 using FedActors.Bench.Actors;
 using FedActors.Bench.Aggregation;
+using FedActors.Bench.Analyses;
 using FedActors.Bench.Cluster;
 using FedActors.Bench.Compression;
 using FedActors.Bench.Configuration;
@@ -70,6 +71,7 @@ internal static class Catalogue
         new("tables-sql", "a million rows of 30 columns from PostgreSQL, beside COPY to a file and the same table as CSV", SqlBench.Postgres),
         new("tables-limits", "refusing a 2 GB decompression bomb and a line of 200 MB",
             TableLimitsBench.ZeroBytes, TableLimitsBench.ZeroRows, TableLimitsBench.FirstLine, TableLimitsBench.LaterLine, TableLimitsBench.ManyFields),
+        new("analyses", "a logistic regression on a million rows and 50 terms, beside statsmodels", GlmBench.Run),
         new("hocon", "reading a configuration of a megabyte", HoconBench.Run),
     ];
 

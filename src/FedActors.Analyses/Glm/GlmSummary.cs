@@ -67,14 +67,19 @@ internal sealed class GlmSummary
         {
             double[] function = [.. images.Select(image => image[index])], solved = _system.Solve(function);
             double variance = PackedMatrix.Dot(function, solved);
+            double error = Math.Sqrt(Fit.Meat is { } meat ? PackedMatrix.Form(meat, solved) : Dispersion * variance);
+            bool hasRatio = !IsLinear && column.Factors.Count > 0;
             return _state.Dropped![index] ? TermEstimates.Collinear(column)
-                : Fit.Divergence is not null && variance > VarianceGrowthMax * PackedMatrix.Dot(function, start.Solve(function))
-                ? TermEstimates.Separated(column, estimates[index])
-                : TermEstimates.Wald(
-                    column, estimates[index], Math.Sqrt(Fit.Meat is { } meat ? PackedMatrix.Form(meat, solved) : Dispersion * variance),
-                    hasRatio: !IsLinear && column.Factors.Count > 0, IsLinear ? ResidualDegreesOfFreedom : null);
+                : Diverges(function, variance, start) ? TermEstimates.Separated(column, estimates[index])
+                : TermEstimates.Wald(column, estimates[index], error, hasRatio, IsLinear ? ResidualDegreesOfFreedom : null);
         })];
     }
+
+    // An estimate is not finite if it still moves, or if the separated rows held nearly all information about it.
+    private bool Diverges(double[] function, double variance, SymmetricSystem start) => Fit.Divergence is { } direction
+        && PackedMatrix.Dot(function, start.Solve(function)) is var startVariance
+        && (variance > VarianceGrowthMax * startVariance
+            || Math.Abs(PackedMatrix.Dot(function, direction)) > 1e-7 * Math.Sqrt(startVariance));
 
     private double[] InOwnUnits(double[] coefficients)
     {

@@ -1,0 +1,112 @@
+using System.ComponentModel;
+using System.Globalization;
+using System.Runtime.InteropServices;
+using FedActors.Analyses.Glm;
+using FedActors.Analyses.Methods;
+using FedActors.Analyses.Primitive;
+using FedActors.Analyses.Results;
+using FedActors.Bench.Harness;
+using FedActors.Bench.Python;
+using FedActors.Core.Randomness;
+
+namespace FedActors.Bench.Analyses;
+
+/// <summary>A logistic regression on rows in memory, beside statsmodels on the same rows. Both are timed by processor time.</summary>
+internal static class GlmBench
+{
+    private const int Terms = 50, Sites = 4;
+
+    private const string Peer = """
+        import os, sys, time
+        os.environ.update(OPENBLAS_NUM_THREADS="1", MKL_NUM_THREADS="1")
+        import numpy, statsmodels.api as sm
+        table = numpy.fromfile(sys.argv[1]).reshape(int(sys.argv[2]), -1)
+        y, x = table[0].copy(), sm.add_constant(table[1:].T)
+        del table
+        begin = time.process_time()
+        fit = sm.GLM(y, x, family=sm.families.Binomial()).fit()
+        errors = fit.bse
+        print(time.process_time() - begin, *fit.params)
+        """;
+
+    private static readonly string[] Names = ["y", .. Enumerable.Range(1, Terms).Select(term => $"x{term}")];
+
+    public static void Run(BenchReport report)
+    {
+        int rows = report.IsQuick ? 100_000 : 1_000_000;
+        SiteData[] small = Draw(rows / 10), large = Draw(rows);
+        (double least, _) = Best(5, small);
+        (double seconds, AnalysisResult fit) = Best(3, large);
+        report.Ours($"logistic regression, {rows:#,0} rows, {Terms} terms", seconds, "s", note: $"{fit.Statistics!["iterations"]} iterations");
+        report.Ours("ten times the rows cost so many times the time", seconds / least, "times", atMost: 11);
+        if (RunPeer(large) is not [var peerSeconds, .. var estimates])
+        {
+            report.Peer("statsmodels' GLM", null, "s", $"{ScriptFederation.Python} cannot run it; set FEDACTORS_PYTHON to one that has it");
+            return;
+        }
+
+        double distance = fit.Terms!.Zip(estimates, (term, peer) => Math.Abs(term.Estimate!.Value - peer) / term.StandardError!.Value).Max();
+        report.Peer("statsmodels' GLM", peerSeconds, "s");
+        report.Ours("share of statsmodels' processor time", seconds / peerSeconds, "", atMost: 0.2);
+        report.Ours("largest distance from statsmodels' estimates", distance * 1e6, "millionths of a standard error", atMost: 1);
+    }
+
+    private static SiteData[] Draw(int rows) => [.. Enumerable.Range(0, Sites).Select(site =>
+    {
+        var random = new SeededRandom(31, 0, site, RandomPurpose.DataGeneration);
+        Dictionary<string, double[]> columns = Names.ToDictionary(name => name, _ => new double[rows / Sites]);
+        double[][] values = [.. Names.Select(name => columns[name])];
+        for (int row = 0; row < rows / Sites; row++)
+        {
+            double predictor = -0.5, shared = random.NextGaussian();
+            for (int term = 1; term <= Terms; term++)
+            {
+                double deviation = random.NextGaussian() + (shared / 2);
+                values[term][row] = term * (3 + deviation);
+                predictor += deviation * ((term % 5) - 2) / 8;
+            }
+
+            values[0][row] = random.NextDouble() < 1 / (1 + Math.Exp(-predictor)) ? 1 : 0;
+        }
+
+        return new SiteData(rows / Sites, columns) { Site = site };
+    })];
+
+    private static (double Seconds, AnalysisResult Fit) Best(int tries, SiteData[] sites) => Enumerable.Range(0, tries).Select(_ =>
+    {
+        // Copies, so that no try finds what an earlier one has cached.
+        ISiteData[] fresh = [.. sites.Select(site => site.Subset([.. Enumerable.Range(0, site.Rows)]))];
+        var study = new Study([.. Names.Select(name => new StudyColumn(name))], [.. sites.Select(site => $"{site.Site}")]);
+        var settings = new AnalysisSettings(new Dictionary<string, IReadOnlyList<string>> { ["formula"] = ["y ~ ."], ["family"] = ["binomial"] });
+        GC.Collect();
+        TimeSpan begin = Environment.CpuUsage.TotalTime;
+        AnalysisResult fit = LocalComputation.Run(new GlmMethod().Create(settings, study), fresh);
+        return (Seconds: (Environment.CpuUsage.TotalTime - begin).TotalSeconds, fit);
+    }).MinBy(each => each.Seconds);
+
+    private static double[]? RunPeer(SiteData[] sites)
+    {
+        string path = Path.GetTempFileName();
+        try
+        {
+            using (FileStream file = File.Create(path))
+            {
+                foreach ((string name, SiteData site) in Names.SelectMany(name => sites.Select(site => (name, site))))
+                {
+                    file.Write(MemoryMarshal.AsBytes(site[name]));
+                }
+            }
+
+            return PythonPeer.RunWith(ScriptFederation.Python, Peer, [path, $"{Names.Length}"])?.Split(' ')
+                .Select(number => double.Parse(number, CultureInfo.InvariantCulture)).ToArray();
+        }
+        catch (Win32Exception)
+        {
+            return null;
+        }
+        finally
+        {
+            File.Delete(path);
+        }
+    }
+}
