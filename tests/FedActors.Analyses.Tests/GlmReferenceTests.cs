@@ -23,8 +23,10 @@ public sealed class GlmReferenceTests
         {
             AnalysisResult fit = Fit(recipe, isRobust, isRobust ? (_, row) => $"site {row * row % 17}" : null);
             TermEstimate[] terms = [.. fit.Terms!.Where(term => term.Note is null)];
-            Assert.Equal(expected.GetProperty("terms").EnumerateArray().Select(term => term.GetProperty("term").GetString()), terms.Select(term => term.Name));
-            Assert.Equal(expected.GetProperty("aliased").EnumerateArray().Select(name => name.GetString()), fit.Terms!.Except(terms).Select(term => term.Name));
+            Assert.Equal(expected.GetProperty("terms").EnumerateArray().Select(term => term.GetProperty("term").GetString()),
+                terms.Select(term => term.Name));
+            Assert.Equal(expected.GetProperty("aliased").EnumerateArray().Select(name => name.GetString()),
+                fit.Terms!.Except(terms).Select(term => term.Name));
             foreach ((JsonElement r, TermEstimate term) in expected.GetProperty("terms").EnumerateArray().Zip(terms))
             {
                 Assert.Equal(r.GetProperty("estimate").GetDouble(), term.Estimate!.Value, 1e-8 * r.GetProperty("se").GetDouble());
@@ -35,7 +37,8 @@ public sealed class GlmReferenceTests
 
             foreach (string name in (string[])["logLikelihood", "deviance", "nullDeviance", "aic", "dispersion"])
             {
-                Assert.Equal(1, fit.Statistics![name] / expected.GetProperty(JsonNamingPolicy.SnakeCaseLower.ConvertName(name)).GetDouble(), 1e-9);
+                Assert.Equal(1, fit.Statistics![name] / expected.GetProperty(JsonNamingPolicy.SnakeCaseLower.ConvertName(name))
+                    .GetDouble(), 1e-9);
             }
 
             Assert.InRange(fit.Statistics!["iterations"], 2, 8);
@@ -46,7 +49,8 @@ public sealed class GlmReferenceTests
     public void One_hospital_alone_has_a_constant_column_and_a_separated_outcome()
     {
         AnalysisResult fit = Fit("heart-switzerland-alone");
-        Assert.All(fit.Terms!, term => Assert.Equal((term.Name == "chol" ? "collinear" : "separation", null), (term.Note, term.Lower)));
+        Assert.All(fit.Terms!,
+            term => Assert.Equal((term.Name == "chol" ? "collinear" : "separation", null), (term.Note, term.Lower)));
         Assert.Contains(fit.Warnings!, warning => warning.StartsWith("Complete separation", StringComparison.Ordinal));
     }
 
@@ -64,13 +68,16 @@ public sealed class GlmReferenceTests
         Assert.Contains("6.4 times", Assert.Single(Fit("randhie-poisson").Warnings!));
 
     private static AnalysisResult Fit(
-        string name, bool isRobust = false, Func<Dictionary<string, string>, int, string>? siteOf = null, int cellMin = 1, bool isMasked = false)
+        string name, bool isRobust = false, Func<Dictionary<string, string>, int, string>? siteOf = null, int cellMin = 1,
+        bool isMasked = false)
     {
         JsonElement recipe = Cohort.ReferenceResults.GetProperty("glm").GetProperty(name).GetProperty("recipe");
         string Text(string key) => recipe.GetProperty(key).GetString()!;
-        AnalysisSettings settings = Cohort.Settings(("formula", Text("formula")), ("family", Text("family")), ("robust", isRobust ? "on" : "off"));
+        AnalysisSettings settings =
+            Cohort.Settings(("formula", Text("formula")), ("family", Text("family")), ("robust", isRobust ? "on" : "off"));
         var rows = Cohort.Read(Text("file"))
-            .Where(row => !recipe.TryGetProperty("only", out _) || row[Text("only").Split(' ')[0]] == Text("only").Split('\'')[1]);
+            .Where(row => !recipe.TryGetProperty("only", out _)
+                || row[Text("only").Split(' ')[0]] == Text("only").Split('\'')[1]);
         var method = new GlmMethod();
         return Cohort.Of(rows, method.Needs(settings), siteOf, cellMin, isMasked).Run(method, settings);
     }

@@ -11,7 +11,9 @@ using FedActors.Core.Randomness;
 
 namespace FedActors.Bench.Analyses;
 
-/// <summary>A logistic regression on rows in memory, beside statsmodels on the same rows. Both are timed by processor time.</summary>
+/// <summary>
+/// A logistic regression on rows in memory, beside statsmodels on the same rows. Both are timed by processor time.
+/// </summary>
 internal static class GlmBench
 {
     private const int Terms = 50, Sites = 4;
@@ -35,17 +37,20 @@ internal static class GlmBench
     {
         int rows = report.IsQuick ? 100_000 : 1_000_000;
         SiteData[] small = Draw(rows / 10), large = Draw(rows);
-        (double least, _) = Best(5, small);
         (double seconds, AnalysisResult fit) = Best(3, large);
-        report.Ours($"logistic regression, {rows:#,0} rows, {Terms} terms", seconds, "s", note: $"{fit.Statistics!["iterations"]} iterations");
+        (double least, _) = Best(5, small);
+        report.Ours($"logistic regression, {rows:#,0} rows, {Terms} terms", seconds, "s",
+            note: $"{fit.Statistics!["iterations"]} iterations");
         report.Ours("ten times the rows cost so many times the time", seconds / least, "times", atMost: 11);
         if (RunPeer(large) is not [var peerSeconds, .. var estimates])
         {
-            report.Peer("statsmodels' GLM", null, "s", $"{ScriptFederation.Python} cannot run it; set FEDACTORS_PYTHON to one that has it");
+            report.Peer("statsmodels' GLM", null, "s",
+                $"{ScriptFederation.Python} cannot run it; set FEDACTORS_PYTHON to one that has it");
             return;
         }
 
-        double distance = fit.Terms!.Zip(estimates, (term, peer) => Math.Abs(term.Estimate!.Value - peer) / term.StandardError!.Value).Max();
+        double distance =
+            fit.Terms!.Zip(estimates, (term, peer) => Math.Abs(term.Estimate!.Value - peer) / term.StandardError!.Value).Max();
         report.Peer("statsmodels' GLM", peerSeconds, "s");
         report.Ours("share of statsmodels' processor time", seconds / peerSeconds, "", atMost: 0.2);
         report.Ours("largest distance from statsmodels' estimates", distance * 1e6, "millionths of a standard error", atMost: 1);
@@ -72,17 +77,21 @@ internal static class GlmBench
         return new SiteData(rows / Sites, columns) { Site = site };
     })];
 
-    private static (double Seconds, AnalysisResult Fit) Best(int tries, SiteData[] sites) => Enumerable.Range(0, tries).Select(_ =>
+    private static (double Seconds, AnalysisResult Fit) Best(int tries, SiteData[] sites) =>
+        Enumerable.Range(0, tries).Select(_ => Fit(sites)).MinBy(each => each.Seconds);
+
+    private static (double Seconds, AnalysisResult Fit) Fit(SiteData[] sites)
     {
         // Copies, so that no try finds what an earlier one has cached.
         ISiteData[] fresh = [.. sites.Select(site => site.Subset([.. Enumerable.Range(0, site.Rows)]))];
         var study = new Study([.. Names.Select(name => new StudyColumn(name))], [.. sites.Select(site => $"{site.Site}")]);
-        var settings = new AnalysisSettings(new Dictionary<string, IReadOnlyList<string>> { ["formula"] = ["y ~ ."], ["family"] = ["binomial"] });
+        var settings = new AnalysisSettings(
+            new Dictionary<string, IReadOnlyList<string>> { ["formula"] = ["y ~ ."], ["family"] = ["binomial"] });
         GC.Collect();
         TimeSpan begin = Environment.CpuUsage.TotalTime;
         AnalysisResult fit = LocalComputation.Run(new GlmMethod().Create(settings, study), fresh);
-        return (Seconds: (Environment.CpuUsage.TotalTime - begin).TotalSeconds, fit);
-    }).MinBy(each => each.Seconds);
+        return ((Environment.CpuUsage.TotalTime - begin).TotalSeconds, fit);
+    }
 
     private static double[]? RunPeer(SiteData[] sites)
     {

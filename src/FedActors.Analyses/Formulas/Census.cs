@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>The first round of a model: it counts rows and levels, finds unusable values and applies the disclosure rules.</summary>
+/// <summary>
+/// The first round of a model: it counts rows and levels, finds unusable values and applies the disclosure rules.
+/// </summary>
 internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
 {
     public static SumLayout Layout(ModelFrame frame) => ValueChecks.AddTo(ModelDisclosure.AddTo(new SumLayout(), frame), frame)
@@ -81,12 +83,14 @@ internal sealed record Census(long Rows, double OutcomeSum, Coding Coding)
         {
             if (present.Length < 2)
             {
-                throw variable.Node.Error($"{variable.Name} has the same level in all analysed rows. Remove it from the formula.");
+                throw variable.Node.Error(
+                    $"{variable.Name} has the same level in all analysed rows. Remove it from the formula.");
             }
 
             if (variable.Reference is { } reference && present[0] != reference)
             {
-                throw variable.Node.Error($"no analysed row has the reference level \"{variable.Levels![reference]}\". Choose another.");
+                throw variable.Node.Error(
+                    $"no analysed row has the reference level \"{variable.Levels![reference]}\". Choose another.");
             }
         }
     }

@@ -27,8 +27,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
 
     /// <summary>The reference level of each category that has one, by column.</summary>
     public IReadOnlyDictionary<string, string> References => frame.Variables.Index()
-        .Where(each => each.Item.Levels is not null && Columns.Any(column => column.Factors.Any(factor => factor.Variable == each.Index))
-            && !Columns.Any(column => column.Factors is [var only] && only == new DesignFactor(each.Index, coding.Levels[each.Index][0])))
+        .Where(each => each.Item.Levels is not null
+            && !Columns.Any(column => column.Factors.SequenceEqual([new(each.Index, coding.Levels[each.Index][0])])))
         .DistinctBy(each => each.Item.Column.Name)
         .ToDictionary(each => each.Item.Column.Name, each => each.Item.Levels![coding.Levels[each.Index][0]]);
 
@@ -53,13 +53,15 @@ internal sealed class Design(ModelFrame frame, Coding coding)
                 IEnumerable<DesignColumn> before = product;
                 product = PartsOf(frame.Variables[variable], variable, levels[variable], hasContrasts, term.Length == 1)
                     .SelectMany(part => before.Select(column => column.Factors.Count == 0 ? part
-                        : new($"{column.Name}:{part.Name}", $"{column.Label} × {part.Label}", [.. column.Factors, .. part.Factors])));
+                        : new($"{column.Name}:{part.Name}", $"{column.Label} × {part.Label}",
+                            [.. column.Factors, .. part.Factors])));
             }
 
             columns.AddRange(product.Take(ColumnsMax + 1));
             if (columns.Count > ColumnsMax)
             {
-                throw frame.Variables[term[0]].Node.Error($"the model has more than {ColumnsMax} coefficients. Use fewer terms or levels.");
+                throw frame.Variables[term[0]].Node.Error(
+                    $"the model has more than {ColumnsMax} coefficients. Use fewer terms or levels.");
             }
         }
 
@@ -82,7 +84,9 @@ internal sealed class Design(ModelFrame frame, Coding coding)
         return matrix;
     });
 
-    /// <summary>The offset plus the centred columns times the coefficients; NaN for a row with a level that the fit had not.</summary>
+    /// <summary>
+    /// The offset plus the centred columns times the coefficients; NaN for a row with a level that the fit lacked.
+    /// </summary>
     public double[] LinearPredictor(ISiteData data, IReadOnlyList<double> coefficients)
     {
         double[] sum = [.. frame.Offset(data) ?? new double[data.Rows]], values = new double[data.Rows];
@@ -131,7 +135,8 @@ internal sealed class Design(ModelFrame frame, Coding coding)
     private static string KeyOf(Coding coding) =>
         string.Join(';', coding.Levels.Select(levels => string.Join(',', levels)).Append(string.Join(',', coding.Centres)));
 
-    private static IEnumerable<DesignColumn> PartsOf(Variable variable, int index, int[] levels, bool hasContrasts, bool isAlone) =>
+    private static IEnumerable<DesignColumn> PartsOf(
+        Variable variable, int index, int[] levels, bool hasContrasts, bool isAlone) =>
         variable.Levels is not { } names ? [new(variable.Name, variable.Label, [new(index, null)])]
         : levels.Skip(hasContrasts ? 1 : 0).Select(level => new DesignColumn(
             variable.Name + names[level],

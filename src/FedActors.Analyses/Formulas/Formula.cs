@@ -15,13 +15,15 @@ internal sealed class Formula
         {
             (Time, left) = left.Parts is [{ ArgumentName: null or "time" } time, { ArgumentName: null or "event" } status]
                 ? (time with { ArgumentName = null }, status with { ArgumentName = null })
-                : throw left.Error("expected Surv(time, event). Start-stop times and other kinds of censoring are not supported.");
+                : throw left.Error(
+                    "expected Surv(time, event). Start-stop times and other kinds of censoring are not supported.");
             Transform.Validate(Time);
         }
 
         FormulaNode inner = left.IsCall("I") || left.Kind == NodeKind.Parentheses ? left.Parts[0] : left;
         (Outcome, Event) = !inner.IsOperator("==") || left.Parts.Count > (inner == left ? 2 : 1) ? (left, null)
-            : inner.Parts is [{ Kind: NodeKind.Column } column, { Kind: NodeKind.Text or NodeKind.Number } value] ? (column, value)
+            : inner.Parts is [{ Kind: NodeKind.Column } column, { Kind: NodeKind.Text or NodeKind.Number } value]
+            ? (column, value)
             : throw inner.Error("expected a column and a value, as in status == 2 or status == \"dead\".");
         Variable.Validate(Outcome);
         var terms = new TermList(right, [], isSurvival);
@@ -52,7 +54,8 @@ internal sealed class Formula
     public static Formula Parse(string text, bool isSurvival = false) =>
         FormulaParser.Parse(text) is { Kind: NodeKind.Operator, Text: "~", Parts: [var left, var right] }
             ? new Formula(text, left, right, isSurvival)
-            : throw FormulaNode.ErrorAt(1, $"expected a formula with ~, such as {(isSurvival ? "Surv(time, event)" : "y")} ~ age + sex.");
+            : throw FormulaNode.ErrorAt(
+                1, $"expected a formula with ~, such as {(isSurvival ? "Surv(time, event)" : "y")} ~ age + sex.");
 
     /// <param name="eventLevel">The outcome's value that counts as the event, if a setting states it.</param>
     public AnalysisNeeds Needs(string summary, string? eventLevel = null)

@@ -58,7 +58,8 @@ internal sealed record FormulaNode(NodeKind Kind, string Text, int Position, par
     // R uses scientific notation if it is shorter.
     private static string Print(double number)
     {
-        string plain = number.ToString("0.####################", null), scientific = number.ToString("0.##############e+00", null);
+        string plain = number.ToString("0.####################", null);
+        string scientific = number.ToString("0.##############e+00", null);
         return scientific.Length < plain.Length || (plain == "0" && number != 0) ? scientific : plain;
     }
 }

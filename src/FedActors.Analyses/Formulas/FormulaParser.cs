@@ -24,13 +24,15 @@ internal sealed class FormulaParser
     {
         if (text.Length > LengthMax)
         {
-            throw FormulaNode.ErrorAt(LengthMax + 1, $"the formula is longer than {LengthMax} characters. Use . for all columns.");
+            throw FormulaNode.ErrorAt(
+                LengthMax + 1, $"the formula is longer than {LengthMax} characters. Use . for all columns.");
         }
 
         var parser = new FormulaParser(text);
         FormulaNode tree = parser.Expression(0);
         return parser._at == text.Length ? tree : throw parser.Unexpected("an operator or the end",
-            parser.Next == ')' ? " It has no opening parenthesis." : " Join terms with +; put a name with spaces in `backquotes`.");
+            parser.Next == ')' ? " It has no opening parenthesis."
+                : " Join terms with +; put a name with spaces in `backquotes`.");
     }
 
     public static bool IsNamePart(char c) =>
@@ -49,7 +51,8 @@ internal sealed class FormulaParser
             int position = _at + 1;
             _at += text.Length;
             bool isPower = text is "^" or "**";
-            left = new(NodeKind.Operator, isPower ? "^" : text, position, left, Expression(isPower ? precedence - 1 : precedence));
+            FormulaNode right = Expression(isPower ? precedence - 1 : precedence);
+            left = new(NodeKind.Operator, isPower ? "^" : text, position, left, right);
         }
 
         _nesting--;

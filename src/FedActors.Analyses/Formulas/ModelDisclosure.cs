@@ -25,8 +25,9 @@ internal static class ModelDisclosure
     {
         if (data.CellMin > 1 && data.Rows > 0 && WhyAttributable(frame, data, levels) is { } reason)
         {
-            string? problem = TermCells.Of(frame).Find(term => term.HasFew(term.Count(data), data.CellMin) || term.IsNearlyConstant(data))
-                is { } rare ? $"{rare.Name} sets fewer rows apart than node.policy.cell-min = {data.CellMin}"
+            TermCells? rare = TermCells.Of(frame)
+                .Find(term => term.HasFew(term.Count(data), data.CellMin) || term.IsNearlyConstant(data));
+            string? problem = rare is not null ? $"{rare.Name} sets fewer rows apart than node.policy.cell-min = {data.CellMin}"
                 : Design.ColumnsOf(frame, levels).Count * RowsPerCoefficientMin > data.Rows
                 ? $"it has fewer than {RowsPerCoefficientMin} rows for each coefficient" : null;
             if (problem is not null)
@@ -45,7 +46,8 @@ internal static class ModelDisclosure
     {
         if (frame.Study.CellMin > 1 && coefficients * RowsPerCoefficientMin > rows)
         {
-            throw new AnalysisException($"the model has {coefficients} coefficients for {rows} rows, and the sites' disclosure rules "
+            throw new AnalysisException(
+                $"the model has {coefficients} coefficients for {rows} rows, and the sites' disclosure rules "
                 + $"require {RowsPerCoefficientMin} rows for each. Use fewer terms or levels.") { Setting = "formula" };
         }
 
@@ -66,7 +68,8 @@ internal static class ModelDisclosure
 
     private static string? WhyAttributable(ModelFrame frame, ISiteData data, int[][] levels) =>
         !data.IsMasked ? "the sums are not masked. Use masks with three sites or more, merge rare values, or use fewer terms"
-        : frame.Variables.Where((variable, index) => levels[index].Length == 1 || variable.Column == frame.Study.Find(Study.SiteColumn))
+        : frame.Variables.Where(
+            (variable, index) => levels[index].Length == 1 || variable.Column == frame.Study.Find(Study.SiteColumn))
             .FirstOrDefault() is { } own
         ? $"the term {own.Name} can reveal this site's part of the masked sums. Remove that term, or merge rare values" : null;
 }

@@ -12,7 +12,8 @@ internal sealed class ModelFrame
         Strata = [.. formula.Strata.Select(column => study.Column(column.Resolve(study).Text)).Distinct()];
         string[] left = [.. formula.LeftColumns.Select(column => column.Resolve(study).Text)];
         IEnumerable<string> others = study.Columns.Except(Strata)
-            .Where(column => !column.IsAuxiliary && column != study.Find(Study.SiteColumn)).Select(column => column.Name).Except(left);
+            .Where(column => !column.IsAuxiliary && column != study.Find(Study.SiteColumn)).Select(column => column.Name)
+            .Except(left);
         var terms = new TermList(formula.Right.Resolve(study), [.. others], Time is not null);
         List<FormulaNode> nodes = [.. terms.Terms.SelectMany(term => term).Distinct()];
         if (nodes.Find(node => left.Contains(node.Columns.First().Text)) is { } repeated)
@@ -59,7 +60,7 @@ internal sealed class ModelFrame
     public double[] Times(ISiteData data) => data.Cached((typeof(ModelFrame), Time!.Name), () => Time.Values(data).ToArray());
 
     /// <summary>The sum of the offsets; null if there are none.</summary>
-    public double[]? Offset(ISiteData data) => Offsets.Count == 0 ? null : data.Cached((typeof(ModelFrame), Formula.Text, 0), () =>
+    public double[]? Offset(ISiteData data) => Offsets.Count == 0 ? null : data.Cached((nameof(Offset), Formula.Text), () =>
     {
         var sum = new double[data.Rows];
         foreach (Variable offset in Offsets)
@@ -70,6 +71,7 @@ internal sealed class ModelFrame
         return sum;
     });
 
-    private Variable NumberOf(FormulaNode node, string role) => new Variable(node, Study) is var variable && variable.Levels is null
-        ? variable : throw node.Error($"{role} must be a number, but {variable.Name} is a category ({variable.Examples}).");
+    private Variable NumberOf(FormulaNode node, string role) =>
+        new Variable(node, Study) is var variable && variable.Levels is null ? variable
+        : throw node.Error($"{role} must be a number, but {variable.Name} is a category ({variable.Examples}).");
 }

@@ -16,8 +16,9 @@ internal sealed class Response
         {
             if (Variable.Levels is not null || formula.Event is not null)
             {
-                throw formula.Outcome.Error($"the outcome must be a number, but {Label} is "
-                    + $"{(formula.Event is null ? $"a category ({Variable.Examples})" : "compared")}. For two classes, use family = binomial.");
+                string found = formula.Event is null ? $"a category ({Variable.Examples})" : "compared with a value";
+                throw formula.Outcome.Error(
+                    $"the outcome must be a number, but {Label} is {found}. For two classes, use family = binomial.");
             }
         }
         else if (formula.Event is { } value)
@@ -52,8 +53,8 @@ internal sealed class Response
     {
         OutcomeKind.Binary => $"{Label} has values other than 0 and 1. If it has two codes, such as 1 and 2, state the event: "
             + $"write {Variable.Name} == 2 in the formula.",
-        OutcomeKind.Count => $"{Label} has values that are negative or not whole, so it is not a count. For a rate, use the count as "
-            + "the outcome and add offset(log(time)).",
+        OutcomeKind.Count => $"{Label} has values that are negative or not whole, so it is not a count. "
+            + "For a rate, use the count as the outcome and add offset(log(time)).",
         _ => ModelFrame.Undefined(Variable),
     };
 
@@ -65,7 +66,8 @@ internal sealed class Response
 
     private int EventOf(string? stated, bool isSurvival)
     {
-        if (Variable.Column.Levels is not { Count: 2 } levels || (Variable.Levels is null && Variable.Node.Kind != NodeKind.Column))
+        if (Variable.Column.Levels is not { Count: 2 } levels
+            || (Variable.Levels is null && Variable.Node.Kind != NodeKind.Column))
         {
             throw Variable.Node.Error($"the outcome must be a column with two values, but {Label} is not"
                 + (Variable.Column.Levels is null ? "." : $": it has {Variable.Examples}.")
@@ -81,6 +83,7 @@ internal sealed class Response
             : Wording.AreYesNo(levels) ? (Wording.YesOrNo(levels[0]) == true ? 0 : 1)
             : !isSurvival && levels.All(level => double.IsNaN(Variable.NumberOf(level))) ? 1
             : throw Variable.Node.Error(
-                $"{Label} has the values {Variable.Examples}. State which is the event: write {Variable.Column.Name} == \"{levels[1]}\".");
+                $"{Label} has the values {Variable.Examples}. State which is the event: "
+                    + $"write {Variable.Column.Name} == \"{levels[1]}\".");
     }
 }

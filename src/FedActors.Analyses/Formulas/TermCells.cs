@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Formulas;
 
-/// <summary>The cross-table of a term's variables. A number counts as 0, 1 or other, because it may be an indicator.</summary>
+/// <summary>
+/// The cross-table of a term's columns, before any arithmetic. A number counts as 0, 1 or other, because it may be an indicator.
+/// </summary>
 internal sealed class TermCells
 {
     private const int NumberStates = 3, Other = 2, LengthMax = 100_000;
@@ -24,10 +26,11 @@ internal sealed class TermCells
     public static List<TermCells> Of(ModelFrame frame) =>
     [
         // Few censored rows disclose nothing, since a survival model has no sum over them alone.
-        new($"the outcome {frame.OutcomeLabel}", new Axis(data => frame.Outcome(data), null, IgnoresZero: frame.Time is not null)),
+        new($"the outcome {frame.OutcomeLabel}",
+            new Axis(data => frame.Outcome(data), null, IgnoresZero: frame.Time is not null)),
         .. frame.Terms.Select(term => Array.ConvertAll(term, index => frame.Variables[index])).Select(variables => new TermCells(
             $"the term {string.Join(':', variables.Select(variable => variable.Name))}",
-            [.. variables.Select(variable => new Axis(variable.Values, variable.Levels?.Count))])),
+            [.. variables.Select(variable => new Axis(data => data[variable.Column.Name], variable.Levels?.Count))])),
     ];
 
     public long[] Count(ISiteData data)
@@ -38,7 +41,8 @@ internal sealed class TermCells
             ReadOnlySpan<double> values = axis.Read(data);
             for (int row = 0; row < cells.Length; row++)
             {
-                cells[row] = (cells[row] * axis.States) + (axis.Levels is not null || values[row] is 0 or 1 ? (int)values[row] : Other);
+                int state = axis.Levels is not null || values[row] is 0 or 1 ? (int)values[row] : Other;
+                cells[row] = (cells[row] * axis.States) + state;
             }
         }
 
@@ -47,7 +51,9 @@ internal sealed class TermCells
         return counts;
     }
 
-    /// <summary>Whether a cell has few rows. Of a number that is no indicator, only the rows where it is not 0 form a cell.</summary>
+    /// <summary>
+    /// Whether a cell has few rows. Of a number that is no indicator, only the rows where it is not 0 form a cell.
+    /// </summary>
     public bool HasFew(ReadOnlySpan<long> counts, int cellMin)
     {
         long[] cells = [.. counts];
@@ -60,7 +66,8 @@ internal sealed class TermCells
         foreach (Axis axis in _axes)
         {
             stride /= axis.States;
-            int[] zeros = [.. Enumerable.Range(0, Length).Where(cell => axis.Levels is null && cell / stride % NumberStates == 0)];
+            int[] zeros = [.. Enumerable.Range(0, Length)
+                .Where(cell => axis.Levels is null && cell / stride % NumberStates == 0)];
             if (axis.IgnoresZero || zeros.Any(cell => cells[cell + (Other * stride)] > 0))
             {
                 foreach (int cell in zeros)

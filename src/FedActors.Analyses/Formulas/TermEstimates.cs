@@ -7,7 +7,8 @@ internal static class TermEstimates
 {
     /// <summary>An estimate with its Wald interval and test.</summary>
     /// <param name="degreesOfFreedom">For Student's t; null for the normal distribution.</param>
-    public static TermEstimate Wald(DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null)
+    public static TermEstimate Wald(
+        DesignColumn column, double estimate, double error, bool hasRatio, double? degreesOfFreedom = null)
     {
         double margin = error * (degreesOfFreedom is { } df ? Distributions.Student95(df) : Distributions.Normal95);
         double? statistic = Finite(estimate / error);
@@ -18,14 +19,16 @@ internal static class TermEstimates
             Upper = Finite(estimate + margin),
             Statistic = statistic,
             PValue = statistic is not { } value ? null
-                : degreesOfFreedom is null ? Distributions.NormalTwoSided(value) : Distributions.StudentTwoSided(value, degreesOfFreedom.Value),
+                : degreesOfFreedom is null ? Distributions.NormalTwoSided(value)
+                : Distributions.StudentTwoSided(value, degreesOfFreedom.Value),
             Ratio = hasRatio && Finite(Math.Exp(estimate)) is { } ratio
                 ? new Interval(ratio, Finite(Math.Exp(estimate - margin)), Finite(Math.Exp(estimate + margin))) : null,
         };
     }
 
     /// <summary>A column that earlier columns explain.</summary>
-    public static TermEstimate Collinear(DesignColumn column) => new(column.Name, null, null) { Label = column.Label, Note = "collinear" };
+    public static TermEstimate Collinear(DesignColumn column) =>
+        new(column.Name, null, null) { Label = column.Label, Note = "collinear" };
 
     /// <summary>A coefficient without a finite estimate. Its value is where the iterations stopped.</summary>
     public static TermEstimate Separated(DesignColumn column, double estimate) =>

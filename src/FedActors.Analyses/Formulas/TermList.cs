@@ -86,7 +86,8 @@ internal sealed class TermList
     private static List<BigInteger> Power(FormulaNode node, List<BigInteger> terms)
     {
         // R reads x^2 as x, which is never what its author meant.
-        if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot }, { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
+        if (node.Parts is not [{ Kind: NodeKind.Parentheses or NodeKind.Dot },
+            { Kind: NodeKind.Number, Number: 2 or 3 or 4 or 5 }]
             || (terms.Count == 1 && !node.Descendants.Any(part => part.Kind == NodeKind.Dot)))
         {
             throw node.Error("among terms, ^ forms interactions, as in (a + b + c)^2. For a power, write I(x^2).");
@@ -105,11 +106,13 @@ internal sealed class TermList
     {
         if (place == Place.Interaction || node.Number is not (0 or 1))
         {
-            throw node.Error($"the number {node.Text} is not a term. Use + 0 or - 1 to remove the intercept, and I() for arithmetic.");
+            throw node.Error(
+                $"the number {node.Text} is not a term. Use + 0 or - 1 to remove the intercept, and I() for arithmetic.");
         }
 
         HasIntercept = (node.Number == 1) == (place == Place.Added);
-        return HasIntercept || !_isSurvival ? [] : throw node.Error("a survival model has no intercept to remove. Delete this part.");
+        return HasIntercept || !_isSurvival ? []
+            : throw node.Error("a survival model has no intercept to remove. Delete this part.");
     }
 
     private BigInteger[] AddSpecial(FormulaNode node, Place place)
@@ -121,7 +124,8 @@ internal sealed class TermList
 
         if (node.Text == "offset")
         {
-            Transform.Validate(node.Parts is [{ ArgumentName: null } inner] ? inner : throw node.Error("offset() takes one argument."));
+            Transform.Validate(
+                node.Parts is [{ ArgumentName: null } inner] ? inner : throw node.Error("offset() takes one argument."));
             _offsets.AddRange(node.Parts.ExceptBy(_offsets.Select(offset => offset.ToString()), offset => offset.ToString()));
         }
         else

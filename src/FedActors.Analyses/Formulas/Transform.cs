@@ -77,18 +77,21 @@ internal static class Transform
     private static bool IsNonlinear(FormulaNode node) =>
         node.IsCall(Functions) || node.IsOperator("^") || (node.IsOperator("/") && node.Parts[1].Columns.Any());
 
+    private static string AlternativeTo(string function) => function switch
+    {
+        "poly" => "Write x + I(x^2).",
+        "scale" => "Write the centre and scale as numbers: I((x - 50)/10).",
+        "cbind" => "Give one row for each observation, with one outcome column.",
+        "ln" => "Write log().",
+        _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables.",
+    };
+
     private static string? ProblemOf(FormulaNode node) => node.Kind switch
     {
         NodeKind.Call when node.IsCall("factor", "as.factor", "relevel", "offset", "strata", "Surv") =>
             $"{node.Text}() is not supported at this place.",
-        NodeKind.Call when !node.IsCall(Functions) && !node.IsCall("I") => $"the function {node.Text}() is not supported. " + node.Text switch
-        {
-            "poly" => "Write x + I(x^2).",
-            "scale" => "Write the centre and scale as numbers: I((x - 50)/10).",
-            "cbind" => "Give one row for each observation, with one outcome column.",
-            "ln" => "Write log().",
-            _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables.",
-        },
+        NodeKind.Call when !node.IsCall(Functions) && !node.IsCall("I") =>
+            $"the function {node.Text}() is not supported. {AlternativeTo(node.Text)}",
         NodeKind.Call when node.Parts is not [{ ArgumentName: null }] => $"{node.Text}() takes one argument, without a name.",
         NodeKind.Operator when node.Text == "^" && (node.Parts[1].Columns.Any() || node.Parts[1].Descendants.Any(part =>
             part.Kind is NodeKind.Text or NodeKind.Dot) || !(Math.Abs(Compile(node.Parts[1])(0)) <= ExponentMax)) =>

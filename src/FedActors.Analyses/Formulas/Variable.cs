@@ -60,7 +60,8 @@ internal sealed class Variable
         }
         else if (node.Text != "relevel" && node.Parts is not [{ Kind: NodeKind.Column, ArgumentName: null }])
         {
-            throw node.Error($"{node.Text}() takes one column and nothing else. For a reference level, write relevel(x, ref = \"a\").");
+            throw node.Error(
+                $"{node.Text}() takes one column and nothing else. For a reference level, write relevel(x, ref = \"a\").");
         }
         else if (node.Text == "relevel")
         {
@@ -81,7 +82,8 @@ internal sealed class Variable
     }
 
     /// <summary>For each row, the number or the position of the level.</summary>
-    public ReadOnlySpan<double> Values(ISiteData data) => Levels is not null || (Node.Kind == NodeKind.Column && _numberOfLevel is null)
+    public ReadOnlySpan<double> Values(ISiteData data) =>
+        Levels is not null || (Node.Kind == NodeKind.Column && _numberOfLevel is null)
         ? data[Column.Name] : data.Cached((typeof(Variable), Name), () =>
         {
             Func<double, double> transform = Transform.Compile(Node);

@@ -6,7 +6,7 @@ namespace FedActors.Analyses.Glm;
 /// The columns that the sites multiply. Cross products square the condition number, so a column that earlier ones nearly
 /// explain, such as the square of a year, is replaced by its residual. That gives the accuracy of a QR decomposition.
 /// </summary>
-/// <param name="Additions">For each column, the multiples of the earlier design columns that are added to it; mostly empty.</param>
+/// <param name="Additions">The multiples of earlier design columns that are added to each column; mostly none.</param>
 internal sealed record Basis(double[][] Additions)
 {
     private int Size => Additions.Length;
@@ -63,17 +63,21 @@ internal sealed record Basis(double[][] Additions)
         .Any(row => row.Where((_, earlier) => dropped[earlier]).Any(factor => factor != 0))
         ? new([.. Additions.Select(row => row.Select((factor, earlier) => dropped[earlier] ? 0 : factor).ToArray())]) : this;
 
-    /// <summary>Replaces each column that the system leaves out, unless it is dropped, by its residual on the others before it.</summary>
+    /// <summary>
+    /// Replaces each column that the system leaves out, unless it is dropped, by its residual on the others before it.
+    /// </summary>
     /// <param name="coefficients">Converted in place; may be empty.</param>
     /// <param name="other">A packed matrix that is converted in place; may be empty.</param>
-    public Basis Improve(double[] information, SymmetricSystem system, bool[] dropped, Span<double> coefficients, Span<double> other)
+    public Basis Improve(
+        double[] information, SymmetricSystem system, bool[] dropped, Span<double> coefficients, Span<double> other)
     {
         double[][] additions = [.. Additions];
         bool[] unused = [.. system.IsDropped];
         foreach (int column in Enumerable.Range(0, Size).Where(column => unused[column] && !dropped[column]))
         {
             int start = SymmetricSystem.At(column, 0);
-            double[] slopes = new SymmetricSystem(information.AsSpan(0, start), column, 0, unused).Solve(information.AsSpan(start, column));
+            double[] slopes = new SymmetricSystem(information.AsSpan(0, start), column, 0, unused)
+                .Solve(information.AsSpan(start, column));
             additions[column] = [.. Enumerable.Range(0, column).Select(earlier => At(column, earlier))];
             for (int earlier = 0; earlier < column; earlier++)
             {
@@ -93,7 +97,8 @@ internal sealed record Basis(double[][] Additions)
         return new Basis(additions);
     }
 
-    private double At(int column, int design) => design == column ? 1 : design < Additions[column].Length ? Additions[column][design] : 0;
+    private double At(int column, int design) =>
+        design == column ? 1 : design < Additions[column].Length ? Additions[column][design] : 0;
 
     // The cross products after a multiple of an earlier column is subtracted from a column.
     private void Subtract(Span<double> packed, int column, int earlier, double slope)

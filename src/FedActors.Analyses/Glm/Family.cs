@@ -88,7 +88,8 @@ internal abstract record Family(string Name, string Title, string LinkName, stri
         {
             double mean = Math.Exp(Math.Min(predictor, PredictorMax)), residual = outcome - mean;
             double logRatio = outcome == 0 ? 0
-                : Math.Abs(residual) < mean / 2 ? Transform.Log1P(residual / mean) : Math.Log(outcome) - Math.Min(predictor, PredictorMax);
+                : Math.Abs(residual) < mean / 2 ? Transform.Log1P(residual / mean)
+                : Math.Log(outcome) - Math.Min(predictor, PredictorMax);
             return new(residual, Math.Max(mean, WeightMin), 2 * ((outcome * logRatio) - residual));
         }
 

@@ -8,7 +8,8 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
     public GlmState Start() => new(GlmStage.Census);
 
     public GlmQuery? Ask(GlmState state) => state.Stage == GlmStage.Done ? null : new GlmQuery(
-        state.Stage, state.Census?.Coding, state.Basis, state.Coefficients, state.Null is { HasConverged: false } ? state.Null.Intercept : null);
+        state.Stage, state.Census?.Coding, state.Basis, state.Coefficients,
+        state.Null is { HasConverged: false } ? state.Null.Intercept : null);
 
     public SumLayout Layout(GlmQuery query) =>
         query.Stage == GlmStage.Census ? Census.Layout(frame) : GlmSums.Layout(query.Coding!.Centres.Length);
@@ -32,7 +33,8 @@ internal sealed class GlmComputation(GlmOptions options, ModelFrame frame) : ICo
         _ => new NewtonRound(options, frame.HasIntercept, state, total).Next(),
     };
 
-    public AnalysisResult Finish(GlmState state) => new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
+    public AnalysisResult Finish(GlmState state) =>
+        new GlmSummary(options, new Design(frame, state.Census!.Coding), state).ToResult();
 
     private GlmState Begin(Census census)
     {

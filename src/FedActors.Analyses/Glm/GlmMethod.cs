@@ -11,9 +11,11 @@ internal sealed class GlmMethod : IPredictiveMethod
     [
         new("formula", "The model in R's notation, such as \"disease ~ age + sex + age:sex\"."),
         new("family", "binomial (logistic regression), gaussian (linear regression) or poisson (counts and rates)."),
-        new("event", "The value of a binomial outcome that is the event. The default is 1, yes, or else the second of two words."),
+        new("event", "The value of a binomial outcome that is the event. The default is 1, yes, "
+            + "or else the second of two words."),
         new("robust", "Whether standard errors are robust (sandwich, HC0). The default is false."),
-        new("ridge", "Adds this multiple of the sum of squared coefficients, without the intercept, to the deviance. The default is 0."),
+        new("ridge", "Adds this multiple of the sum of squared coefficients, without the intercept, to the deviance. "
+            + "The default is 0."),
     ];
 
     public AnalysisNeeds Needs(AnalysisSettings settings)
@@ -36,6 +38,7 @@ internal sealed class GlmMethod : IPredictiveMethod
         var options = GlmOptions.Read(settings);
         GlmModel fitted = model.Deserialize(GlmJson.Default.GlmModel)!;
         var design = new Design(options.FrameIn(study), fitted.Coding);
-        return new Predicted([.. design.LinearPredictor(data, fitted.Coefficients).Select(options.Family.Mean)], design.Frame.Outcome(data));
+        return new Predicted(
+            [.. design.LinearPredictor(data, fitted.Coefficients).Select(options.Family.Mean)], design.Frame.Outcome(data));
     }
 }

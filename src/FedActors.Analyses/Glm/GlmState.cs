@@ -40,7 +40,7 @@ internal sealed record GlmState(GlmStage Stage)
 
     public double[]? Coefficients { get; init; }
 
-    /// <summary>The point that the step to <see cref="Coefficients"/> began at; null if they are no step.</summary>
+    /// <summary>The point that the step to <see cref="Coefficients"/> began at; null before the first step.</summary>
     public GlmPoint? Previous { get; init; }
 
     public NullModel? Null { get; init; }

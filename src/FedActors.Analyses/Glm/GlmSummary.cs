@@ -23,7 +23,8 @@ internal sealed class GlmSummary
         if (options.Ridge > 0)
         {
             double[] squares = state.Basis!.Squares(design.Frame.HasIntercept ? 1 : 0);
-            _parameters -= options.Ridge * _system.Inverse().Select((row, column) => PackedMatrix.Times(squares, row)[column]).Sum();
+            double trace = _system.Inverse().Select((row, column) => PackedMatrix.Times(squares, row)[column]).Sum();
+            _parameters -= options.Ridge * trace;
         }
     }
 
@@ -79,7 +80,7 @@ internal sealed class GlmSummary
     private bool Diverges(double[] function, double variance, SymmetricSystem start) => Fit.Divergence is { } direction
         && PackedMatrix.Dot(function, start.Solve(function)) is var startVariance
         && (variance > VarianceGrowthMax * startVariance
-            || Math.Abs(PackedMatrix.Dot(function, direction)) > 1e-7 * Math.Sqrt(startVariance));
+            || Math.Abs(PackedMatrix.Dot(function, direction)) > 1e-8 * Math.Sqrt(startVariance));
 
     private double[] InOwnUnits(double[] coefficients)
     {
@@ -109,8 +110,8 @@ internal sealed class GlmSummary
     }
 
     private string Method() =>
-        $"Generalised linear model ({_options.Family.Name} family, {_options.Family.LinkName} link), fitted to the complete rows of all "
-        + "sites by maximum likelihood"
+        $"Generalised linear model ({_options.Family.Name} family, {_options.Family.LinkName} link), "
+        + "fitted to the complete rows of all sites by maximum likelihood"
         + (_options.Ridge > 0 ? $" with a ridge penalty of {_options.Ridge} on the unstandardised coefficients" : "")
         + $". Intervals (95 %) and p-values are Wald's, from {(IsLinear ? "Student's t" : "the normal distribution")}"
         + (_options.IsRobust ? " and robust (HC0) standard errors." : ".");
@@ -120,7 +121,8 @@ internal sealed class GlmSummary
         string NamesOf(string note) => string.Join(", ", terms.Where(term => term.Note == note).Select(term => term.Name));
         if (NamesOf("collinear") is { Length: > 0 } collinear)
         {
-            yield return $"Collinearity: no estimate for {collinear}. A term is dropped if it is constant or follows from earlier terms.";
+            yield return $"Collinearity: no estimate for {collinear}. "
+                + "A term is dropped if it is constant or follows from earlier terms.";
         }
 
         if (Fit.Divergence is { } direction)
@@ -133,15 +135,18 @@ internal sealed class GlmSummary
         }
 
         double pearson = Fit.Pearson / ResidualDegreesOfFreedom;
-        if (_options.Family == Family.Poisson && pearson > 1.2 && Distributions.ChiSquaredUpper(Fit.Pearson, ResidualDegreesOfFreedom) < 0.01)
+        if (_options.Family == Family.Poisson && pearson > 1.2
+            && Distributions.ChiSquaredUpper(Fit.Pearson, ResidualDegreesOfFreedom) < 0.01)
         {
-            yield return $"Overdispersion: the counts vary {pearson:0.0} times as much as the Poisson model assumes. "
-                + (_options.IsRobust ? "The robust errors allow for that; the AIC does not." : "The intervals are too narrow; set robust = true.");
+            yield return $"Overdispersion: the counts vary {pearson:#,0.0} times as much as the Poisson model assumes. "
+                + (_options.IsRobust ? "The robust errors allow for that; the AIC does not."
+                    : "The intervals are too narrow; set robust = true.");
         }
 
         if (IsLinear && Fit.Deviance <= 1e-20 * _state.Null!.Deviance)
         {
-            yield return "The model fits every row exactly, so its errors and p-values mean nothing. Check that no term is made from the outcome.";
+            yield return "The model fits every row exactly, so its errors and p-values mean nothing. "
+                + "Check that no term is made from the outcome.";
         }
 
         if (_options.Ridge > 0)
@@ -155,6 +160,7 @@ internal sealed class GlmSummary
     {
         double[] moves = [.. _state.Basis!.ToDesign(direction).Select((move, column) =>
             _design.Columns[column].Factors.Count == 0 ? 0 : Math.Abs(move) * Math.Sqrt(_state.Squares![column]))];
-        return string.Join(", ", _design.Columns.Where((_, column) => moves[column] >= moves.Max() / 3).Select(column => column.Name));
+        return string.Join(
+            ", ", _design.Columns.Where((_, column) => moves[column] >= moves.Max() / 3).Select(column => column.Name));
     }
 }

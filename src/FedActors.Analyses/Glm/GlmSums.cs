@@ -71,7 +71,8 @@ internal sealed class GlmSums(Family family, Design design, GlmQuery query)
         for (int row = 0; row < outcomes.Length; row++)
         {
             RowFit fit = family.Fit(outcomes[row], _predictors[row]);
-            (_weights[row], _residuals[row]) = (query.Stage == GlmStage.Robust ? fit.Residual * fit.Residual : fit.Weight, fit.Residual);
+            (_weights[row], _residuals[row]) =
+                (query.Stage == GlmStage.Robust ? fit.Residual * fit.Residual : fit.Weight, fit.Residual);
             _deviance += fit.Deviance;
             _pearson += fit.Residual * fit.Residual / fit.Weight;
         }

@@ -26,7 +26,8 @@ internal sealed class NewtonRound
     public NewtonRound(GlmOptions options, bool hasIntercept, GlmState state, SumReader total)
     {
         (_options, _hasIntercept, _total) = (options, hasIntercept, total);
-        _state = state with { Iterations = state.Iterations + 1, Null = state.Null!.HasConverged ? state.Null : Next(state.Null) };
+        NullModel nullModel = state.Null!.HasConverged ? state.Null : Next(state.Null);
+        _state = state with { Iterations = state.Iterations + 1, Null = nullModel };
         (_information, _score, _objective) = (total.Values("information"), total.Values("score"), total.Values("deviance")[0]);
         if (options.Ridge > 0)
         {
@@ -43,7 +44,8 @@ internal sealed class NewtonRound
     private bool IsLinear => _options.Family == Family.Gaussian;
 
     public GlmState Next() => _state.Iterations > IterationsMax
-        ? throw new AnalysisException($"the fit has not converged in {IterationsMax} iterations. Check the terms for extreme values, "
+        ? throw new AnalysisException(
+            $"the fit has not converged in {IterationsMax} iterations. Check the terms for extreme values, "
             + "and that an offset is on the scale of the link, as in offset(log(time)); or set ridge.")
         : _state.Stage == GlmStage.Start ? Start() : Step();
 
@@ -52,7 +54,8 @@ internal sealed class NewtonRound
         double[] sums = _total.Values("null");
         double step = _hasIntercept ? sums[1] / sums[2] : 0, gain = step * sums[1];
         bool hasConverged = gain <= 1e-10 * sums[0] || Math.Abs(step) <= 1e-13 * Math.Max(1, Math.Abs(model.Intercept));
-        return new(model.Intercept + _options.Family.InterceptStep(step), sums[0] - (hasConverged ? Math.Min(gain, sums[0]) : 0), hasConverged);
+        double deviance = hasConverged ? Math.Max(0, sums[0] - gain) : sums[0];
+        return new(model.Intercept + _options.Family.InterceptStep(step), deviance, hasConverged);
     }
 
     private GlmState Start()
@@ -65,7 +68,8 @@ internal sealed class NewtonRound
         GlmState next = _state with { Squares = squares, Dropped = dropped, Basis = _state.Basis!.Without(dropped) };
         var system = new SymmetricSystem(_information, Size, 10 * PivotMin, dropped);
         return !ReferenceEquals(next.Basis, _state.Basis) ? next
-            : !system.IsDropped.SequenceEqual(dropped) ? next with { Basis = next.Basis.Improve(_information, system, dropped, [], []) }
+            : !system.IsDropped.SequenceEqual(dropped)
+            ? next with { Basis = next.Basis.Improve(_information, system, dropped, [], []) }
             : next with
             {
                 Stage = GlmStage.Newton,
@@ -91,9 +95,7 @@ internal sealed class NewtonRound
 
         if (!isRegular)
         {
-            (double[] converted, double[] start) = ([.. at], [.. _state.StartInformation!]);
-            Basis basis = _state.Basis!.Improve(_information, system, _state.Dropped!, converted, start);
-            return _state with { Basis = basis, Coefficients = converted, StartInformation = start, Previous = point with { Coefficients = converted } };
+            return InBetterBasis(system);
         }
 
         // Under separation the predictors of some rows keep moving, although the deviance no longer falls.
@@ -115,6 +117,17 @@ internal sealed class NewtonRound
         return _state with { Coefficients = PackedMatrix.Add(at, share, step), Previous = point };
     }
 
+    private GlmState InBetterBasis(SymmetricSystem system)
+    {
+        (double[] converted, double[] start) = ([.. _state.Coefficients!], [.. _state.StartInformation!]);
+        Basis basis = _state.Basis!.Improve(_information, system, _state.Dropped!, converted, start);
+        return MoveTo(converted) with { Basis = basis, StartInformation = start };
+    }
+
+    // A move that is no step, so the next round accepts it.
+    private GlmState MoveTo(double[] coefficients) =>
+        _state with { Coefficients = coefficients, Previous = new GlmPoint(coefficients, double.MaxValue, double.MaxValue) };
+
     // The second test accepts a step that has stopped shrinking because it consists of rounding errors.
     private bool HasConverged(GlmPoint point, double movement) =>
         point.Decrement <= ConvergedDecrement * (IsLinear ? _objective / _state.Census!.Rows : 1)
@@ -126,11 +139,10 @@ internal sealed class NewtonRound
         if (_state.Previous is { } previous)
         {
             double[] step = PackedMatrix.Add(_state.Coefficients!, -1, previous.Coefficients);
-            return _objective <= previous.Objective * (1 + 1e-9) || step.All(each => each == 0) ? null
+            return _objective <= previous.Objective * (1 + 1e-9) ? null
                 : _state with { Coefficients = PackedMatrix.Add(previous.Coefficients, 0.5, step) };
         }
 
-        double[] start = [_state.Null!.Intercept, .. new double[Size - 1]];
-        return _objective <= _state.Null.Deviance ? null : _state with { Coefficients = start, Previous = new GlmPoint(start, _objective, double.MaxValue) };
+        return _objective <= _state.Null!.Deviance ? null : MoveTo([_state.Null.Intercept, .. new double[Size - 1]]);
     }
 }

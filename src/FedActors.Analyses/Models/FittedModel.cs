@@ -14,7 +14,8 @@ internal sealed class FittedModel
         Design = new Design(FrameOf(note.Analysis, new Study(note.Columns, [])), fitted.Coding);
         if (Coefficients.Length != Design.Columns.Count || fitted.Coding.Centres.Length != Coefficients.Length)
         {
-            throw new AnalysisException($"the formula has {Design.Columns.Count} coefficients, and the model {Coefficients.Length}.");
+            throw new AnalysisException(
+                $"the formula has {Design.Columns.Count} coefficients, and the model {Coefficients.Length}.");
         }
 
         Family = Frame.Time is null ? GlmOptions.Read(new AnalysisSettings(note.Analysis.Settings)).Family : null;

@@ -23,7 +23,9 @@ internal static class FittedModelFile
 {
     public const string Note = "fedactors.analysis";
 
-    /// <summary>A file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are several.</summary>
+    /// <summary>
+    /// A file for each model of a study: <c>model.safetensors</c>, or <c>model-NAME.safetensors</c> if there are several.
+    /// </summary>
     /// <param name="missingWords">What stood for a missing value in the tables, beside the usual words.</param>
     public static IReadOnlyList<(string FileName, byte[] Bytes)> All(
         StudyPlan plan, StudyResult result, string? run = null, IReadOnlyList<string>? missingWords = null)
@@ -54,18 +56,22 @@ internal static class FittedModelFile
         var card = ModelCard.Read(notes, path);
         try
         {
-            return new FittedModel(JsonSerializer.Deserialize(json, FittedJson.Default.FittedNote)!, card.RunId, card.Schema?.MissingWords ?? []);
+            return new FittedModel(
+                JsonSerializer.Deserialize(json, FittedJson.Default.FittedNote)!, card.RunId, card.Schema?.MissingWords ?? []);
         }
-        catch (Exception error) when (error is JsonException or AnalysisException or ArgumentException or InvalidOperationException
+        catch (Exception error)
+            when (error is JsonException or AnalysisException or ArgumentException or InvalidOperationException
             or IndexOutOfRangeException or NullReferenceException)
         {
             throw new MalformedInputException(
-                path, $"its note {Note} is damaged or of a newer release: {error.Message} Write the file again from the run's result.");
+                path, $"its note {Note} is damaged or of a newer release: "
+                    + $"{error.Message} Write the file again from the run's result.");
         }
     }
 
     public static ModelVector TensorOf(FittedModel model) => new(
-        ModelShape.Flat(model.Result.Terms!.Count, "coefficients"), [.. model.Result.Terms.Select(term => (float)(term.Estimate ?? 0))]);
+        ModelShape.Flat(model.Result.Terms!.Count, "coefficients"),
+        [.. model.Result.Terms.Select(term => (float)(term.Estimate ?? 0))]);
 
     public static Dictionary<string, string> NotesOf(FittedModel model) =>
         new(model.Card.ToNotes()) { [Note] = JsonSerializer.Serialize(model.Note, FittedJson.Default.FittedNote) };
@@ -81,9 +87,11 @@ internal static class FittedModelFile
 
         // A column that only another analysis has made a category must accept any number.
         bool NeedsLevels(StudyColumn column) => (column == frame.Response.Variable.Column && frame.Response.Event is not null)
-            || frame.Strata.Contains(column) || frame.Variables.Any(variable => variable.Column == column && variable.Levels is not null);
+            || frame.Strata.Contains(column)
+            || frame.Variables.Any(variable => variable.Column == column && variable.Levels is not null);
         IEnumerable<StudyColumn> columns = study.Columns.Where(used.Contains)
-            .Select(column => column.HoldsNumbers && !NeedsLevels(column) ? column with { Levels = null, HoldsNumbers = false } : column);
+            .Select(column => column.HoldsNumbers && !NeedsLevels(column) ? column with { Levels = null, HoldsNumbers = false }
+                : column);
         return new FittedNote(analysis, [.. columns], result with { Validation = null, Tables = null });
     }
 }

@@ -5,8 +5,8 @@ using FedActors.Learning.Onnx;
 namespace FedActors.Analyses.Models;
 
 /// <summary>
-/// Writes a fitted model as an ONNX file with the inputs and outputs of <see cref="OnnxExport"/>. It computes in float64. A row that
-/// <see cref="FittedPredictor"/> cannot score gets NaN.
+/// Writes a fitted model as an ONNX file with the inputs and outputs of <see cref="OnnxExport"/>. It computes in float64.
+/// A row that <see cref="FittedPredictor"/> cannot score gets NaN.
 /// </summary>
 internal sealed class FittedOnnx
 {
@@ -24,15 +24,19 @@ internal sealed class FittedOnnx
 
     /// <exception cref="MalformedInputException">The model reads no column.</exception>
     public static byte[] Write(FittedModel model) => model.Schema.Columns.Count > 0 ? new FittedOnnx(model).Write()
-        : throw new MalformedInputException("ONNX", "the model has only an intercept, so there is no input. Use fedactors predict.");
+        : throw new MalformedInputException(
+            "ONNX", "the model has only an intercept, so there is no input. Use fedactors predict.");
 
-    /// <summary>The inputs that are float64, because rounding them to float32 would change the predictions, as for timestamps.</summary>
+    /// <summary>
+    /// The inputs that are float64, because rounding them to float32 would change the predictions, as for timestamps.
+    /// </summary>
     public static IEnumerable<string> WideInputs(FittedModel model) => model.Design.Columns.Index()
         .Where(each => Math.Abs(model.Coefficients[each.Index] * model.Design.Coding.Centres[each.Index]) > 1e3 * ScaleOf(model))
         .Select(each => model.Frame.Variables[each.Item.Factors[0].Variable].Column.Name).Distinct();
 
     private static double ScaleOf(FittedModel model) =>
-        model.Family == Family.Gaussian ? Math.Sqrt(model.Result.Statistics!["nullDeviance"] / model.Result.Statistics["rows"]) : 1;
+        model.Family == Family.Gaussian
+            ? Math.Sqrt(model.Result.Statistics!["nullDeviance"] / model.Result.Statistics["rows"]) : 1;
 
     private byte[] Write()
     {
@@ -68,7 +72,8 @@ internal sealed class FittedOnnx
         {
             string product = column.Factors.Aggregate(Number(1), (left, factor) => Node("Mul", left, factor.Level is { } level
                 ? Cast(Node("Equal", values[factor.Variable], Number(level)), OnnxType.Double) : values[factor.Variable]));
-            parts.Add(Node("Mul", Node("Sub", product, Number(_model.Design.Coding.Centres[index])), Number(_model.Coefficients[index])));
+            parts.Add(Node(
+                "Mul", Node("Sub", product, Number(_model.Design.Coding.Centres[index])), Number(_model.Coefficients[index])));
         }
 
         return parts.Aggregate((sum, part) => Node("Add", sum, part));
@@ -88,7 +93,8 @@ internal sealed class FittedOnnx
 
         bool isWide = WideInputs(_model).Contains(column.Name);
         string number = Cast(_graph.Input(column.Name, isWide ? OnnxType.Double : OnnxType.Float, 1), OnnxType.Double);
-        return (column.Kind == ColumnKind.Date ? [] : new Cells(_model.Schema.MissingWords).Numbers).Aggregate(number, (values, missing) =>
+        return (column.Kind == ColumnKind.Date ? [] : new Cells(_model.Schema.MissingWords).Numbers)
+            .Aggregate(number, (values, missing) =>
             Node("Where", Node("Equal", values, Number(isWide ? missing : (float)missing)), Number(double.NaN), values));
     }
 
@@ -108,7 +114,8 @@ internal sealed class FittedOnnx
             "exp" => Node("Exp", inner),
             _ => inner,
         },
-        [var left, var right] => Node(node.Text switch { "+" => "Add", "-" => "Sub", "*" => "Mul", "/" => "Div", _ => "Pow" }, left, right),
+        [var left, var right] =>
+            Node(node.Text switch { "+" => "Add", "-" => "Sub", "*" => "Mul", "/" => "Div", _ => "Pow" }, left, right),
         _ => node.Kind == NodeKind.Number ? Number(node.Number) : input,
     };
 

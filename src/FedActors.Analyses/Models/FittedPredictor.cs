@@ -28,7 +28,8 @@ internal sealed class FittedPredictor : IPredictor
         StudyColumn outcome = model.Frame.Response.Variable.Column;
         if (model.Family is not null && table.PlaceOf(outcome.Name) is { } place)
         {
-            _outcome = new(place, FittedModel.ReadingOf(outcome, outcome.Levels), table.Readings[place], new(table.Options.MissingWords), table.Options);
+            _outcome = new(place, FittedModel.ReadingOf(outcome, outcome.Levels), table.Readings[place],
+                new(table.Options.MissingWords), table.Options);
             _counts = model.Schema.Label.IsClass ? ScoreCounts.ForClasses(2) : ScoreCounts.ForValues();
         }
     }
@@ -49,12 +50,14 @@ internal sealed class FittedPredictor : IPredictor
 
     public IReadOnlyList<string> Notes =>
     [
-        $"the model gives {_model.Meaning}", .. _table.Profile.Surprises, .. _encoder.Notes, .. _encoder.Columns.SelectMany(UnknownLevels),
+        $"the model gives {_model.Meaning}", .. _table.Profile.Surprises, .. _encoder.Notes,
+        .. _encoder.Columns.SelectMany(UnknownLevels),
         .. _emptyRows > 0 ? [$"empty rows skipped: {_emptyRows}"] : (string[])[],
     ];
 
     public ModelMetrics? Metrics =>
-        _counts is { Examples: > 0 } ? ModelMetrics.Of(_counts, _model.Schema.Label.IsClass ? _model.Schema.Label.Classes : null) : null;
+        _counts is not { Examples: > 0 } ? null
+        : ModelMetrics.Of(_counts, _model.Schema.Label.IsClass ? _model.Schema.Label.Classes : null);
 
     public IEnumerable<Prediction> Run()
     {
@@ -89,7 +92,8 @@ internal sealed class FittedPredictor : IPredictor
     {
         string[] words = !encoder.Column.HasCategories ? [] : [.. (encoder.Profile?.Categories ?? []).Select(word => word.Value)
             .Where(word => encoder.Rank(word) == ColumnEncoder.Unknown).Take(WordsNamedMax).Select(Cells.Shorten)];
-        return words.Length == 0 ? [] : [$"{encoder.Column.Name} has values that the model does not know. If it knows them by other words, "
+        return words.Length == 0 ? []
+            : [$"{encoder.Column.Name} has values that the model does not know. If it knows them by other words, "
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
     }
 
@@ -101,8 +105,7 @@ internal sealed class FittedPredictor : IPredictor
             int found = encoder.Decode(rows[encoder.Place], out double number);
             if (found >= 0)
             {
-                columns[encoder.Column.Name][row] = !encoder.Column.HasCategories ? number
-                    : _model.Frame.Study.Column(encoder.Column.Name).Levels!.TakeWhile(level => level != encoder.Column.Categories[found]).Count();
+                columns[encoder.Column.Name][row] = encoder.Column.HasCategories ? LevelOf(encoder.Column, found) : number;
             }
             else if (encoder != _outcome)
             {
@@ -116,13 +119,19 @@ internal sealed class FittedPredictor : IPredictor
         };
     }
 
+    // The study may have more levels than the fit.
+    private int LevelOf(SchemaColumn column, int category) =>
+        _model.Frame.Study.Column(column.Name).Levels!.TakeWhile(level => level != column.Categories[category]).Count();
+
     private Prediction Score(Prediction answer, double predictor, SiteData data, int row)
     {
         double value = _model.Family?.Mean(predictor) ?? predictor, truth = _model.Frame.Outcome(data)[row];
         if (!double.IsFinite(predictor) || !double.IsFinite(_model.Cox is null ? value : Math.Exp(value)))
         {
-            Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets).FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
-            return answer with { Problem = cause is null ? "the row's numbers are too large" : $"{cause.Name}: {Transform.Requirement(cause.Node)}" };
+            Variable? cause = _model.Frame.Variables.Concat(_model.Frame.Offsets)
+                .FirstOrDefault(each => !double.IsFinite(each.Values(data)[row]));
+            string? problem = cause is null ? null : $"{cause.Name}: {Transform.Requirement(cause.Node)}";
+            return answer with { Problem = problem ?? "the row's numbers are too large" };
         }
 
         bool isClass = _model.Schema.Label.IsClass;

@@ -1,9 +1,12 @@
 namespace FedActors.Analyses.Numerics;
 
-/// <summary>Small vectors and packed symmetric matrices. Sums run in a fixed order, so that every machine gets the same bits.</summary>
+/// <summary>
+/// Small vectors and packed symmetric matrices. Sums run in a fixed order, so that every machine gets the same bits.
+/// </summary>
 internal static class PackedMatrix
 {
-    public static double[] Add(double[] left, double factor, double[] right) => [.. left.Select((value, i) => value + (factor * right[i]))];
+    public static double[] Add(double[] left, double factor, double[] right) =>
+        [.. left.Select((value, i) => value + (factor * right[i]))];
 
     public static double Dot(double[] left, double[] right)
     {
