@@ -65,6 +65,12 @@ public sealed class FittedModelTests : IDisposable
     }
 
     [Theory]
+    [InlineData(1, 0)]
+    [InlineData(100, 1)]
+    public void A_column_in_another_unit_gets_a_warning(int factor, int warnings) => Assert.Equal(warnings, PredictorOf(
+        Fit("poisson", "k ~ z"), string.Join('\n', ["z", .. Enumerable.Range(4, 6).Select(z => $"{z * factor}")])).Warnings.Count);
+
+    [Theory]
     [InlineData("{}")]
     [InlineData("null")]
     [InlineData("[")]
@@ -89,10 +95,11 @@ public sealed class FittedModelTests : IDisposable
         return FittedModelFile.Open($"{_folder}/{name}")!;
     }
 
-    private Prediction[] Predict(FittedModel model, string table)
+    private Prediction[] Predict(FittedModel model, string table) => [.. PredictorOf(model, table).Run()];
+
+    private FittedPredictor PredictorOf(FittedModel model, string table)
     {
         File.WriteAllText($"{_folder}/new.csv", table);
-        return [.. new FittedPredictor(
-            model, TablePredictor.OpenTable($"{_folder}/new.csv", model.Schema, new TableOptions()), []).Run()];
+        return new(model, TablePredictor.OpenTable($"{_folder}/new.csv", model.Schema, new TableOptions()), []);
     }
 }

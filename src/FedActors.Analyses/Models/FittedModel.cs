@@ -56,6 +56,10 @@ internal sealed class FittedModel
         : Family == Family.Binomial ? $"the probability of {Frame.OutcomeLabel}{(Frame.Response.Event is null ? " = 1" : "")}"
         : $"the mean of {Frame.OutcomeLabel}";
 
+    /// <summary>A change in the linear predictor that is clearly noticeable.</summary>
+    public double Scale =>
+        Family == Family.Gaussian ? Math.Sqrt(Result.Statistics!["nullDeviance"] / Result.Statistics["rows"]) : 1;
+
     public static ModelFrame FrameOf(AnalysisSpec analysis, Study study)
     {
         var settings = new AnalysisSettings(analysis.Settings);

@@ -31,12 +31,8 @@ internal sealed class FittedOnnx
     /// The inputs that are float64, because rounding them to float32 would change the predictions, as for timestamps.
     /// </summary>
     public static IEnumerable<string> WideInputs(FittedModel model) => model.Design.Columns.Index()
-        .Where(each => Math.Abs(model.Coefficients[each.Index] * model.Design.Coding.Centres[each.Index]) > 1e3 * ScaleOf(model))
+        .Where(each => Math.Abs(model.Coefficients[each.Index] * model.Design.Coding.Centres[each.Index]) > 1e3 * model.Scale)
         .Select(each => model.Frame.Variables[each.Item.Factors[0].Variable].Column.Name).Distinct();
-
-    private static double ScaleOf(FittedModel model) =>
-        model.Family == Family.Gaussian
-            ? Math.Sqrt(model.Result.Statistics!["nullDeviance"] / model.Result.Statistics["rows"]) : 1;
 
     private byte[] Write()
     {

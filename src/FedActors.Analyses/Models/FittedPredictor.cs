@@ -45,8 +45,12 @@ internal sealed class FittedPredictor : IPredictor
 
     public IReadOnlyList<string> FurtherScores => _model.Cox is null ? [] : ["hazardRatio", .. Times.Select(time => $"S({time})")];
 
-    public IReadOnlyList<string> Warnings => _model.Result.Terms!.Any(term => term.Note == "separation")
-        ? ["the model was fitted under separation, so its predictions near 0 or 1 are too certain"] : [];
+    public IReadOnlyList<string> Warnings =>
+    [
+        .. _model.Result.Terms!.Where(term => term.Note == "separation").Take(1)
+            .Select(_ => "the model was fitted under separation, so its most extreme predictions are too certain"),
+        .. _model.Design.Columns.Select(OtherUnit).OfType<string>(),
+    ];
 
     public IReadOnlyList<string> Notes =>
     [
@@ -95,6 +99,19 @@ internal sealed class FittedPredictor : IPredictor
         return words.Length == 0 ? []
             : [$"{encoder.Column.Name} has values that the model does not know. If it knows them by other words, "
             + ColumnAdvice.HowToMap(encoder.Column.Name, words, encoder.Column.Categories)];
+    }
+
+    // Another unit shows as a mean of another size that also moves the predictions far.
+    private string? OtherUnit(DesignColumn column, int index)
+    {
+        double fitted = _model.Design.Coding.Centres[index];
+        string? name = fitted != 0 && _model.Frame.Variables[column.Factors[0].Variable] is { Node.Kind: NodeKind.Column } variable
+            ? variable.Column.Name : null;
+        return _encoder.Columns.FirstOrDefault(encoder => encoder.Column.Name == name)
+            is { Column.Kind: ColumnKind.Number, Profile: { Present: >= 5, Mean: var mean } }
+            && mean / fitted is < 2.0 / 3 or > 1.5 && Math.Abs(_model.Coefficients[index] * (mean - fitted)) > 3 * _model.Scale
+            ? $"the mean of {name} is {mean:G4} here and was {fitted:G4} in the fit. If its unit differs, the predictions are wrong"
+            : null;
     }
 
     private Prediction Read(CellRows rows, Dictionary<string, double[]> columns, int row)
