@@ -10,7 +10,7 @@ internal static class ResultStyle
         .results { --c0: #0072b2; --c1: #d55e00; --c2: #009e73; --c3: #cc79a7; --c4: #e69f00; --c5: var(--ink); }
         @media screen and (prefers-color-scheme: dark) { .results { --c0: #56b4e9; } }
         .results figure { margin: 22px 0; min-width: 0; }
-        .results figcaption { margin: 8px 0; font-size: 14px; overflow-wrap: anywhere; break-after: avoid; }
+        .results figcaption { margin: 8px 0; font-size: 14px; overflow-wrap: anywhere; }
         .results .note { margin: 6px 0; font-size: 13px; color: var(--soft); }
         .results .scroll { overflow-x: auto; } .results .scroll + .scroll { margin-top: 16px; }
         .results table { width: auto; min-width: min(100%, 620px); border-collapse: collapse; font-size: 14px; font-variant-numeric: tabular-nums;
@@ -49,7 +49,9 @@ internal static class ResultStyle
         @media screen and (max-width: 700px) {
           .results table { font-size: 13px; } .results th, .results td { padding-inline: 5px; } .results .wide { height: 230px; }
           .results table:not(.forest) th:first-child { position: sticky; left: 0; min-width: 7em; background: var(--card); }
-          .results table:not(.forest) td { padding-left: 5px; white-space: normal; } .results th.level { padding-left: 14px; }
+          .results table:not(.forest) td { padding: 3px 0 3px 6px; white-space: normal; }
+          .results table:not(.forest) tbody tr { border-top: 1px solid var(--rule); font-size: 12px; vertical-align: top; }
+          .results table:not(.forest):has(.level) td { min-width: 7.2em; } .results th.level { padding-left: 14px; }
           .results .forest, .results .forest thead, .results .forest tbody, .results .forest tfoot { display: block; }
           .results .forest tr { display: grid; grid-template-columns: minmax(0, 1fr) auto 4.4em; }
           .results .forest tr > * { min-width: 0 !important; width: auto !important; }
@@ -59,9 +61,10 @@ internal static class ResultStyle
           .results .forest tbody tr:has(.mark) { border-bottom: 1px solid var(--rule); padding-bottom: 3px; }
         }
         @media print {
+          .results figcaption:first-child { break-after: avoid; }
           .results .scroll { overflow: visible; } .results table { font-size: 11.5px; } .results tr { break-inside: avoid; }
           .results figure:not(:has(tr:nth-child(30), .frame ~ .frame ~ .frame)) { break-inside: avoid; }
-          .results table:not(.forest) td { padding-left: 5px; white-space: normal; }
+          .results table:not(.forest) td { min-width: 7em; padding-left: 5px; white-space: normal; }
         }
         """;
 }
