@@ -17,6 +17,12 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>Whether answers are masked.</summary>
     public bool IsMasked { get; init; }
 
+    /// <summary>
+    /// Those of <see cref="Sites"/> that are regions; null for none. All sites of a region have its position, so what they write there
+    /// is added up.
+    /// </summary>
+    public IReadOnlyList<string>? Regions { get; init; }
+
     /// <summary>The run's random seed.</summary>
     public ulong Seed { get; init; }
 

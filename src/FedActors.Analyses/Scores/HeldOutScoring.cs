@@ -51,7 +51,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
             return;
         }
 
-        bool scores = offered.Rows > 0, isListed = data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite);
+        bool scores = offered.Rows > 0;
+        bool isListed = data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite) && !IsRegion(study.Sites[data.Site]);
         ReadOnlySpan<bool> facts = [scores, !scores && all.Rows > 0, scores && !isListed, offered.CellMin > 1, all.HasGaps];
         for (int at = 0; at < facts.Length; at++)
         {
@@ -72,7 +73,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         }
 
         long[] sites = total.Integers("sites");
-        HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), ScoresBySite.Read)];
+        HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), (site, slot) =>
+            IsRegion(site) ? new HeldOutScores(site, null) { Note = "A region has no scores of its own." } : ScoresBySite.Read(site, slot))];
         return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own) };
     }
 
@@ -84,7 +86,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         List<string> notes = [.. result.Notes ?? []];
         if (sites.Absent > 0)
         {
-            notes.Add($"The rows of {sites.Absent} of {study.Sites.Count} sites are not scored: node.policy.metrics lacks "
+            notes.Add($"The rows of {sites.Absent} of {Math.Max(study.Sites.Count, sites.Absent + sites.Scoring)} sites are not scored: node.policy.metrics lacks "
                 + "test-scores or adds noise, the site has fewer rows of a class than node.policy.cell-min, or the model has diverged.");
         }
 
@@ -123,6 +125,9 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         var local = new SiteData(0, new Dictionary<string, double[]>());
         return rows.IsUsable ? LocalComputation.Run(Scorer(cellMin, _ => rows), local).Validation![0].All : Diverged;
     }
+
+    /// <summary>The scores of several sites in one slot would add up to nonsense.</summary>
+    private bool IsRegion(string site) => study.Regions?.Contains(site) == true;
 
     private bool IsExposed(ScoringSites sites) => study.IsMasked && sites.Scoring < MaskedSitesMin;
 

@@ -55,7 +55,7 @@ internal sealed class StudyFile
         string RegionOf(int site) => $"region-{$"{RegionSplit.RegionOf(site, count, regions) + 1}".PadLeft($"{regions}".Length, '0')}";
         try
         {
-            return new LocalStudy(Options, Needs, _sites.Sites.Select((each, i) => regions == 0 ? each : (RegionOf(i), each.Table)));
+            return new LocalStudy(Options, Needs, _sites.Sites, regions == 0 ? null : RegionOf);
         }
         catch (AnalysisFailedException error)
         {

@@ -32,6 +32,10 @@ internal sealed record SiteTable(string Label, IReadOnlyList<SiteColumn> Columns
     /// <summary>The names in the run's <c>data.ignored</c> that are no column which the site offers; null for none.</summary>
     public IReadOnlyList<string>? Lacks { get; init; }
 
+    /// <summary>From a region in a run of analyses: the tables of its sites, by their names; else null.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, SiteTable>? Parts { get; init; }
+
     /// <summary>What a site with pictures may say.</summary>
     /// <param name="pictures">How it would read them by itself.</param>
     /// <param name="counts">Its pictures of each class; null if the names of the classes do not come from its pictures.</param>

@@ -11,6 +11,10 @@ internal static class StudyDescription
         MissingWords = table.Options.MissingWords,
     };
 
+    /// <summary>A region passes its sites' descriptions on, so that columns are agreed as if each took part itself.</summary>
+    public static SiteTable OfRegion(IEnumerable<(string Site, SiteTable Table)> sites) =>
+        new("", []) { GivesSums = false, Parts = sites.ToDictionary(each => each.Site, each => each.Table) };
+
     private static SiteColumn Describe(StudyTable table, ValueColumn column, int cellMin)
     {
         var counts = new long[column.Words?.Count ?? 1];

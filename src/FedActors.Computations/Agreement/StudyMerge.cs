@@ -5,11 +5,17 @@ internal sealed class StudyMerge
 {
     private readonly StudyPlan _plan;
     private readonly AnalysisNeeds _needs;
-    private readonly (string Site, SiteTable Table)[] _sites;
+
+    // Those that the seed asks, and the sites that have tables: a region's take its place.
+    private readonly (string Site, SiteTable Table)[] _members, _sites;
     private readonly List<string> _notes = [];
 
-    private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites) =>
-        (_plan, _needs, _sites) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
+    private StudyMerge(StudyPlan plan, AnalysisNeeds needs, IEnumerable<(string Site, SiteTable Table)> sites)
+    {
+        (_plan, _needs, _members) = (plan, needs, [.. sites.OrderBy(each => each.Site, StringComparer.Ordinal)]);
+        _sites = [.. _members.SelectMany(each => each.Table.Parts is not { Count: > 0 } parts ? [each]
+            : parts.OrderBy(part => part.Key, StringComparer.Ordinal).Select(part => ($"{each.Site}/{part.Key}", part.Value)))];
+    }
 
     /// <param name="sites">What <see cref="StudyDescription"/> gave at each site; one or more.</param>
     /// <exception cref="AgreementException">The tables do not go together, or do not fit the plan.</exception>
@@ -30,7 +36,7 @@ internal sealed class StudyMerge
         _notes.AddRange(notes.Where(note => !columns.Any(column =>
             (StudyNeeds.IsSite(column.Name) || StudyLevels.AreNumbers(column.Levels) || StudyNeeds.For(_plan.Levels, column.Name) is not null)
             && note.StartsWith($"column \"{column.Name}\":", StringComparison.Ordinal))));
-        string[] names = [.. _sites.Select(each => each.Site).Distinct()];
+        string[] names = [.. _members.Select(each => each.Site)];
         if (Named.FirstOrDefault(StudyNeeds.IsSite) is { } site && !columns.Exists(column => StudyNeeds.IsSite(column.Name)))
         {
             columns.Add(new StudyColumn(site, StudyLevels.Arrange(_plan, site, names)) { IsAuxiliary = true });
@@ -39,7 +45,17 @@ internal sealed class StudyMerge
         RequireUsed(columns, StudySettings.Reference, _plan.References?.Keys);
         RequireUsed(columns, StudySettings.Levels, _plan.Levels?.Keys);
         NoteMissingWords();
-        return new Study(columns, names) { CellMin = merge.CellMin, Notes = _notes.Count > 0 ? _notes : null };
+        string[] regions = [.. _members.Where(each => each.Table.Parts is not null).Select(each => each.Site)];
+        if (regions.Length > 0)
+        {
+            _notes.Add($"a region counts as one site ({string.Join(", ", regions)}), except in strata, folds and pairs, "
+                + "which are formed within each of its sites");
+        }
+
+        return new Study(columns, names)
+        {
+            CellMin = merge.CellMin, Notes = _notes.Count > 0 ? _notes : null, Regions = regions.Length > 0 ? regions : null,
+        };
     }
 
     private IEnumerable<string> Named => _needs.Columns.Concat(_needs.OptionalColumns);

@@ -5,16 +5,21 @@ internal sealed class LocalStudy
 {
     private readonly FederationOptions _options;
     private readonly (string Site, StudyTable Table)[] _sites;
+    private readonly Func<int, string>? _regionOf;
     private readonly ConcurrentDictionary<(int Site, string Name), AnalysisResult> _kept = new();
 
     /// <param name="options">The run, with masks decided.</param>
-    /// <param name="sites">The sites of one region have its name.</param>
+    /// <param name="regionOf">The name of each site's region, by the site's position; null without regions.</param>
     /// <exception cref="AgreementException">The tables do not go together.</exception>
     /// <exception cref="AnalysisFailedException">An analysis does not fit their columns.</exception>
-    public LocalStudy(FederationOptions options, AnalysisNeeds needs, IEnumerable<(string Site, StudyTable Table)> sites)
+    public LocalStudy(
+        FederationOptions options, AnalysisNeeds needs, IEnumerable<(string Site, StudyTable Table)> sites,
+        Func<int, string>? regionOf = null)
     {
-        (_options, _sites) = (options, [.. sites]);
+        (_options, _sites, _regionOf) = (options, [.. sites], regionOf);
         (string, SiteTable)[] described = [.. _sites.Select(each => (each.Site, StudyDescription.Of(each.Table, cellMin: 1)))];
+        described = regionOf is null ? described : [.. described.Index().GroupBy(each => regionOf(each.Index), each => each.Item)
+            .Select(region => (region.Key, StudyDescription.OfRegion(region)))];
         Study = StudyMerge.Run(options.Study!, needs, described) with { IsMasked = options.Run.Encryption is not null, Seed = options.Seed };
         Source = new StudySource(options.Study!, options.Methods, Study);
     }
@@ -32,7 +37,7 @@ internal sealed class LocalStudy
     public long RowsOf(ClientId site) => Math.Max(1, _sites[site.Value].Table.Rows);
 
     public IQueryAnswerer AnswererOf(ClientId site) => new StudyAnswerer(
-        _options.Study!, _options.Methods, _sites[site.Value].Table, new StudySite(_sites[site.Value].Site)
+        _options.Study!, _options.Methods, _sites[site.Value].Table, new StudySite(_regionOf?.Invoke(site.Value) ?? _sites[site.Value].Site)
         {
             IsMasked = Study.IsMasked,
             Permissions = Enum.GetValues<SitePermissions>().Aggregate((all, one) => all | one),

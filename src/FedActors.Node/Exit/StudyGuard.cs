@@ -11,7 +11,13 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private readonly SiteStudy _study = part.Data!.Study!;
     private AnsweredStudy? _admitted;
 
-    private AnsweredStudy Entry => _study.Entry with { Sites = sites };
+    /// <summary>The place of this site's region in the study; null if the site takes part itself.</summary>
+    public RegionPlacement? Region { get; init; }
+
+    /// <summary>Whose answers are summed with this site's, in its region and above.</summary>
+    private IReadOnlyList<string> Summed => field ??= Region is null ? sites : [.. sites, .. Region.Sites.Where(site => site != Region.Name)];
+
+    private AnsweredStudy Entry => _study.Entry with { Sites = Summed };
 
     private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
 
@@ -25,7 +31,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     /// <exception cref="QueryRefusedException">The site does not answer.</exception>
     public void Admit(Study study, long? analysed, long? incomplete)
     {
-        if (!study.Sites.SequenceEqual(sites) || !part.Description!.Admits(sites))
+        if (!study.Sites.SequenceEqual(Region?.Sites ?? sites) || !part.Description!.Admits(sites))
         {
             throw new QueryRefusedException("the query names other sites than the run's description");
         }

@@ -9,9 +9,9 @@ internal static class StudyStep
     {
         NodeOptions options = part.Options;
         DataSetRules rules = options.Rules;
-        var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers.Studies(options), node.Log);
+        var guard = new StudyGuard(part, brief.Sites!, node.Site.Ledgers.Studies(options), node.Log) { Region = brief.Region };
         var release = new SumRelease(SumRelease.AnswerKind, "the answer to a query", guard.Approved.IsMasked);
-        var site = new StudySite(node.Kit.Identity.Name)
+        var site = new StudySite(brief.Region?.Name ?? node.Kit.Identity.Name)
         {
             CellMin = rules.CellMin, IsMasked = guard.Approved.IsMasked, Permissions = StudyPolicy.PermissionsOf(rules),
             Keep = result => node.Site.Keep(part.Run, result, node.Log),

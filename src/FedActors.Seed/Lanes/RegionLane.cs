@@ -41,9 +41,9 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
             string name = isToEnd ? last!.Run.Name : brief.Run;
             try
             {
-                RunScope run = await (isToEnd
-                    ? LeadAsync(new PlannedRun(last!.Run), last.Brief)
-                    : LeadAsync(PlanOf(brief), RegionCentres.ForCentres(brief, _options.Federation)));
+                RunScope run = await (isToEnd ? LeadAsync(new PlannedRun(last!.Run), new TrainStep(above, last.Brief))
+                    : brief.Description is { Study: not null } described ? LeadAsync(new StudyAbove(above, described))
+                    : LeadAsync(PlanOf(brief), new TrainStep(above, RegionCentres.ForCentres(brief, _options.Federation))));
                 if (_options.ExitWhenRunEnds)
                 {
                     return run;
@@ -51,20 +51,28 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
 
                 await Task.Delay(run.End!.Reason == RunEndReason.Failed ? RetryAfterFailure : TimeSpan.Zero, term.Over);
             }
-            catch (RunAbandonedException misfit) when (!_options.ExitWhenRunEnds && HasServedBefore(name))
+            catch (RunAbandonedException left) when (left.IsOutdated)
+            {
+                lane.Log.Event(LogLevel.Information, "above-changed", $"run {name}: {left.Message}", ("run", name));
+            }
+            catch (RunAbandonedException misfit)
+                when (!_options.ExitWhenRunEnds && (brief.Description?.Study is not null || HasServedBefore(name)))
             {
                 above.PassOver(name, misfit.Message);
             }
         }
     }
 
-    private async Task<RunScope> LeadAsync(PlannedRun plan, RunBrief brief)
+    private Task<RunScope> LeadAsync(StudyAbove study) =>
+        LeadAsync(Planned(() => new PlannedRun(study.OptionsOf(_options.Federation))), new RegionStudyStep(above, study));
+
+    private async Task<RunScope> LeadAsync(PlannedRun plan, IRunStep step)
     {
         var run = new RunScope(term, lane, plan with { Asking = options => RegionCentres.Asking(_options, options) });
         _hasEndedRun = false;
         try
         {
-            await run.RunAsync([new TrainStep(above, brief)]);
+            await run.RunAsync([step]);
             _hasEndedRun = _hasServed = true;
             return run;
         }
@@ -76,12 +84,17 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
     }
 
-    private PlannedRun PlanOf(RunBrief brief)
+    private PlannedRun PlanOf(RunBrief brief) => Planned(() =>
+    {
+        FederationOptions options = above.OptionsOf(brief);
+        return new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) };
+    });
+
+    private static PlannedRun Planned(Func<PlannedRun> plan)
     {
         try
         {
-            FederationOptions options = above.OptionsOf(brief);
-            return new PlannedRun(options) { Task = FederatedTaskFactory.CreateForSeed(options) };
+            return plan();
         }
         catch (Exception error) when (error is MalformedInputException or ArgumentException)
         {

@@ -7,10 +7,10 @@ internal sealed record LastRun(FederationOptions Run, int Rounds)
     /// <summary>What the region's centres are told of it.</summary>
     public RunBrief Brief => new(Run.Name, RunStage.Train) { Schema = Run.Data.SchemaInForce, Model = ModelTerms.Of(Run.Model), Rounds = Run.Run.RoundsMax };
 
-    /// <summary>Reads it; null where there is none, or where another release has written it.</summary>
+    /// <summary>Reads it; null if there is none, if another release has written it, or if it has analyses, which leave a region no model.</summary>
     public static LastRun? Of(FederationStore store)
     {
-        if (store.Runs.All() is not [.., var known])
+        if (store.Runs.All() is not [.., var known] || store.Cohorts.Find(known.RunId, known.Configuration) is not null)
         {
             return null;
         }

@@ -18,19 +18,20 @@ internal sealed class RegionLink : IAsyncDisposable
     private readonly WorkPool _work = new(1);
     private readonly SiteReceipts _receipts;
     private readonly CancellationTokenSource _leaving = new();
-    private readonly RegionEnd _end;
+    private readonly Action<string> _onEnded;
     private readonly Func<(NodeLink Link, RunMailbox<ClientInput> Client)> _join;
     private (NodeLink Link, RunMailbox<ClientInput> Client) _part;
     private Task _comingBack = Task.CompletedTask;
 
     public RegionLink(
         RunAbove above, SeedOptions options, FederationOptions run, SeedTask task, SiteKit kit, PeerTransport transport, IInbox<RunInput> aggregator, RegionBridge bridge,
-        Action<string> misfit, ILogger log, StopRequest stop)
+        Action<string> misfit, QuerySite? queries, ILogger log, StopRequest stop)
     {
         (_above, _misfit, _log, _stop) = (above, misfit, log, stop);
         string state = Path.Combine(options.State, "upstream");
         _receipts = new SiteReceipts(Path.Combine(state, "receipts"), NodeSettings.Defaults.ReceiptsMax);
-        _end = new RegionEnd(run.Name, bridge, transport, misfit, log, _leaving.Token);
+        var end = new RegionEnd(run.Name, bridge, transport, misfit, log, _leaving.Token);
+        _onEnded = queries is null ? reason => _ = end.BringAsync(_part.Link, reason) : bridge.EndQueries;
         _join = () =>
         {
             var link = new NodeLink(
@@ -38,7 +39,7 @@ internal sealed class RegionLink : IAsyncDisposable
                 {
                     Seeds = above.Seeds,
                     Software = HostSoftware.Name,
-                    Shape = SharedLayout.ModelOf(task.Shape),
+                    Shape = queries is null ? SharedLayout.ModelOf(task.Shape) : null,
                     Rest = task.Rest,
                     RunId = run.Name,
                     Downloads = Path.Combine(state, "downloads"),
@@ -50,6 +51,7 @@ internal sealed class RegionLink : IAsyncDisposable
                 Trust = CertificateTrust.Of(kit, TimeProvider.System, out _),
                 Memory = FileSiteMemory.Open(state, () => DateOnly.FromDateTime(TimeProvider.System.GetUtcNow().UtcDateTime), trouble => log.Event(LogLevel.Warning, "above-memory", trouble)),
                 Dimension = task.Shape.Dimension,
+                Queries = queries,
             }.CreateClient(
                 kit.Identity.Client!.Value, examples: 0, run.Clients,
                 new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind]), isRegion: true);
@@ -122,7 +124,7 @@ internal sealed class RegionLink : IAsyncDisposable
 
         if (happened is LinkEvent.Refused { Refusal: { Reason: Reasons.RunEnded or Reasons.ScoresFirst } ended })
         {
-            _ = _end.BringAsync(_part.Link, ended.Detail);
+            _onEnded(ended.Detail);
         }
         else if (happened is LinkEvent.GaveUp { Refusal: var refusal })
         {
@@ -134,7 +136,7 @@ internal sealed class RegionLink : IAsyncDisposable
     {
         if (refusal.Reason == Reasons.RunEnded)
         {
-            _ = _end.BringAsync(_part.Link, refusal.Detail);
+            _onEnded(refusal.Detail);
         }
         else if (refusal.Reason == Reasons.Superseded)
         {

@@ -17,11 +17,15 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     private volatile string? _withoutSchema;
     private volatile Alarm.PassedOver? _passedOver;
     private volatile IReadOnlyList<string> _seeds = options.Upstream;
+    private SeedClient? _asked;
 
     private readonly PeerTransport _transport = new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable));
 
     /// <summary>The https address of a seed there.</summary>
     public string Address => options.Upstream[0];
+
+    /// <summary>The region's name as a site there.</summary>
+    public string Name => kit.Identity.Name;
 
     /// <summary>What an operator of the region should look at.</summary>
     public IEnumerable<Alarm> Alarms(DateTimeOffset now)
@@ -88,47 +92,65 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     /// <param name="waits">Told what is waited for, as a clause.</param>
     public async Task<RunBrief> NextAsync(string? last, Action<string> waits, CancellationToken cancellation)
     {
-        var seeds = new SeedClient(_transport, _seeds);
-        int known = -1;
-        byte[]? telling = null;
+        (int known, byte[]? telling, _asked) = (-1, null, null);
         while (true)
         {
-            try
-            {
-                RunBrief brief = await seeds.BriefAsync(telling, telling is null ? known : -1, AgreementJson.Default.RunBrief, cancellation);
-                (known, telling) = (brief.Version, brief.Stage switch
-                {
-                    RunStage.Describe => NoTable,
-                    RunStage.Judge when known != brief.Version => JsonSerializer.SerializeToUtf8Bytes(new JudgedModel(0, 0), AgreementJson.Default.JudgedModel),
-                    _ => null,
-                });
-                if (brief.Run == _passedOver?.Run && !IsOver(brief))
-                {
-                    waits($"run {brief.Run} is passed over, and the next one has not begun");
-                    continue;
-                }
-
-                _passedOver = null;
-                if (brief.Stage == RunStage.Train || (brief.Run == last && IsOver(brief)))
-                {
-                    return brief;
-                }
-
-                waits(brief.Detail ?? $"{Address} leads no run for it yet");
-            }
-            catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException && !cancellation.IsCancellationRequested)
+            if (await TryAskAsync(telling, telling is null ? known : -1, waits, cancellation) is not { } brief)
             {
                 (known, telling) = (-1, null);
-                Problem? problem = (error as ProblemException)?.Problem;
-                if (problem?.Leader is { } leader)
-                {
-                    seeds = new SeedClient(_transport, [leader, .. _seeds]);
-                }
-
-                waits(problem?.Reason == Reasons.NotFound ? $"the seeds at {Address} are of an earlier release, which has no regions" : error.Message);
-                await Task.Delay(AskAgain, cancellation);
+                continue;
             }
+
+            bool isStudy = brief.Description?.Study is not null;
+            (known, telling) = (brief.Version, brief.Stage switch
+            {
+                RunStage.Describe when !isStudy => NoTable,
+                RunStage.Judge when known != brief.Version => JsonSerializer.SerializeToUtf8Bytes(new JudgedModel(0, 0), AgreementJson.Default.JudgedModel),
+                _ => null,
+            });
+            if (_passedOver is { } passed && brief.Run == passed.Run && !IsOver(brief))
+            {
+                waits($"run {brief.Run} is passed over, and the next one has not begun");
+                telling = isStudy && brief.Stage != RunStage.Compute ? await DeclineLaterAsync(passed, cancellation) : telling;
+                continue;
+            }
+
+            _passedOver = null;
+            bool isLeftOut = brief.Sites?.Contains(Name) == false;
+            if (brief.Stage == RunStage.Train || (IsOver(brief) ? brief.Run == last : isStudy && !isLeftOut))
+            {
+                return brief;
+            }
+
+            waits(isLeftOut ? $"run {brief.Run} has begun without this region" : brief.Detail ?? $"{Address} leads no run for it yet");
         }
+    }
+
+    /// <summary>Tells the run above something, or waits for a brief that is newer than the known one.</summary>
+    /// <returns>Null, after a pause, if no seed there has answered.</returns>
+    public async Task<RunBrief?> TryAskAsync(byte[]? telling, int known, Action<string>? waits, CancellationToken cancellation)
+    {
+        try
+        {
+            _asked ??= new SeedClient(_transport, _seeds);
+            return await _asked.BriefAsync(telling, known, AgreementJson.Default.RunBrief, cancellation);
+        }
+        catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException && !cancellation.IsCancellationRequested)
+        {
+            Problem? problem = (error as ProblemException)?.Problem;
+            _asked = problem?.Leader is { } leader ? new SeedClient(_transport, [leader, .. _seeds]) : _asked;
+            waits?.Invoke(problem?.Reason == Reasons.NotFound ? $"the seeds at {Address} are of an earlier release, which has no regions" : error.Message);
+            await Task.Delay(AskAgain, cancellation);
+            return null;
+        }
+    }
+
+    /// <summary>A decision is answered at once and has to be repeated, so this pauses first.</summary>
+    private static async Task<byte[]> DeclineLaterAsync(Alarm.PassedOver passed, CancellationToken cancellation)
+    {
+        await Task.Delay(AskAgain, cancellation);
+        var decision = new SiteDecision { Decision = Acceptance.Declined, Run = passed.Run, Flaw = passed.Reason };
+        return JsonSerializer.SerializeToUtf8Bytes(decision, AgreementJson.Default.SiteDecision);
     }
 
     /// <summary>Whether the run that the region has led last went on above, and is over.</summary>
@@ -195,8 +217,10 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     /// <param name="aggregator">Leads the region's run.</param>
     /// <param name="bridge">Where that and the run above meet.</param>
     /// <param name="misfit">Told why, where the model above turns out not to be the region's.</param>
-    public RegionLink Join(FederationOptions run, SeedTask task, IInbox<RunInput> aggregator, RegionBridge bridge, Action<string> misfit) =>
-        new(this, options, run, task, kit, _transport, aggregator, bridge, misfit, log, stop);
+    /// <param name="queries">What the region answers in a run of analyses; null for training.</param>
+    public RegionLink Join(
+        FederationOptions run, SeedTask task, IInbox<RunInput> aggregator, RegionBridge bridge, Action<string> misfit, QuerySite? queries = null) =>
+        new(this, options, run, task, kit, _transport, aggregator, bridge, misfit, queries, log, stop);
 
     public void Dispose() => _transport.Dispose();
 

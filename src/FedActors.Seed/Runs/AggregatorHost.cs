@@ -25,7 +25,7 @@ internal sealed class AggregatorHost
         (_options, _epoch) = (options, new LeaderEpoch(epoch));
         FederationOptions federation = options.Federation;
         int dimension = options.Task.Shape.Dimension;
-        RunOptions run = options.Queries is not null ? options.Asking(federation.Run)
+        RunOptions run = options.Cohort is { } cohort ? federation.Run.ForQueries(cohort)
             : options.Asking(federation.Run.ForModel(dimension)) with { Demand = new TaskDemand(federation.TrainerKind, dimension) };
         var machine = new RunMachine(run, options.Task.Strategy, CohortSamplers.For(run, SystemRandomness.Instance), federation.Configuration);
         Receipts = run.Receipts == ReceiptDemand.Off ? null : new OfferedReceipts(run.RunId, options.OpenBook);
@@ -97,7 +97,7 @@ internal sealed class AggregatorHost
     {
         FederationStore store = _options.Store;
         FederationOptions federation = _options.Federation;
-        ModelShape? shape = _options.Queries is null ? _options.Task.Shape : null;
+        ModelShape? shape = _options.Cohort is null ? _options.Task.Shape : null;
         ModelShape? kept = shape is null ? null : SharedLayout.ServerOf(SharedLayout.ModelOf(shape).Dimension, _options.Task.Strategy);
         IModelStore OpenModels() => store.OpenModels(federation.Run.RunId, shape, _options.Self, Epoch, _options.ModelsKept);
         var run = new RunInStore(
@@ -211,10 +211,13 @@ internal sealed record AggregatorHostOptions
     /// <summary>Where a region meets the run above; null where there is none.</summary>
     public RegionBridge? Above { get; init; }
 
-    /// <summary>Chooses the queries of a computation; null for training.</summary>
+    /// <summary>Chooses the queries of a computation; null for training, and in a region.</summary>
     public IQuerySource? Queries { get; init; }
 
-    /// <summary>How a region or a computation asks its sites, which differs from the run's settings.</summary>
+    /// <summary>The sites of a computation; null for training.</summary>
+    public QueryOptions? Cohort { get; init; }
+
+    /// <summary>How a region asks its sites, which differs from the run's settings.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
     /// <summary>Reads from the store how operators have changed the quorum of a run.</summary>

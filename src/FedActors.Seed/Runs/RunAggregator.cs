@@ -31,12 +31,13 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
     };
 
     /// <summary>The same for a computation. Its first query takes the place of a first model.</summary>
-    public AggregatorHostOptions OptionsFor(FederationOptions rounds, IQuerySource source, QueryOptions cohort)
+    /// <param name="source">Null in a region, whose queries come from above.</param>
+    public AggregatorHostOptions OptionsFor(FederationOptions rounds, IQuerySource? source, QueryOptions cohort)
     {
-        ModelVector first = QueryBlob.Pack(source.Ask(source.Start())!.Body);
+        ModelVector first = QueryBlob.Pack(source?.Ask(source.Start())!.Body);
         return OptionsFor(rounds, new SeedTask(first.Shape, () => first, new FedAvg(), Evaluator: null)) with
         {
-            Queries = source, Asking = options => options.ForQueries(cohort),
+            Queries = source, Cohort = cohort,
         };
     }
 
@@ -50,8 +51,8 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
             _ = StopAsync("the run's next step begins");
             started = new AggregatorHost(options, term.Epoch);
             _gate.Read(() => _host = started);
-            lane.Sessions.Lead(options.Queries is null ? TermsOf(started, options) with { Refusal = refuse }
-                : TermsOfQueries(TermsOf(started, options), options.Asking(options.Federation.Run).Queries!));
+            lane.Sessions.Lead(options.Cohort is { } cohort ? TermsOfQueries(TermsOf(started, options), cohort)
+                : TermsOf(started, options) with { Refusal = refuse });
         });
         return started!;
     }

@@ -236,4 +236,8 @@ internal sealed class RunScope
 }
 
 /// <summary>This seed leaves a run that goes on elsewhere, as a region does that cannot train the parent's model.</summary>
-internal sealed class RunAbandonedException(string reason) : Exception(reason);
+internal sealed class RunAbandonedException(string reason) : Exception(reason)
+{
+    /// <summary>Whether the run above has only moved on, so that nothing is wrong here.</summary>
+    public bool IsOutdated { get; init; }
+}

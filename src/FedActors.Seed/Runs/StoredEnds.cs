@@ -11,7 +11,7 @@ internal static class StoredEnds
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
         RoundRecord? last = store.LastEntry(known.RunId)?.Open(store.Name);
-        (RunEndReason, string)? end = last is null ? null
+        (RunEndReason, string)? end = last is null or { Strategy: QueryBlob.RegionRecordKind } ? null
             : last.Strategy != QueryBlob.RecordKind ? run.CreateRules().EndAfter(last)
             : QueryBlob.IsResult(last) ? (RunEndReason.TargetReached, ComputedDetail) : null;
         end ??= known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : null;

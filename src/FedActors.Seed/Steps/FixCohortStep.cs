@@ -18,6 +18,9 @@ internal sealed class FixCohortStep : IRunStep
     // The sites that were ready when the description last changed; they describe their columns again afterwards.
     private int _readyBefore;
 
+    /// <summary>Why the cohort is not fixed yet, as a clause; null if that is not known.</summary>
+    public string? WaitsFor => _logged?.Cause;
+
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
     {
         FixedCohort? cohort = FixedCohort.Find(run.Store, run.Name, run.Options.Configuration);
@@ -25,14 +28,16 @@ internal sealed class FixCohortStep : IRunStep
         {
             run.CloseSessions(TableRegistry.ColumnsFirst);
             run.Lane.Tables.Heard = () => _heard.Release();
-            AnalysisNeeds needs = InstalledMethods.NeedsOf(run.Options);
+
+            // A region only adds answers, so it needs no method.
+            AnalysisNeeds? needs = run.Options.Run.IsRegion ? null : InstalledMethods.NeedsOf(run.Options);
             while ((cohort = TryAgree(run, needs)) is null)
             {
                 await _heard.WaitAsync(PollInterval, cancellation);
             }
 
             // A formula that does not fit the columns fails the run here, before any site computes.
-            _ = new StudySource(run.Options.Study!, run.Options.Methods, cohort.Study);
+            _ = needs is null ? null : new StudySource(run.Options.Study!, run.Options.Methods, cohort.Study);
             cohort = cohort.Fix(run.Store, run.Options);
             LogFixed(run, cohort.Study);
         }
@@ -42,7 +47,7 @@ internal sealed class FixCohortStep : IRunStep
     }
 
     /// <returns>Null if the run has to wait.</returns>
-    private FixedCohort? TryAgree(RunScope run, AnalysisNeeds needs)
+    private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs)
     {
         IReadOnlyList<string> named = run.Options.Run.Sites;
         int? needed = Needed(run);
@@ -103,18 +108,20 @@ internal sealed class FixCohortStep : IRunStep
 
     private static IEnumerable<string> Connected(RunScope run) => run.Term.Seed.Router.Hubs.SelectMany(hub => hub.ConnectedSites);
 
-    private FixedCohort? Merge(RunScope run, AnalysisNeeds needs, ReportedTable[] sites)
+    private FixedCohort? Merge(RunScope run, AnalysisNeeds? needs, ReportedTable[] sites)
     {
         try
         {
-            Study study = StudyMerge.Run(run.Options.Study!, needs, [.. sites.Select(site => (site.Site, site.Table!))]) with
+            (string Site, SiteTable)[] tables = [.. sites.OrderBy(site => site.Site, StringComparer.Ordinal).Select(site => (site.Site, site.Table!))];
+            Study study = (needs is null ? new Study([], [.. tables.Select(each => each.Site)]) : StudyMerge.Run(run.Options.Study!, needs, tables)) with
             {
                 IsMasked = run.Options.ForStudyOf(_promised).Run.Encryption is not null, Seed = run.Options.Seed,
             };
             Dictionary<string, int> numbers = sites.ToDictionary(site => site.Site, site => site.Client.Value);
             return new FixedCohort(study, [.. study.Sites.Select(name => numbers[name])], _promised)
             {
-                Description = $"{run.Lane.Tables.DescriptionDigest}", Permissions = needs.Permissions,
+                Description = $"{run.Lane.Tables.DescriptionDigest}", Permissions = needs?.Permissions ?? default,
+                Table = needs is null ? StudyDescription.OfRegion(tables) : null,
             };
         }
         catch (AgreementException error)

@@ -29,6 +29,9 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                 _purpose = started.Plan.Query!.Purpose;
                 _others.Observe(now, happened);
                 break;
+            case RunEvent.RoundCommitted { Record.Cohort: [] }:
+                // A region has only recorded the next query.
+                break;
             case RunEvent.RoundCommitted { Record: var record }:
                 double seconds = (record.ClosedAt - record.StartedAt).TotalSeconds;
                 run.Log.Event(LogLevel.Information, "round",

@@ -13,6 +13,9 @@ internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int 
     /// <summary>What each site had to permit.</summary>
     public SitePermissions Permissions { get; init; }
 
+    /// <summary>How a region describes these sites to the run above, which agrees on the columns; null outside a region.</summary>
+    public SiteTable? Table { get; init; }
+
     /// <summary>Null before the cohort is fixed.</summary>
     public static FixedCohort? Find(FederationStore store, string run, Sha256Digest configuration) =>
         store.Cohorts.Find(run, configuration) is { } text ? Read(text) : null;

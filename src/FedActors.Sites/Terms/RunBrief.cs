@@ -28,6 +28,9 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>With <see cref="RunStage.Compute"/>: the sites that answer every query, in ordinal order.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
+    /// <summary>With <see cref="RunStage.Compute"/>, from a region: its place in the run above; else null.</summary>
+    public RegionPlacement? Region { get; init; }
+
     /// <summary>The run's model; null where the node's own file says it.</summary>
     public ModelTerms? Model { get; init; }
 
@@ -43,3 +46,7 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>Whether what <see cref="Detail"/> says has to be mended before anything trains.</summary>
     public bool IsRefused { get; init; }
 }
+
+/// <summary>A region in the study of the run above. Its sites answer under its name.</summary>
+/// <param name="Sites">The sites of that study, the region among them.</param>
+internal sealed record RegionPlacement(string Name, IReadOnlyList<string> Sites);

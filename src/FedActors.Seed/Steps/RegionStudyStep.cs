@@ -1,0 +1,47 @@
+namespace FedActors.Seed.Steps;
+
+/// <summary>A region's part in a run of analyses: it fixes its own sites, joins the cohort above, and passes each query on.</summary>
+internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunStep
+{
+    public async Task RunAsync(RunScope run, CancellationToken cancellation)
+    {
+        IReadOnlyList<string> sitesAbove = await JoinCohortAsync(run, cancellation);
+        QueryOptions cohort = run.Cohort!.ToQueryOptions();
+        var rounds = new SupervisedRounds(run);
+        run.Lane.Progress.Fix(cohort);
+        await rounds.RunAsync(async () =>
+        {
+            var bridge = new RegionBridge();
+            AggregatorHostOptions options =
+                rounds.Observed(run.Aggregator.OptionsFor(run.Options, source: null, cohort), new StudyLines(run, cohort).Observe);
+            AggregatorHost host = run.Aggregator.Start(options with { Above = bridge });
+            run.Brief(new RunBrief(run.Name, RunStage.Compute)
+            {
+                Sites = run.Cohort.Study.Sites, IsMasked = cohort.IsMasked, Region = new RegionPlacement(above.Name, sitesAbove),
+            });
+            await using RegionLink link = above.Join(
+                run.Options, options.Task, host.Actor, bridge, misfit => host.Fail(new RunAbandonedException(misfit)), study.Approved(sitesAbove));
+            return await host.Result.WaitAsync(cancellation);
+        }, cancellation);
+    }
+
+    /// <exception cref="RunAbandonedException">The run above wants something else by now.</exception>
+    private async Task<IReadOnlyList<string>> JoinCohortAsync(RunScope run, CancellationToken cancellation)
+    {
+        using var left = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
+        var fixing = new FixCohortStep();
+        Task gathering = fixing.RunAsync(run, left.Token);
+        try
+        {
+            IReadOnlyList<string> sites = await study.AwaitCohortAsync(gathering, () => run.Cohort?.Table, () => fixing.WaitsFor, cancellation)
+                ?? throw new RunAbandonedException("the run above has changed, or has begun without this region") { IsOutdated = true };
+            await gathering;
+            return sites;
+        }
+        finally
+        {
+            await left.CancelAsync();
+            await gathering.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+}

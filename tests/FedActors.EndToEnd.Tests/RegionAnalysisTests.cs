@@ -1,0 +1,62 @@
+using System.Globalization;
+using System.Text.Json;
+using FedActors.Storage;
+using FedActors.Storage.Audit;
+
+namespace FedActors.EndToEnd.Tests;
+
+/// <summary>Analyses through two regions of three sites each, with a seventh site beside them.</summary>
+public sealed class RegionAnalysisTests
+{
+    private const int Sites = 7;
+    private const string Analysis = """
+        name = wards
+        analysis { kind = glm, family = binomial, formula = "outcome ~ age + ward + pressure" }
+        validation.folds = 2
+        """;
+
+    [Fact]
+    public void Masked_regression_through_regions_gives_the_bits_of_one_level_and_waits_for_a_region_that_is_away()
+    {
+        using var top = new Cluster("");
+        using Cluster north = top.Region("north", 10, ""), south = top.Region("south", 11, "");
+        string directory = Path.GetDirectoryName(top.RunFile)!, file = Path.Combine(directory, "study.conf"), kit = top.Operator();
+        string[] tables = [.. Enumerable.Range(0, Sites).Select(site => string.Create(CultureInfo.InvariantCulture, $"\"{directory}/table-{site}.csv\""))];
+        File.WriteAllText(file, Analysis);
+        PatientTables.Write(top, Sites, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "1", "0", "surgery"));
+        Site seed = top.Seed([.. Analysis.Replace("analysis {", "analysis = {").Split('\n'), "run.sites=[north, south, node-6]"]);
+        Site first = north.Seed("run.members-min=3");
+        south.Seed("run.members-min=3");
+        void Start(int site) => (site < 3 ? north : site < 6 ? south : top).Node(site, "data.source=csv", $"data.csv.file={tables[site]}");
+        Array.ForEach([0, 1, 2, 3, 4, 5], Start);
+
+        // The region has fixed its sites, and its next leader has to describe them from the store.
+        first.Until("cohort");
+        first.Terminate();
+        first.End();
+        Start(6);
+        Assert.False(seed.HasSaid("run-ended"));
+        Site second = north.Seed("run.members-min=3");
+        JsonElement result = OperatorCommand.Ask("results", "--wait", "--kit", kit);
+
+        JsonElement flat = OperatorCommand.Ask(
+            "run", file, "--set", "data.source=csv", "--set", $"data.csv.files=[{string.Join(", ", tables)}]", "--out", Path.Combine(directory, "flat"));
+        Assert.Equal(Terms(flat), Terms(result));
+        Assert.True(result.GetProperty("study").GetProperty("isMasked").GetBoolean());
+        Assert.Equal(Rows(flat).Chunk(3).Select(region => region.Sum()).Order(), Rows(result).Order());
+        second.Until("run-ended");
+
+        JsonElement again = OperatorCommand.Ask("start", file, "--set", "name=again", "--set", "run.members-min=3", "--wait", "--kit", kit);
+        Assert.Equal(Terms(flat), Terms(again));
+        Assert.All([top, north, south], cluster =>
+        {
+            using FederationStore store = cluster.OpenStore();
+            Assert.Empty(StoreAudit.Check(store).Findings);
+        });
+    }
+
+    private static string Terms(JsonElement result) => JsonSerializer.Serialize(result.GetProperty("analysis").GetProperty("terms"));
+
+    private static IEnumerable<long> Rows(JsonElement result) =>
+        result.GetProperty("participants").GetProperty("sites").EnumerateArray().Select(site => site.GetProperty("analysed").GetInt64());
+}
