@@ -24,9 +24,11 @@ public sealed class RegionAnalysisTests
         string[] tables = [.. Enumerable.Range(0, Sites).Select(site => string.Create(CultureInfo.InvariantCulture, $"\"{directory}/table-{site}.csv\""))];
         File.WriteAllText(file, Analysis);
         PatientTables.Write(top, Sites, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "1", "0", "surgery"));
-        Site seed = top.Seed([.. Analysis.Replace("analysis {", "analysis = {").Split('\n'), "run.sites=[north, south, node-6]"]);
-        Site first = north.Seed("run.members-min=3");
-        south.Seed("run.members-min=3");
+        string[] run = [.. Analysis.Replace("analysis {", "analysis = {").Split('\n'), "run.sites=[north, south, node-6]"];
+
+        // One region has the file of the run above, the other that of an earlier training.
+        Site seed = top.Seed(run), first = north.Seed([.. run, "run.members-min=3"]);
+        south.Seed("data.source=blobs", "run.members-min=3");
         void Start(int site) => (site < 3 ? north : site < 6 ? south : top).Node(site, "data.source=csv", $"data.csv.file={tables[site]}");
         Array.ForEach([0, 1, 2, 3, 4, 5], Start);
 
@@ -36,7 +38,7 @@ public sealed class RegionAnalysisTests
         first.End();
         Start(6);
         Assert.False(seed.HasSaid("run-ended"));
-        Site second = north.Seed("run.members-min=3");
+        Site second = north.Seed([.. run, "run.members-min=3"]);
         JsonElement result = OperatorCommand.Ask("results", "--wait", "--kit", kit);
 
         JsonElement flat = OperatorCommand.Ask(

@@ -9,7 +9,7 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
 {
     private RegionTask? _task;
     private bool _isStored;
-    private (long Changes, long Examples)? _announced;
+    private (long Changes, long Examples) _announced;
 
     public override bool TryHandle(Instant now, RunInput input)
     {
@@ -64,16 +64,16 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
         }
     }
 
-    /// <summary>A region that lacks a site announces no examples, so that the parent run names it among those it waits for.</summary>
+    /// <summary>A region joins once it has all its sites. While it lacks one it announces no examples, so that the parent run names it.</summary>
     public override void OnStepEnded(Instant now)
     {
-        if (Run.End is not null || _announced?.Changes == Run.Members.Changes)
+        if (Run.End is not null || _announced.Changes == Run.Members.Changes)
         {
             return;
         }
 
         long examples = Missing().Length == 0 ? 1 : 0;
-        if (_announced?.Examples != examples)
+        if (_announced.Examples != examples)
         {
             int sites = Run.Options.CohortSize;
             Run.Effects.Add(new RegionEffect.Announce(examples, new RegionSize(sites, WeightMax: 1, sites)));

@@ -188,6 +188,11 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
     public FederationOptions OptionsOf(RunBrief brief)
     {
         FederationOptions own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), options.Federation);
+        if (own.Study is not null)
+        {
+            throw new MalformedInputException("the region's file", "it has analyses, and the run above trains a model. Give the region's seeds the file of that run.");
+        }
+
         if (own.Run.Privacy is not null)
         {
             throw new MalformedInputException("privacy.mechanism", "the run above promises privacy, which a region cannot promise its own centres. Have them take part there themselves.");

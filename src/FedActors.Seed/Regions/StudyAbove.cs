@@ -25,7 +25,11 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
 
         RunOptions run = own.Run with
         {
-            RunId = description.Run, Encryption = description.Protection.IsMasked ? new SecAggOptions { Kind = SecAggKind.Secagg } : null,
+            RunId = description.Run,
+            Encryption = description.Protection.IsMasked ? new SecAggOptions { Kind = SecAggKind.Secagg } : null,
+
+            // A list with the region's own name has come with the file of the run above.
+            Sites = own.Run.Sites.Contains(above.Name) ? [] : own.Run.Sites,
         };
         return own with
         {
