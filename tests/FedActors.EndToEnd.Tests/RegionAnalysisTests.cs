@@ -39,6 +39,12 @@ public sealed class RegionAnalysisTests
         Start(6);
         Assert.False(seed.HasSaid("run-ended"));
         Site second = north.Seed([.. run, "run.members-min=3"]);
+
+        // The next one continues in the middle of the rounds.
+        second.UntilRound(3);
+        second.Terminate();
+        second.End();
+        north.Seed([.. run, "run.members-min=3"]);
         JsonElement result = OperatorCommand.Ask("results", "--wait", "--kit", kit);
 
         JsonElement flat = OperatorCommand.Ask(
@@ -46,10 +52,10 @@ public sealed class RegionAnalysisTests
         Assert.Equal(Terms(flat), Terms(result));
         Assert.True(result.GetProperty("study").GetProperty("isMasked").GetBoolean());
         Assert.Equal(Rows(flat).Chunk(3).Select(region => region.Sum()).Order(), Rows(result).Order());
-        second.Until("run-ended");
 
-        JsonElement again = OperatorCommand.Ask("start", file, "--set", "name=again", "--set", "run.members-min=3", "--wait", "--kit", kit);
-        Assert.Equal(Terms(flat), Terms(again));
+        OperatorCommand.Ask("start", file, "--set", "name=again", "--set", "run.members-min=3", "--kit", kit);
+        seed.Until("cohort", line => line.GetProperty("run").GetString() == "again");
+        Assert.Equal(Terms(flat), Terms(OperatorCommand.Ask("results", "--run", "again", "--wait", "--kit", kit)));
         Assert.All([top, north, south], cluster =>
         {
             using FederationStore store = cluster.OpenStore();

@@ -17,6 +17,9 @@ internal static class QueryBlob
     /// <summary>The same in a region, whose records name the parent's queries and neither a state nor a result.</summary>
     public const string RegionRecordKind = "region-query";
 
+    /// <summary>Whether the record names blobs of a computation in place of models.</summary>
+    public static bool IsOfComputation(RoundRecord record) => record.Strategy is RecordKind or RegionRecordKind;
+
     /// <summary>Whether this is the last record of a computation. Its next model is then the result.</summary>
     public static bool IsResult(RoundRecord record) => record is { Strategy: RecordKind, ServerVectors: null };
 

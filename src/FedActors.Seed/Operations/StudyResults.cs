@@ -53,7 +53,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     public bool IsIntermediate(Sha256Digest blob)
     {
         IRoundJournal journal = runs.Journal();
-        return runs.Store.JournalRuns().Where(run => journal.Last(run)?.Strategy == QueryBlob.RecordKind)
+        return runs.Store.JournalRuns().Where(run => journal.Last(run) is { } last && QueryBlob.IsOfComputation(last))
             .SelectMany(run => journal.Read(run))
             .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record)));
     }

@@ -28,8 +28,8 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
             RunId = description.Run,
             Encryption = description.Protection.IsMasked ? new SecAggOptions { Kind = SecAggKind.Secagg } : null,
 
-            // A list with the region's own name has come with the file of the run above.
-            Sites = own.Run.Sites.Contains(above.Name) ? [] : own.Run.Sites,
+            // Such a list comes with the file of the run above, and names the sites there.
+            Sites = [],
         };
         return own with
         {

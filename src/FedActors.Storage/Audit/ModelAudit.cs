@@ -67,7 +67,7 @@ internal sealed class ModelAudit(FederationStore store, AuditNotes notes)
     /// <summary>Measures the change of a round's model again where both models are there.</summary>
     public void Recompute(RoundRecord record)
     {
-        if (record.Strategy == QueryBlob.RecordKind || !_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
+        if (QueryBlob.IsOfComputation(record) || !_stored.Contains(record.Model) || !_stored.Contains(record.NextModel))
         {
             return;
         }
