@@ -17,7 +17,8 @@ internal sealed record ValidationCase(IReadOnlyList<Dictionary<string, string>> 
 
     public bool IsMasked { get; init; }
 
-    public Func<int, SitePermissions> Permissions { get; init; } = _ => SitePermissions.TestScores | SitePermissions.FiguresBySite;
+    public Func<int, SitePermissions> Permissions { get; init; } = _ =>
+        SitePermissions.TestScores | SitePermissions.FiguresBySite;
 
     public Dictionary<int, AnalysisResult> Kept { get; } = [];
 
@@ -54,7 +55,8 @@ internal sealed record ValidationCase(IReadOnlyList<Dictionary<string, string>> 
             Site = site.Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions(site.Site),
             Keep = result => Kept[site.Site] = result,
         })];
-        return LocalComputation.Run(StudyComputations.Create(plan.Analyses[0], plan, MethodCatalogue.BuiltIn, cohort.Study), sites);
+        return LocalComputation.Run(
+            StudyComputations.Create(plan.Analyses[0], plan, MethodCatalogue.BuiltIn, cohort.Study), sites);
     }
 
     public ValidationResult Validation() => Assert.Single(Run().Validation!);

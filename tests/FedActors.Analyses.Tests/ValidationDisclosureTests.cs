@@ -62,10 +62,25 @@ public sealed class ValidationDisclosureTests
     [Fact]
     public void A_site_that_withholds_its_scores_cannot_be_computed_from_the_total_and_the_others()
     {
-        ValidationResult result = (Masked with { Permissions = site => site == 1 ? SitePermissions.TestScores : Scores }).Validation();
+        ValidationResult result =
+            (Masked with { Permissions = site => site == 1 ? SitePermissions.TestScores : Scores }).Validation();
 
         Assert.Equal(240, result.All.Rows);
         Assert.Single(result.Sites!, site => site.Brier is not null);
+    }
+
+    [Fact]
+    public void The_fit_less_the_scored_rows_does_not_show_the_single_case_of_a_site_that_is_not_scored()
+    {
+        var table = ValidationCase.MadeUp();
+        table.Index().Where(row => row.Item["site"] == "1").ToList().ForEach(row => row.Item["y"] = row.Index == 1 ? "1" : "0");
+
+        ValidationResult result =
+            (Masked with { Table = table, Permissions = site => site == 1 ? SitePermissions.None : Scores }).Validation();
+
+        Assert.NotNull(result.All.Auc);
+        Assert.All(result.Sites!.Append(result.All), scores => Assert.Null(scores.Events));
+        Assert.Equal((null, null), (result.Roc, result.Calibration));
     }
 
     [Fact]

@@ -99,7 +99,8 @@ public sealed class ValidationTests
         ValidationCase drawn = Logistic with { Plan = new() { Folds = 5 } };
         var turned = drawn.Table.Reverse().Select(row => row.Reverse().ToDictionary()).ToList();
 
-        Assert.Equal(drawn.Validation().All.Brier!.Estimate, (drawn with { Table = turned }).Validation().All.Brier!.Estimate, 1e-12);
+        Assert.Equal(
+            drawn.Validation().All.Brier!.Estimate, (drawn with { Table = turned }).Validation().All.Brier!.Estimate, 1e-12);
     }
 
     [Theory]
@@ -114,20 +115,23 @@ public sealed class ValidationTests
         int[] folds = FoldDraw.Of(contents, groups, classes, 5, seed);
 
         Assert.Equal(60, groups.Zip(folds).Distinct().Count());
-        Assert.Equal([4, 4, 4, 4, 4, 20, 20, 20, 20, 20], folds.Zip(classes).CountBy(cell => cell).Select(cell => cell.Value).Order());
+        Assert.Equal(
+            [4, 4, 4, 4, 4, 20, 20, 20, 20, 20], folds.Zip(classes).CountBy(cell => cell).Select(cell => cell.Value).Order());
         Assert.NotEqual(folds, FoldDraw.Of(contents, groups, classes, 5, seed + 2));
     }
 
     [Theory]
     [InlineData("heart-logistic", "heart.csv", "binomial", Heart)]
-    [InlineData("penguins-linear", "penguins.csv", "gaussian", "body_mass_g ~ flipper_length_mm + bill_length_mm + species + sex")]
+    [InlineData(
+        "penguins-linear", "penguins.csv", "gaussian", "body_mass_g ~ flipper_length_mm + bill_length_mm + species + sex")]
     public void Given_folds_and_left_out_sites_give_the_scores_of_R(string recipe, string file, string family, string formula)
     {
         JsonElement expected = Cohort.ReferenceResults.GetProperty("glm").GetProperty(recipe);
 
         IReadOnlyList<ValidationResult> schemes = new ValidationCase(Cohort.Read(file), formula)
         {
-            Family = family, Plan = new() { FoldColumn = "fold", LeaveOneSiteOut = true }, Permissions = _ => ~SitePermissions.None,
+            Family = family, Plan = new() { FoldColumn = "fold", LeaveOneSiteOut = true },
+            Permissions = _ => ~SitePermissions.None,
         }.Run().Validation!;
 
         AssertScores(expected.GetProperty("left_out_by_fold").GetProperty("all"), schemes[0].All);
@@ -139,9 +143,11 @@ public sealed class ValidationTests
     [Fact]
     public void Four_masked_hospitals_get_the_auc_of_R_and_nothing_shows_the_single_swiss_non_case()
     {
-        ValidationResult result = new ValidationCase(Cohort.Read("heart.csv"), Heart) { CellMin = 5, IsMasked = true }.Validation();
+        ValidationResult result =
+            new ValidationCase(Cohort.Read("heart.csv"), Heart) { CellMin = 5, IsMasked = true }.Validation();
 
-        Assert.InRange(Math.Abs(result.All.Auc!.Estimate - 0.8751490152197), 0, Math.Min(1e-4, result.AucErrorMax!.Value + 1e-12));
+        Assert.InRange(
+            Math.Abs(result.All.Auc!.Estimate - 0.8751490152197), 0, Math.Min(1e-4, result.AucErrorMax!.Value + 1e-12));
         Assert.Equal(["switzerland", "va"], result.Sites!.Where(site => site.Events is null).Select(site => site.Site));
         Assert.Null(result.Sites![2].Auc);
     }
@@ -152,11 +158,14 @@ public sealed class ValidationTests
         {
             ["n"] = found.Rows, ["events"] = found.Events, ["auc"] = found.Auc?.Estimate, ["brier"] = found.Brier?.Estimate,
             ["log_loss"] = found.LogLoss?.Estimate, ["accuracy"] = found.Accuracy?.Estimate, ["rmse"] = found.Rmse?.Estimate,
-            ["calibration_slope"] = found.CalibrationSlope?.Estimate, ["calibration_intercept"] = found.CalibrationIntercept?.Estimate,
+            ["calibration_slope"] = found.CalibrationSlope?.Estimate,
+            ["calibration_intercept"] = found.CalibrationIntercept?.Estimate,
         };
-        Assert.All(expected.EnumerateObject(), score => Assert.Equal(score.Value.GetDouble(), scores[score.Name] ?? double.NaN, 1e-6));
+        Assert.All(expected.EnumerateObject(), score =>
+            Assert.Equal(score.Value.GetDouble(), scores[score.Name] ?? double.NaN, 1e-6));
     }
 
     private static void AssertClose(double[] expected, Interval? found) =>
-        Assert.Equal(expected, [found!.Estimate, found.Lower!.Value, found.Upper!.Value], (left, right) => Math.Abs(left - right) < 1e-6);
+        Assert.Equal(expected, [found!.Estimate, found.Lower!.Value, found.Upper!.Value], (left, right) =>
+            Math.Abs(left - right) < 1e-6);
 }

@@ -30,12 +30,14 @@ public sealed class FoldTests : IDisposable
     [Fact]
     public void Run_and_simulate_give_the_same_scores_and_the_model_of_a_run_without_folds()
     {
-        JsonElement run = Json("run", "--out", "out", "--report", "report"), plain = Json("simulate", "--set", "validation.folds=0");
+        JsonElement run = Json("run", "--out", "out", "--report", "report");
+        JsonElement plain = Json("simulate", "--set", "validation.folds=0");
 
         Assert.Equal(plain.GetProperty("modelDigest").GetString(), run.GetProperty("modelDigest").GetString());
         Assert.Equal(Json("simulate").GetProperty("validation").GetRawText(), run.GetProperty("validation").GetRawText());
         Assert.InRange(Score(run, "auc"), 0.85, 1);
-        Assert.Equal(["a", "b"], run.GetProperty("comparisons").EnumerateArray().Select(site => site.GetProperty("site").GetString()));
+        Assert.Equal(
+            ["a", "b"], run.GetProperty("comparisons").EnumerateArray().Select(site => site.GetProperty("site").GetString()));
         Assert.Contains("3-fold cross-validation", File.ReadAllText(_directory["report/index.html"]));
         Assert.False(plain.TryGetProperty("validation", out _));
     }
@@ -52,10 +54,12 @@ public sealed class FoldTests : IDisposable
     [Fact]
     public void Errors_of_a_number_are_in_its_own_unit()
     {
-        JsonElement summary = Json("simulate", "--set", "model.kind=linear", "--set", "data.csv { label = amount, regression = true }");
+        JsonElement summary =
+            Json("simulate", "--set", "model.kind=linear", "--set", "data.csv { label = amount, regression = true }");
 
         Assert.Equal(1, Score(summary, "r2"), 1e-3);
-        Assert.InRange(summary.GetProperty("validation")[0].GetProperty("calibration")[0].GetProperty("predicted").GetDouble(), 500, 550);
+        Assert.InRange(
+            summary.GetProperty("validation")[0].GetProperty("calibration")[0].GetProperty("predicted").GetDouble(), 500, 550);
     }
 
     [Theory]

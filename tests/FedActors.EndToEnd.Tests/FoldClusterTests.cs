@@ -14,9 +14,11 @@ public sealed class FoldClusterTests
     public void Folds_survive_a_restart_of_the_seed_and_leave_the_model_as_it_is_without_them()
     {
         using var cluster = new Cluster(PatientTables.Run("none", Sites), new ClusterShape { IsProxied = true });
-        string files = PatientTables.Write(cluster, Sites, (_, patient) => patient.Line("age,ward,pressure,outcome", ',', "1", "0", "surgery"));
+        string files = PatientTables.Write(cluster, Sites, (_, patient) =>
+            patient.Line("age,ward,pressure,outcome", ',', "1", "0", "surgery"));
         (string kit, string approver) = (cluster.Operator(), cluster.KitOf("node-0"));
-        string[] run = ["validation.folds=3", $"run.uploads-min={Sites}"], manual = ["--kit", approver, "--set", "node.policy.approval=manual"];
+        string[] run = ["validation.folds=3", $"run.uploads-min={Sites}"];
+        string[] manual = ["--kit", approver, "--set", "node.policy.approval=manual"];
         Site seed = cluster.Seed(run);
         Site[] nodes = [.. Enumerable.Range(0, Sites).Select(site => cluster.Node(site,
         [
@@ -44,7 +46,8 @@ public sealed class FoldClusterTests
         Assert.Contains("Brier score", OperatorCommand.Run(["site", "results", .. manual]));
 
         OperatorCommand.Ask("start", cluster.RunFile, "--set", "name=plain", "--set", run[1], "--kit", kit);
-        nodes[0].Until("decision", line => line.GetProperty("decision").GetString() == "waiting" && line.GetProperty("run").GetString() == "plain");
+        nodes[0].Until("decision", line =>
+            line.GetProperty("decision").GetString() == "waiting" && line.GetProperty("run").GetString() == "plain");
         mark = cluster.Log.Count;
         OperatorCommand.Run(["site", "approve", "plain", .. manual]);
         Assert.Equal(model, seed.Until("run-ended", after: mark).GetProperty("model").GetString());
@@ -52,5 +55,6 @@ public sealed class FoldClusterTests
         Assert.Empty(StoreAudit.Check(store).Findings);
     }
 
-    private static bool Says(JsonElement line, string words) => line.GetProperty("text").GetString()!.Contains(words, StringComparison.Ordinal);
+    private static bool Says(JsonElement line, string words) =>
+        line.GetProperty("text").GetString()!.Contains(words, StringComparison.Ordinal);
 }

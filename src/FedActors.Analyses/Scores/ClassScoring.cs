@@ -1,3 +1,5 @@
+using static FedActors.Analyses.Suppression.CellSuppression;
+
 namespace FedActors.Analyses.Scores;
 
 /// <param name="Sizes">The rows of each class; null before the first round.</param>
@@ -33,7 +35,8 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
 
     public SumLayout Layout(ClassScoringQuery query)
     {
-        SumLayout layout = query.IsFirst ? new SumLayout().Count("classes", Math.Max(2, target.Classes)).Exact("losses", 5) : new();
+        SumLayout layout =
+            query.IsFirst ? new SumLayout().Count("classes", Math.Max(2, target.Classes)).Exact("losses", 5) : new();
         for (int at = 0; at < query.Ranks.Length; at++)
         {
             layout.Count($"bins {at}", query.Ranks[at]?.Length ?? 0);
@@ -126,11 +129,12 @@ internal sealed class ClassScoring(PredictionTarget target, int cellMin, Func<IS
         scores = scores with
         {
             Auc = table.Auc(), CalibrationSlope = state.Fits[0].Result, CalibrationIntercept = state.Fits[1].Result,
-            Note = state.Fits[0].Result is null ? "The predictions are constant or separate the classes: no calibration slope." : null,
+            Note = state.Fits[0].Result is null ? "The predictions are constant or separate the classes: no calibration slope."
+                : null,
         };
         return HeldOutScoring.Result(
             new ValidationResult("", scores) { Roc = roc, Calibration = calibration, AucErrorMax = table.ErrorMax() });
     }
 
-    private bool CanRank(long[] sizes) => sizes.Count(size => size > 0) > 1 && !sizes.Any(size => ScoreIntervals.IsFew(size, cellMin));
+    private bool CanRank(long[] sizes) => sizes.Count(size => size > 0) > 1 && !sizes.Any(size => IsFew(size, cellMin));
 }

@@ -65,13 +65,16 @@ internal sealed record HeldOut(PredictionTarget Target, double[] Values, double[
 
     public double LogLoss(int row) => -Math.Log(Math.Max(ProbabilityMin, Probability(row, (int)Outcomes[row])));
 
-    /// <summary>The row's part of the Brier score or the mean squared error. With several classes it is summed over them.</summary>
+    /// <summary>
+    /// The row's part of the Brier score or the mean squared error. With several classes it is summed over them.
+    /// </summary>
     public double SquaredError(int row)
     {
         double sum = 0;
         for (int at = 0; at < Target.Width; at++)
         {
-            double error = Values[(row * Target.Width) + at] - (Target.Classes == 0 ? Outcomes[row] : Outcomes[row] == at ? 1 : 0);
+            double error =
+                Values[(row * Target.Width) + at] - (Target.Classes == 0 ? Outcomes[row] : Outcomes[row] == at ? 1 : 0);
             sum += error * error;
         }
 

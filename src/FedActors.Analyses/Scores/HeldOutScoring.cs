@@ -1,3 +1,5 @@
+using static FedActors.Analyses.Suppression.CellSuppression;
+
 namespace FedActors.Analyses.Scores;
 
 /// <param name="Scoring">How many sites score their rows.</param>
@@ -74,7 +76,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
 
         long[] sites = total.Integers("sites");
         HeldOutScores[] own = [.. study.Sites.Zip(total.Integers("own scores").Chunk(ScoresBySite.SlotLength), (site, slot) =>
-            IsRegion(site) ? new HeldOutScores(site, null) { Note = "A region has no scores of its own." } : ScoresBySite.Read(site, slot))];
+            IsRegion(site) ? new HeldOutScores(site, null) { Note = "A region has no scores of its own." }
+            : ScoresBySite.Read(site, slot))];
         return state with { Sites = new ScoringSites(sites[0], sites[1], sites[2], sites[3], sites[4], own) };
     }
 
@@ -86,8 +89,9 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         List<string> notes = [.. result.Notes ?? []];
         if (sites.Absent > 0)
         {
-            notes.Add($"The rows of {sites.Absent} of {Math.Max(study.Sites.Count, sites.Absent + sites.Scoring)} sites are not scored: node.policy.metrics lacks "
-                + "test-scores or adds noise, the site has fewer rows of a class than node.policy.cell-min, or the model has diverged.");
+            long all = Math.Max(study.Sites.Count, sites.Absent + sites.Scoring);
+            notes.Add($"The rows of {sites.Absent} of {all} sites are not scored: node.policy.metrics lacks test-scores or adds "
+                + "noise, the site has fewer rows of a class than node.policy.cell-min, or the model has diverged.");
         }
 
         if (sites.WithGaps > 0)
@@ -115,7 +119,7 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
     {
         int cellMin = data.IsMasked && !isExposed ? 1 : data.CellMin;
         bool isAllowed = data.Permits(SitePermissions.TestScores) && all.Rows >= data.CellMin && all.IsUsable
-            && (cellMin == 1 || !all.ClassSizes.Any(size => ScoreIntervals.IsFew(size, cellMin)));
+            && (cellMin == 1 || !all.ClassSizes.Any(size => IsFew(size, cellMin)));
         return isAllowed ? all with { CellMin = cellMin } : HeldOut.None(target);
     }
 

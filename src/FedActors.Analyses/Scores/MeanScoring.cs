@@ -8,7 +8,8 @@ internal sealed record MeanScoringState(MeanScoringQuery Next, ValidationResult?
 
 /// <summary>Scores held-out predictions of a number or a count, in two rounds.</summary>
 /// <param name="cellMin">The threshold for what is published.</param>
-internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut) : IComputation<MeanScoringState, MeanScoringQuery>
+internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
+    : IComputation<MeanScoringState, MeanScoringQuery>
 {
     // Bands of the prediction, 0.1 of its standard deviation wide.
     private const int Bands = 60;
@@ -31,7 +32,8 @@ internal sealed class MeanScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
         Span<double> sums = sum.Values("sums"), bands = query.IsFirst ? [] : sum.Values("bands");
         for (int row = 0; row < rows.Rows; row++)
         {
-            double p = rows.Values[row] - query.Prediction, y = rows.Outcomes[row] - query.Outcome, squared = rows.SquaredError(row);
+            double p = rows.Values[row] - query.Prediction, y = rows.Outcomes[row] - query.Outcome;
+            double squared = rows.SquaredError(row);
             ReadOnlySpan<double> terms = [p, y, p * p, p * y, y * y, squared, squared * squared, y * y * y * y, squared * y * y];
             for (int at = 0; at < terms.Length; at++)
             {

@@ -10,7 +10,9 @@ internal static class OwnModelComparison
 {
     private const string Title = "The federated model against this site's own";
 
-    /// <summary>Computes the comparison and keeps it at the site. Nothing here may fail, because a failure would be seen.</summary>
+    /// <summary>
+    /// Computes the comparison and keeps it at the site. Nothing here may fail, because a failure would be seen.
+    /// </summary>
     /// <param name="groups">The group of each held-out row; rows of a group count as one unit in the intervals.</param>
     /// <param name="own">Fits the site's own model to each training fold and predicts the same rows. It may add warnings.</param>
     public static void Keep(ISiteData data, string name, HeldOut federated, int[] groups, Func<List<string>, HeldOut> own)
@@ -20,7 +22,8 @@ internal static class OwnModelComparison
         {
             List<string> warnings = [];
             HeldOut alone = own(warnings);
-            int[] rows = [.. Enumerable.Range(0, federated.Rows).Where(row => federated.HasPrediction(row) && alone.HasPrediction(row))];
+            int[] rows =
+                [.. Enumerable.Range(0, federated.Rows).Where(row => federated.HasPrediction(row) && alone.HasPrediction(row))];
             if (rows.Length < federated.Rows)
             {
                 warnings.Add("Rows that one of the models cannot predict, such as those of a level new to it, are left out.");
@@ -32,7 +35,8 @@ internal static class OwnModelComparison
         }
         catch (Exception error) when (error is not OperationCanceledException)
         {
-            result = Without("A model cannot be fitted to this site's rows alone, so only the federated model is available for them. "
+            result = Without(
+                "A model cannot be fitted to this site's rows alone, so only the federated model is available for them. "
                 + $"The fit without one of the folds says: {error.Message}");
         }
 
@@ -50,7 +54,8 @@ internal static class OwnModelComparison
     {
         if (!own.IsUsable || !federated.IsUsable)
         {
-            return Without($"There is no comparison, because {(own.IsUsable ? "the federated" : "the site's own")} model has diverged.");
+            return Without(
+                $"There is no comparison, because {(own.IsUsable ? "the federated" : "the site's own")} model has diverged.");
         }
 
         var statistics = new Dictionary<string, double> { ["rows"] = federated.Rows };
@@ -120,7 +125,8 @@ internal static class OwnModelComparison
 
             var placements = new double[rows.Rows];
             double casesAbove = cases, othersBelow = 0;
-            foreach (int[] tied in Enumerable.Range(0, rows.Rows).OrderBy(row => rows.Values[row]).GroupBy(row => rows.Values[row])
+            foreach (int[] tied in Enumerable.Range(0, rows.Rows).OrderBy(row => rows.Values[row])
+                .GroupBy(row => rows.Values[row])
                 .Select(group => group.ToArray()))
             {
                 double tiedCases = tied.Sum(row => rows.Outcomes[row]), tiedOthers = tied.Length - tiedCases;
@@ -138,7 +144,8 @@ internal static class OwnModelComparison
         {
             double all = pairs.Comparable.Sum(), index = pairs.Concordant.Sum() / all;
             return all == 0 ? null : new("concordance", "Concordance", 1, index,
-                [.. pairs.Concordant.Zip(pairs.Comparable, (concordant, comparable) => 2 * (concordant - (index * comparable)) / all)]);
+                [.. pairs.Concordant.Zip(pairs.Comparable, (concordant, comparable) =>
+                    2 * (concordant - (index * comparable)) / all)]);
         }
     }
 }

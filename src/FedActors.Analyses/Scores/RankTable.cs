@@ -41,7 +41,9 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
         }
     }
 
-    /// <param name="cellMin">A bin with fewer rows is not split, because the query would tell the sites where those rows lie.</param>
+    /// <param name="cellMin">
+    /// A bin with fewer rows is not split, because the query would tell the sites where those rows lie.
+    /// </param>
     public RankTable Update(long[] counts, int cellMin)
     {
         RankQuery asked = Next!;
@@ -56,7 +58,8 @@ internal sealed record RankTable(long[] Starts, int[] Shifts, long[] Cases, long
             [.. bins.Select(bin => bin.Start)], [.. bins.Select(bin => bin.Shift)], [.. bins.Select(bin => bin.Cases)],
             [.. bins.Select(bin => bin.Others)], null);
         long[] mixed =
-            [.. parts.Where(bin => bin is { Cases: > 0, Others: > 0 } && bin.Cases + bin.Others >= cellMin).Select(bin => bin.Start)];
+            [.. parts.Where(bin => bin is { Cases: > 0, Others: > 0 } && bin.Cases + bin.Others >= cellMin)
+                .Select(bin => bin.Start)];
         int bits = mixed.Length == 0 ? 0 : Math.Min(shift, FirstBits - 1 - int.Log2(mixed.Length));
         return bits >= 2 && table.ErrorMax() > ErrorWanted ? table with { Next = new RankQuery(mixed, shift, bits) } : table;
     }

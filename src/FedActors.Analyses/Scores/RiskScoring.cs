@@ -1,11 +1,14 @@
 using FedActors.Analyses.Numerics;
+using static FedActors.Analyses.Suppression.CellSuppression;
 
 namespace FedActors.Analyses.Scores;
 
 /// <param name="Result">Null until the round has ended.</param>
 internal sealed record RiskScoringState(HeldOutScores? Result);
 
-/// <summary>Harrell's concordance of held-out risks, with the infinitesimal jackknife variance of R's <c>concordance</c>.</summary>
+/// <summary>
+/// Harrell's concordance of held-out risks, with the infinitesimal jackknife variance of R's <c>concordance</c>.
+/// </summary>
 /// <param name="cellMin">The threshold for what is published.</param>
 internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut) : IComputation<RiskScoringState, string>
 {
@@ -36,12 +39,13 @@ internal sealed class RiskScoring(int cellMin, Func<ISiteData, HeldOut> heldOut)
     public RiskScoringState Update(RiskScoringState state, SumReader total)
     {
         (long rows, long events, double[] sums) = (total.Integers("rows")[0], total.Integers("events")[0], total.Values("pairs"));
-        double index = sums[0] / sums[1], variance = 4 * (sums[2] - (2 * index * sums[3]) + (index * index * sums[4])) / sums[1] / sums[1];
+        double index = sums[0] / sums[1];
+        double variance = 4 * (sums[2] - (2 * index * sums[3]) + (index * index * sums[4])) / sums[1] / sums[1];
         return new(rows < cellMin ? HeldOutScoring.TooFew
             : events < cellMin || sums[1] == 0 ? new HeldOutScores(null, rows) { Note = FewEvents }
             : new HeldOutScores(null, rows)
             {
-                Events = ScoreIntervals.IsFew(rows - events, cellMin) ? null : events,
+                Events = IsFew(rows - events, cellMin) ? null : events,
                 Concordance = ScoreIntervals.Normal(index, variance, 0, 1),
             });
     }

@@ -1,3 +1,5 @@
+using static FedActors.Analyses.Suppression.CellSuppression;
+
 namespace FedActors.Analyses.Scores;
 
 /// <summary>Rows with neighbouring predictions.</summary>
@@ -26,7 +28,8 @@ internal static class ScoreCurves
     {
         double cases = table.Cases.Sum(), others = table.Others.Sum();
         List<ScoreBand> bands = Merged(
-            table.Cases.Select((own, at) => new ScoreBand(own + table.Others[at], own, (own + table.Others[at]) * table.Probability(at))),
+            table.Cases.Select((own, at) =>
+                new ScoreBand(own + table.Others[at], own, (own + table.Others[at]) * table.Probability(at))),
             (band, _) => (band.Cases / cases) + ((band.Rows - band.Cases) / others) >= 2.0 / RocPointsMax, cellMin);
         List<RocPoint> roc = [new(0, 0)];
         ScoreBand above = default;
@@ -44,13 +47,14 @@ internal static class ScoreCurves
     public static List<ScoreBand> Deciles(IReadOnlyList<ScoreBand> bands, int cellMin)
     {
         long rows = bands.Sum(band => band.Rows);
-        return Merged(bands, (band, before) => (before + band.Rows) * CalibrationGroups / rows > before * CalibrationGroups / rows, cellMin);
+        return Merged(bands, (band, before) =>
+            (before + band.Rows) * CalibrationGroups / rows > before * CalibrationGroups / rows, cellMin);
     }
 
     /// <param name="isFull">Whether a band may end, given the rows before it.</param>
     private static List<ScoreBand> Merged(IEnumerable<ScoreBand> bands, Func<ScoreBand, long, bool> isFull, int cellMin)
     {
-        bool HasFew(ScoreBand band) => ScoreIntervals.IsFew(band.Cases, cellMin) || ScoreIntervals.IsFew(band.Rows - band.Cases, cellMin);
+        bool HasFew(ScoreBand band) => IsFew(band.Cases, cellMin) || IsFew(band.Rows - band.Cases, cellMin);
         List<ScoreBand> merged = [];
         (ScoreBand open, long before) = (default, 0);
         foreach (ScoreBand band in bands)

@@ -10,7 +10,8 @@ internal static class ScoreIntervals
         double estimate, double variance, double min = double.NegativeInfinity, double max = double.PositiveInfinity)
     {
         double half = Distributions.Normal95 * Math.Sqrt(Math.Max(0, variance));
-        return double.IsFinite(half) ? new(estimate, Math.Max(min, estimate - half), Math.Min(max, estimate + half)) : new(estimate);
+        return double.IsFinite(half) ? new(estimate, Math.Max(min, estimate - half), Math.Min(max, estimate + half))
+            : new(estimate);
     }
 
     /// <summary>The mean of a value of each row.</summary>
@@ -26,8 +27,10 @@ internal static class ScoreIntervals
         return new(count / rows, count == 0 ? 0 : centre - half, count == rows ? 1 : centre + half);
     }
 
-    /// <summary>Whether the disclosure threshold withholds a count.</summary>
-    public static bool IsFew(long count, int cellMin) => count > 0 && count < cellMin;
+    /// <summary>Four decimals. All digits of a ratio would show its numerator and denominator, which are counts.</summary>
+    public static Interval? Rounded(Interval? score) => score is null ? null : new(
+        Math.Round(score.Estimate, 4), score.Lower is { } lower ? Math.Round(lower, 4) : null,
+        score.Upper is { } upper ? Math.Round(upper, 4) : null);
 
     /// <summary>A figure with its interval, as tables show it.</summary>
     public static string Text(Interval? score) => score is null ? "-"

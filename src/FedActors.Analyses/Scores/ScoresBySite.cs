@@ -1,3 +1,5 @@
+using static FedActors.Analyses.Suppression.CellSuppression;
+
 namespace FedActors.Analyses.Scores;
 
 /// <summary>
@@ -23,7 +25,8 @@ internal static class ScoresBySite
             own.Concordance,
         ];
         (slot[0], slot[1], slot[2]) = (Math.Max(1, Array.IndexOf(Notes, own.Note)), own.Rows ?? -1, own.Events ?? -1);
-        foreach ((int at, double? value) in scores.SelectMany(score => new[] { score?.Estimate, score?.Lower, score?.Upper }).Index())
+        foreach ((int at, double? value) in scores.SelectMany(score => new[] { score?.Estimate, score?.Lower, score?.Upper })
+            .Index())
         {
             slot[3 + at] = BitConverter.DoubleToInt64Bits(value ?? double.NaN);
         }
@@ -31,7 +34,8 @@ internal static class ScoresBySite
 
     public static HeldOutScores Read(string site, long[] slot)
     {
-        double? Value(int at) => BitConverter.Int64BitsToDouble(slot[3 + at]) is var value && double.IsFinite(value) ? value : null;
+        double? Value(int at) =>
+            BitConverter.Int64BitsToDouble(slot[3 + at]) is var value && double.IsFinite(value) ? value : null;
         Interval? Score(int at) => Value(3 * at) is { } estimate ? new(estimate, Value((3 * at) + 1), Value((3 * at) + 2)) : null;
         return slot[0] <= 0 || slot[0] >= Notes.Length ? new HeldOutScores(site, null) { Note = Notes[0] }
             : new HeldOutScores(site, slot[1] < 0 ? null : slot[1])
@@ -47,33 +51,28 @@ internal static class ScoresBySite
     public static HeldOutScores[] Protected(HeldOutScores[] sites, HeldOutScores all, long unlisted, int cellMin)
     {
         HeldOutScores[] shown = [.. sites];
-        int[] smallestFirst = [.. Enumerable.Range(0, sites.Length).Where(at => sites[at].Rows > 0).OrderBy(at => sites[at].Rows)];
+        int[] smallestFirst =
+            [.. Enumerable.Range(0, sites.Length).Where(at => sites[at].Rows > 0).OrderBy(at => sites[at].Rows)];
         long Rest(long? total, Func<HeldOutScores, long?> count) => total - shown.Sum(count) ?? 0;
         foreach (int at in smallestFirst)
         {
-            if (unlisted++ == 1 || ScoreIntervals.IsFew(Rest(all.Rows, site => site.Rows), cellMin))
+            if (unlisted++ != 1 && !IsFew(Rest(all.Rows, site => site.Rows), cellMin))
             {
-                shown[at] = new HeldOutScores(sites[at].Site, null) { Note = "Withheld, because the total would reveal another site's scores." };
-                continue;
+                break;
             }
 
-            break;
+            shown[at] = new(sites[at].Site, null) { Note = "Withheld, because the total would reveal another site's scores." };
         }
 
         foreach (int at in smallestFirst.Where(at => shown[at].Events is not null))
         {
-            if (ScoreIntervals.IsFew(Rest(all.Events, site => site.Events), cellMin)
-                || ScoreIntervals.IsFew(Rest(all.Rows - all.Events, site => site.Rows - site.Events), cellMin))
+            if (IsFew(Rest(all.Events, site => site.Events), cellMin)
+                || IsFew(Rest(all.Rows - all.Events, site => site.Rows - site.Events), cellMin))
             {
-                // The digits of an exact AUC show the numbers of cases and non-cases.
-                shown[at] = shown[at] with { Events = null, Auc = Rounded(shown[at].Auc) };
+                shown[at] = shown[at] with { Events = null, Auc = ScoreIntervals.Rounded(shown[at].Auc) };
             }
         }
 
         return shown;
     }
-
-    private static Interval? Rounded(Interval? score) => score is null ? null : new(
-        Math.Round(score.Estimate, 4), score.Lower is { } lower ? Math.Round(lower, 4) : null,
-        score.Upper is { } upper ? Math.Round(upper, 4) : null);
 }

@@ -11,7 +11,8 @@ internal sealed record FoldScoring(JsonElement?[] Models, string[] Notes, HeldOu
 internal sealed record CrossValidationQuery(JsonElement?[]? Fits, JsonElement?[]? Models, HeldOutQuery? Scores);
 
 /// <summary>Fits a model without each fold, all in the same rounds, and scores the predictions of the held-out rows.</summary>
-internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme) : IComputation<CrossValidationState, CrossValidationQuery>
+internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
+    : IComputation<CrossValidationState, CrossValidationQuery>
 {
     private readonly Lockstep _fits = new(
         [.. scheme.Folds.Select((_, fold) => Computation.Of(new FoldFit(model.Fit(), scheme, fold), ValidationJson.Default))],
@@ -58,14 +59,16 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme) :
         }
 
         FoldCheck check = state.Check ?? FoldCheck.Read(model.Study, total);
-        JsonElement[]? fits = check.Obstacle is not null ? null : state.Fits is null ? _fits.Start() : _fits.Update(state.Fits, total);
+        JsonElement[]? fits =
+            check.Obstacle is not null ? null : state.Fits is null ? _fits.Start() : _fits.Update(state.Fits, total);
         if (fits is null || _fits.Ask(fits) is not null)
         {
             return new(check, fits, null);
         }
 
         AnalysisResult[] results = _fits.Results(fits);
-        return new(check, null, new FoldScoring([.. results.Select(fit => fit.Model)], [.. NotesOf(results)], Scorer([]).Start()));
+        return new(
+            check, null, new FoldScoring([.. results.Select(fit => fit.Model)], [.. NotesOf(results)], Scorer([]).Start()));
     }
 
     public AnalysisResult Finish(CrossValidationState state)
@@ -88,7 +91,8 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme) :
     private HeldOutScoring Scorer(JsonElement?[] models)
     {
         string key = string.Join('\n', models.Select(each => each?.GetRawText()));
-        return new(model.Target, model.Study, data => data.Cached((scheme.Assign, key), () => model.Predict(scheme, models, data)));
+        return new(model.Target, model.Study, data =>
+            data.Cached((scheme.Assign, key), () => model.Predict(scheme, models, data)));
     }
 
     private IEnumerable<string> NotesOf(AnalysisResult[] fits) => fits

@@ -1,6 +1,8 @@
 namespace FedActors.Analyses.Validation;
 
-/// <summary>Divides a site's rows into folds by their content and the run's seed, so that the order of a file does not matter.</summary>
+/// <summary>
+/// Divides a site's rows into folds by their content and the run's seed, so that the order of a file does not matter.
+/// </summary>
 internal static class FoldDraw
 {
     /// <summary>The fold of each row. Folds differ in size, and in the rows of each stratum, by at most one group.</summary>
@@ -15,7 +17,8 @@ internal static class FoldDraw
         {
             ulong content = rows.Aggregate(salt, (sum, row) => sum + contents[row]);
             ulong earlier = CollectionsMarshal.GetValueRefOrAddDefault(occurrences, content, out _)++;
-            return (rows, strata is null ? 0 : rows.Max(row => strata[row]), RowFingerprints.Mix(RowFingerprints.Mix(content) + earlier));
+            ulong key = RowFingerprints.Mix(RowFingerprints.Mix(content) + earlier);
+            return (rows, strata is null ? 0 : rows.Max(row => strata[row]), key);
         }
 
         var units = Enumerable.Range(0, contents.Length).GroupBy(row => groups[row]).Select(group => Unit([.. group]))
@@ -46,7 +49,8 @@ internal static class FoldDraw
             for (int row = 0; row < contents.Length; row++)
             {
                 contents[row] += double.IsNaN(values[row]) ? 0
-                    : RowFingerprints.Mix(name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
+                    : RowFingerprints.Mix(
+                    name ^ (levels?[(int)values[row]] ?? BitConverter.DoubleToUInt64Bits(values[row] + 0.0)));
             }
         }
 

@@ -5,7 +5,9 @@ internal sealed record FoldFitState(JsonElement Fit, string? Failure);
 
 internal sealed record FoldFitQuery(JsonElement Fit);
 
-/// <summary>A method's fit to the rows outside one fold. If the data do not allow it, the result has a warning and no model.</summary>
+/// <summary>
+/// A method's fit to the rows outside one fold. If the data do not allow it, the result has a warning and no model.
+/// </summary>
 internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
 {
     public FoldFitState Start() => new(fit.Start(), null);
@@ -18,7 +20,8 @@ internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IC
     {
         try
         {
-            fit.Answer(query.Fit, data.Cached((scheme.Assign, fold), () => data.Subset(scheme.RowsOf(data, fold, isHeldOut: false))), sum);
+            fit.Answer(query.Fit,
+                data.Cached((scheme.Assign, fold), () => data.Subset(scheme.RowsOf(data, fold, isHeldOut: false))), sum);
         }
         catch (DisclosureException error)
         {
@@ -53,7 +56,8 @@ internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IC
     /// <summary>What is degenerate in a fit, such as "separation in chol"; null if nothing is.</summary>
     public static string? Defects(AnalysisResult fit)
     {
-        string[] defects = [.. (fit.Terms ?? []).Where(term => term.Note is not null).GroupBy(term => term.Note!, term => term.Name)
+        string[] defects =
+            [.. (fit.Terms ?? []).Where(term => term.Note is not null).GroupBy(term => term.Note!, term => term.Name)
             .Select(terms => $"{(terms.Key == "collinear" ? "collinearity" : terms.Key)} in {string.Join(", ", terms)}")];
         return defects.Length == 0 ? null : string.Join("; ", defects);
     }

@@ -20,7 +20,8 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
         else if (plan.Folds > 0)
         {
             yield return new(DrawnName(plan.Folds), [.. Enumerable.Range(1, plan.Folds).Select(fold => $"fold {fold}")], data =>
-                FoldDraw.Of(FoldDraw.ContentsOf(study, data), GroupsOf(data), StrataOf(study, needs, data), plan.Folds, study.Seed));
+                FoldDraw.Of(
+                    FoldDraw.ContentsOf(study, data), GroupsOf(data), StrataOf(study, needs, data), plan.Folds, study.Seed));
         }
 
         if (plan.LeaveOneSiteOut)
@@ -43,14 +44,16 @@ internal sealed record FoldScheme(string Name, IReadOnlyList<string> Folds, Func
     private static FoldScheme Given(StudyColumn column) => column.Levels is { Count: >= 2 and <= GivenFoldsMax } levels
         ? new($"{DrawnName(levels.Count)} by the column {column.Name}", [.. levels.Select(level => $"fold {level}")],
             data => Array.ConvertAll(data[column.Name].ToArray(), fold => (int)fold))
-        : throw new AnalysisException($"validation.fold-column: expected 2 to {GivenFoldsMax} different values in \"{column.Name}\", "
+        : throw new AnalysisException(
+        $"validation.fold-column: expected 2 to {GivenFoldsMax} different values in \"{column.Name}\", "
             + $"found {column.Levels?.Count}. Name another column, or set validation.folds instead.");
 
     private static FoldScheme BySite(Study study) => study.Sites.Count < 2
         ? throw new AnalysisException("validation.leave-one-site-out needs two sites or more, found one. Use validation.folds.")
         : new("leave-one-site-out validation", [.. study.Sites.Select(site => $"the fit without {site}")], data =>
             data.Permits(SitePermissions.LeaveOneSiteOut) ? [.. Enumerable.Repeat(data.Site, data.Rows)]
-            : throw new DisclosureException("the site's policy does not permit leave-one-site-out validation")) { IsBySite = true };
+            : throw new DisclosureException("the site's policy does not permit leave-one-site-out validation"))
+            { IsBySite = true };
 
     /// <summary>Folds are balanced in an outcome that is a class or an event.</summary>
     private static double[]? StrataOf(Study study, AnalysisNeeds needs, ISiteData data) =>

@@ -47,17 +47,20 @@ internal sealed class TrainedFolds
     /// <summary>Predicts each fold by its model, and compares that privately with models that the site trains alone.</summary>
     public HeldOut Predict(FoldModels models, ISiteData site, CancellationToken cancellation)
     {
-        int[] folds = [.. Enumerable.Range(0, models.Folds.Count).Where(fold => models.Folds[fold] is not null && _folds.Contains(fold))];
+        int[] folds =
+            [.. Enumerable.Range(0, models.Folds.Count).Where(fold => models.Folds[fold] is not null && _folds.Contains(fold))];
         HeldOut By(Func<int, float[]> modelOf) => HeldOut.Of(Target, [.. folds.Select(fold => Predict(modelOf(fold), fold))]);
         HeldOut federated = By(fold => FoldModels.Unpack(models.Folds[fold]!.Weights));
         int[] groups = [.. folds.SelectMany(fold => RowsOf(fold, isHeldOut: true)).Select(row => _groups[row])];
         OwnModelComparison.Keep(site, "model", federated, groups, _ => By(fold =>
-            models.Alone.Train(new ManagedTrainer(_spec, Without(fold)), FoldModels.Unpack(models.First), models.Folds[fold]!.Rounds, cancellation)));
+            models.Alone.Train(new ManagedTrainer(_spec, Without(fold)), FoldModels.Unpack(models.First),
+                models.Folds[fold]!.Rounds, cancellation)));
         return federated.Predictable();
     }
 
     private static double[] OutcomesOf(ExampleSet examples) => [.. Enumerable.Range(0, examples.Count).Select(row =>
-        examples.IsClassification ? examples.Labels[row] : (examples.Targets[row] * examples.TargetDeviation) + examples.TargetMean)];
+        examples.IsClassification ? examples.Labels[row]
+            : (examples.Targets[row] * examples.TargetDeviation) + examples.TargetMean)];
 
     private Predicted Predict(float[] weights, int fold)
     {
@@ -77,5 +80,6 @@ internal sealed class TrainedFolds
         }, OutcomesOf(rows));
     }
 
-    private int[] RowsOf(int fold, bool isHeldOut) => [.. Enumerable.Range(0, _folds.Length).Where(row => (_folds[row] == fold) == isHeldOut)];
+    private int[] RowsOf(int fold, bool isHeldOut) =>
+        [.. Enumerable.Range(0, _folds.Length).Where(row => (_folds[row] == fold) == isHeldOut)];
 }

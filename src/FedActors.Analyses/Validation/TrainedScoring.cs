@@ -6,7 +6,8 @@ internal sealed record TrainedScoringQuery(IReadOnlyList<string> Sites, int Cell
 /// <summary>The seed's half of scoring the folds of a trained model. Its result is a <see cref="StudyResult"/> as JSON.</summary>
 /// <param name="study">The sites that answer, their threshold and their masks; it has no columns.</param>
 /// <param name="notes">What a reader must know about the training of the folds.</param>
-internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes) : IQuerySource
+internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldModels models, IReadOnlyList<string> notes)
+    : IQuerySource
 {
     private const string Basis = "The folds divide the training rows; test rows are in none.";
 
@@ -33,7 +34,8 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
     public byte[] Start() => Write(_scoring.Start());
 
     public Query? Ask(ReadOnlyMemory<byte> state) => _scoring.Ask(Read(state)) is not { } scores ? null : new Query(
-        JsonSerializer.SerializeToUtf8Bytes(new(study.Sites, study.CellMin, models, scores), TrainedScoringJson.Default.TrainedScoringQuery),
+        JsonSerializer.SerializeToUtf8Bytes(
+            new(study.Sites, study.CellMin, models, scores), TrainedScoringJson.Default.TrainedScoringQuery),
         _scoring.Layout(scores).Length) { Purpose = "scoring the held-out rows" };
 
     public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total)
@@ -51,67 +53,23 @@ internal sealed class TrainedScoring(PredictionTarget target, Study study, FoldM
             Method = "The model was trained in rounds on the sites' rows, once without each fold.",
         };
         return JsonSerializer.SerializeToUtf8Bytes(
-            new StudyResult(study, new Participants(result.All.Rows ?? 0, null), [model]) { IsOfTraining = true }, ResultJson.Default.StudyResult);
+            new StudyResult(study, new Participants(result.All.Rows ?? 0, null), [model]) { IsOfTraining = true },
+                ResultJson.Default.StudyResult);
     }
 
-    private static HeldOutState Read(ReadOnlyMemory<byte> state) => JsonSerializer.Deserialize(state.Span, TrainedScoringJson.Default.HeldOutState)!;
+    private static HeldOutState Read(ReadOnlyMemory<byte> state) =>
+        JsonSerializer.Deserialize(state.Span, TrainedScoringJson.Default.HeldOutState)!;
 
-    private static byte[] Write(HeldOutState state) => JsonSerializer.SerializeToUtf8Bytes(state, TrainedScoringJson.Default.HeldOutState);
+    private static byte[] Write(HeldOutState state) =>
+        JsonSerializer.SerializeToUtf8Bytes(state, TrainedScoringJson.Default.HeldOutState);
 
     private ValidationResult ResultOf(ReadOnlyMemory<byte> state)
     {
         ValidationResult result = _scoring.Finish(Read(state)).Validation![0];
-        return result with { Scheme = FoldScheme.DrawnName(models.Folds.Count), Notes = [.. notes, .. result.Notes ?? [], Basis] };
-    }
-}
-
-/// <summary>A site's half. It scores one set of models, so that a seed cannot probe its rows with others.</summary>
-/// <param name="rules">The site's threshold, masks and permissions, and where its private result goes; it has no rows.</param>
-/// <param name="isApproved">Whether the run's description covers the training that the comparison needs.</param>
-internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, SiteData rules, Func<FoldModels, bool> isApproved) : IQueryAnswerer
-{
-    private readonly Lock _gate = new();
-    private (byte[] Models, HeldOut Rows)? _predicted;
-
-    /// <summary>Sees each answer before it is masked, for the site's log.</summary>
-    public Action<SumLayout, long[]>? Answered { get; init; }
-
-    public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
-    {
-        try
+        return result with
         {
-            lock (_gate)
-            {
-                return Answer(JsonSerializer.Deserialize(query.Span, TrainedScoringJson.Default.TrainedScoringQuery)!, cancellation);
-            }
-        }
-        catch (Exception error) when (error is not (QueryRefusedException or OperationCanceledException or OutOfMemoryException))
-        {
-            throw new QueryRefusedException(error is DisclosureException ? error.Message : "the query does not fit the site's model");
-        }
-    }
-
-    private long[] Answer(TrainedScoringQuery asked, CancellationToken cancellation)
-    {
-        byte[] models = JsonSerializer.SerializeToUtf8Bytes(asked.Models, TrainedScoringJson.Default.FoldModels);
-        var data = new SiteData(0, new Dictionary<string, double[]>())
-        {
-            Site = asked.Sites.ToList().IndexOf(site), CellMin = rules.CellMin, IsMasked = rules.IsMasked,
-            Permissions = asked.CellMin < rules.CellMin ? SitePermissions.None : rules.Permissions, Keep = rules.Keep,
+            Scheme = FoldScheme.DrawnName(models.Folds.Count), Notes = [.. notes, .. result.Notes ?? [], Basis],
         };
-        if (data.Site < 0 || !isApproved(asked.Models) || _predicted?.Models.SequenceEqual(models) == false)
-        {
-            throw new QueryRefusedException("the query goes beyond the validation that the run describes");
-        }
-
-        HeldOut rows = (_predicted ??= (models, folds.Predict(asked.Models, data, cancellation))).Rows;
-        var scoring = new HeldOutScoring(folds.Target, new Study([], asked.Sites) { CellMin = asked.CellMin, IsMasked = rules.IsMasked }, _ => rows);
-        SumLayout layout = scoring.Layout(asked.Scores);
-        var sum = new SumWriter(layout);
-        scoring.Answer(asked.Scores, data, sum);
-        long[] answer = sum.Encode(data);
-        Answered?.Invoke(layout, answer);
-        return answer;
     }
 }
 

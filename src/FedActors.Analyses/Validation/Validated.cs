@@ -1,3 +1,5 @@
+using static FedActors.Analyses.Suppression.CellSuppression;
+
 namespace FedActors.Analyses.Validation;
 
 /// <summary>Adds the run's <c>validation</c> to an analysis.</summary>
@@ -15,16 +17,39 @@ internal static class Validated
         var model = new ValidatedModel(predictive, spec, study);
         Computation[] parts = [model.Fit(), .. FoldScheme.All(plan, study, model.Needs)
             .Select(scheme => Computation.Of(new CrossValidation(model, scheme), ValidationJson.Default))];
-        return Computation.Of(new Lockstep(parts, Combine), ValidationJson.Default);
+        return Computation.Of(new Lockstep(parts, results => Combine(results, study.CellMin)), ValidationJson.Default);
     }
 
-    private static AnalysisResult Combine(AnalysisResult[] results)
+    private static AnalysisResult Combine(AnalysisResult[] results, int cellMin)
     {
-        ValidationResult[] validation = [.. results.SelectMany(result => result.Validation ?? [])];
+        ValidationResult[] validation =
+            [.. results.SelectMany(result => result.Validation ?? []).Select(scheme => Protected(scheme, results[0], cellMin))];
         string[] warnings = [.. results.SelectMany(result => result.Warnings ?? [])];
         return results[0] with
         {
             Validation = validation.Length == 0 ? null : validation, Warnings = warnings.Length == 0 ? null : warnings,
+        };
+    }
+
+    /// <summary>The fit's counts less those of the scored rows describe the rows that are not scored, which may be few.</summary>
+    private static ValidationResult Protected(ValidationResult scheme, AnalysisResult fit, int cellMin)
+    {
+        long? Counted(string name) => fit.Statistics?.TryGetValue(name, out double count) == true ? (long)count : null;
+        long? rows = Counted("rows") - scheme.All.Rows, events = Counted("events") - scheme.All.Events;
+        if (!((long?[])[rows, events, rows - events]).Any(count => IsFew(count, cellMin)))
+        {
+            return scheme;
+        }
+
+        static HeldOutScores Uncounted(HeldOutScores scores) => scores with
+        {
+            Rows = null, Events = null, Auc = ScoreIntervals.Rounded(scores.Auc),
+            Accuracy = ScoreIntervals.Rounded(scores.Accuracy),
+        };
+        const string Note = "Counts and curves are withheld, because they would describe the few rows that are not scored.";
+        return new ValidationResult(scheme.Scheme, Uncounted(scheme.All))
+        {
+            Sites = scheme.Sites?.Select(Uncounted).ToArray(), Notes = [.. scheme.Notes ?? [], Note],
         };
     }
 }

@@ -21,11 +21,13 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
         (int Fold, int[] Rows)[] folds = [.. Enumerable.Range(0, models.Length).Where(fold => models[fold] is not null)
             .Select(fold => (Fold: fold, Rows: scheme.RowsOf(data, fold, isHeldOut: true))).Where(fold => fold.Rows.Length > 0)];
         HeldOut federated = HeldOut.Of(
-            Target, [.. folds.Select(each => method.Predict(_settings, study, models[each.Fold]!.Value, data.Subset(each.Rows)))]);
+            Target, [.. folds.Select(each =>
+                method.Predict(_settings, study, models[each.Fold]!.Value, data.Subset(each.Rows)))]);
         if (!scheme.IsBySite)
         {
             int[] groups = FoldScheme.GroupsOf(data);
-            OwnModelComparison.Keep(data, spec.Name, federated, [.. folds.SelectMany(each => each.Rows).Select(row => groups[row])],
+            OwnModelComparison.Keep(
+                data, spec.Name, federated, [.. folds.SelectMany(each => each.Rows).Select(row => groups[row])],
                 warnings => HeldOut.Of(Target, [.. folds.Select(each => PredictAlone(scheme, each.Fold, data, warnings))]));
         }
 
@@ -44,7 +46,8 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
             warnings.Add("The site's own model has separation: its rows are too few or too uniform to estimate every term.");
         }
 
-        JsonElement model = fit.Model ?? throw new AnalysisException(fit.Warnings is [var first, ..] ? first : "the fit has no result");
+        JsonElement model =
+            fit.Model ?? throw new AnalysisException(fit.Warnings is [var first, ..] ? first : "the fit has no result");
         return method.Predict(_settings, alone, model, open.Subset(scheme.RowsOf(data, fold, true)));
     }
 }

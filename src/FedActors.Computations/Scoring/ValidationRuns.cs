@@ -16,9 +16,9 @@ internal static partial class ValidationRuns
     public static FederationOptions Scores(FederationOptions main) => Named(main, "held-out");
 
     /// <summary>Whose sub-run has that name, and which fold it trains, from 0; null if it is a run like others.</summary>
-    public static (string Run, int? Fold, string Tag)? Of(string name) => SubRun().Match(name) is { Success: true, Groups: var parts }
-        ? (parts[1].Value, parts[2].Success ? int.Parse(parts[2].ValueSpan, CultureInfo.InvariantCulture) - 1 : null, parts[3].Value)
-        : null;
+    public static (string Run, int? Fold, string Tag)? Of(string name) =>
+        SubRun().Match(name) is not { Success: true, Groups: var parts } ? null
+        : (parts[1].Value, parts[2].Success ? int.Parse(parts[2].ValueSpan, provider: null) - 1 : null, parts[3].Value);
 
     private static FederationOptions Named(FederationOptions main, string step)
     {

@@ -17,13 +17,15 @@ internal static class FoldValidation
         }
 
         TableExamples table = task.Table!;
-        TrainedFolds[] folds = [.. Enumerable.Range(0, task.Centres).Select(site => table.FoldsOf(site, new FoldTerms(count, options.Seed)))];
+        TrainedFolds[] folds =
+            [.. Enumerable.Range(0, task.Centres).Select(site => table.FoldsOf(site, new FoldTerms(count, options.Seed)))];
         List<string> notes = [.. NotesOn(options)];
         var models = new FoldModel?[count];
         for (int fold = 0; fold < count; fold++)
         {
             report($"validation: training without fold {fold + 1} of {count}");
-            var sites = new TrainedSites(table.Spec, [.. folds.Select(site => site.Without(fold))], table.Examples.LocalTest, secrets: null, part: null);
+            var sites = new TrainedSites(
+                table.Spec, [.. folds.Select(site => site.Without(fold))], table.Examples.LocalTest, secrets: null, part: null);
             var log = new RunLog(() => 0);
             (RunEnd end, ModelVector? model) = train(task with { Sites = sites }, log);
             stop.ThrowIfCancellationRequested();
@@ -31,7 +33,8 @@ internal static class FoldValidation
         }
 
         (ValidationResult result, SiteComparison[] comparisons) = Score(
-            folds, table.Examples.Names, new FoldModels(FoldModels.Pack(task.InitialModel), models, TrainingAlone.Of(options.Run)), notes, stop);
+            folds, table.Examples.Names,
+                new FoldModels(FoldModels.Pack(task.InitialModel), models, TrainingAlone.Of(options.Run)), notes, stop);
         return summary => summary with { Validation = [result], Comparisons = comparisons };
     }
 
@@ -56,9 +59,11 @@ internal static class FoldValidation
     {
         string[] names = [.. known ?? folds.Select((_, site) => $"centre {site}")];
         List<SiteComparison> comparisons = [];
-        IQueryAnswerer[] sites = [.. folds.Zip(names, (own, name) => new TrainedScoringAnswerer(own, name, new SiteData(0, new Dictionary<string, double[]>())
+        IQueryAnswerer[] sites = [.. folds.Zip(names, (own, name) =>
+            new TrainedScoringAnswerer(own, name, new SiteData(0, new Dictionary<string, double[]>())
         {
-            Permissions = SitePermissions.TestScores | SitePermissions.FiguresBySite, Keep = result => comparisons.Add(new(name, result)),
+            Permissions = SitePermissions.TestScores | SitePermissions.FiguresBySite,
+            Keep = result => comparisons.Add(new(name, result)),
         }, _ => true))];
         return (new TrainedScoring(folds[0].Target, new Study([], names), models, notes).Run(sites, stop), [.. comparisons]);
     }

@@ -12,29 +12,38 @@ internal static class FoldStep
     {
         RunDescription description = part.Description!;
         NodeOptions own = LocalSchema.ForTraining(brief, part, node.Log);
-        own = own with { ExitWhenRunEnds = false, Rules = own.Rules with { Policy = own.Rules.Policy is { } policy ? policy with { Runs = [brief.Run] } : null } };
+        SitePolicy? policy = own.Rules.Policy is { } stated ? stated with { Runs = [brief.Run] } : null;
+        own = own with { ExitWhenRunEnds = false, Rules = own.Rules with { Policy = policy } };
         NodeTask task = node.TaskFor(own);
         (_, int? fold, string tag) = ValidationRuns.Of(brief.Run)!.Value;
-        TrainedFolds folds = task.Table!.FoldsOf(0, description.Validation!, heldOutMin: description.Protection.IsMasked ? 1 : own.Rules.CellMin);
+        TrainedFolds folds =
+            task.Table!.FoldsOf(0, description.Validation!, heldOutMin: description.Protection.IsMasked ? 1 : own.Rules.CellMin);
         bool hasSameRows = HasSameRows(own, $"{part.Run} {tag}", part);
         if (fold is not { } heldOut)
         {
             return Score(node with { Options = own }, brief, part, folds, hasSameRows, over);
         }
 
-        node.Log.Event(LogLevel.Information, "validation", $"run {part.Run}: training without fold {heldOut + 1}", ("run", part.Run));
-        task = task with { Trainer = new ManagedTrainer(task.Table.Spec, folds.Without(heldOut)), ExamplesPerClass = null, DataLines = [] };
-        return NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Over = over }).Exit;
+        node.Log.Event(
+            LogLevel.Information, "validation", $"run {part.Run}: training without fold {heldOut + 1}", ("run", part.Run));
+        task = task with
+        {
+            Trainer = new ManagedTrainer(task.Table.Spec, folds.Without(heldOut)), ExamplesPerClass = null, DataLines = [],
+        };
+        return NodeHost.RunOnce(
+            node with { Options = own }, task, new SingleRunGate(part), new HostedRun(brief.Run) { Over = over }).Exit;
     }
 
-    private static HostExit? Score(NodeContext node, RunBrief brief, SiteRun part, TrainedFolds folds, bool hasSameRows, Task over)
+    private static HostExit? Score(
+        NodeContext node, RunBrief brief, SiteRun part, TrainedFolds folds, bool hasSameRows, Task over)
     {
         (DataSetRules rules, RunDescription description) = (node.Options.Rules, part.Description!);
         bool isMasked = brief.IsMasked || description.Protection.IsMasked;
         if (!hasSameRows)
         {
             node.Log.Event(LogLevel.Warning, "validation",
-                $"run {part.Run}: this site's rows have changed while the folds were trained, so they count in no score", ("run", part.Run));
+                $"run {part.Run}: this site's rows have changed while the folds were trained, so they count in no score",
+                    ("run", part.Run));
         }
 
         // A run that masks its updates promises that nothing of a single site leaves.
@@ -51,7 +60,10 @@ internal static class FoldStep
             Answered = (layout, answer) => release.Values = AnswerText.Of(layout, answer),
         };
         var approved = new QuerySite(isMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(brief.Run)));
-        var run = new HostedRun(brief.Run) { Sum = release, Over = over, Queries = (approved, new QuietAnswerer(answerer, node.Log)) };
+        var run = new HostedRun(brief.Run)
+        {
+            Sum = release, Over = over, Queries = (approved, new QuietAnswerer(answerer, node.Log)),
+        };
         NodeOptions own = node.Options with { Rules = rules with { Policy = StudyPolicy.ForQueries(rules.Policy) } };
         return NodeHost.RunOnce(node with { Options = own }, task: null, new SingleRunGate(part), run).Exit;
     }

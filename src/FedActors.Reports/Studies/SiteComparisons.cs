@@ -10,17 +10,21 @@ internal static class SiteComparisons
 
     private static IEnumerable<string> LinesOf(SiteComparison[] sites)
     {
-        string[][] rows = [.. sites.Take(SitesShownMax).SelectMany(site => (site.Result.Tables ?? []).SelectMany(table => table.Rows)
+        string[][] rows =
+            [.. sites.Take(SitesShownMax).SelectMany(site => (site.Result.Tables ?? []).SelectMany(table => table.Rows)
             .Select((row, at) => row.Prepend(at == 0 ? site.Site : "").ToArray()))];
         ResultTable? first = sites.SelectMany(site => site.Result.Tables ?? []).FirstOrDefault();
-        string Named(IEnumerable<string> names) => names.Count() is > SitesShownMax and var count ? $"{count} sites" : string.Join(", ", names);
+        string Named(IEnumerable<string> names) =>
+            names.Count() is > SitesShownMax and var count ? $"{count} sites" : string.Join(", ", names);
         return
         [
             "",
             $"{sites[0].Result.Title} ({sites[0].Result.Name}; on a cluster each site sees only its own)",
             .. first is null ? [] : StudyText.Table([["Site", .. first.Header], .. rows]),
-            .. sites.SelectMany(site => (site.Result.Warnings ?? []).Prepend(site.Result.Method).OfType<string>().Select(text => (site.Site, text)))
-                .GroupBy(line => line.text, line => line.Site).SelectMany(same => StudyText.Paragraph($"{Named(same)}: {same.Key}")),
+            .. sites.SelectMany(site =>
+                (site.Result.Warnings ?? []).Prepend(site.Result.Method).OfType<string>().Select(text => (site.Site, text)))
+                .GroupBy(line => line.text, line => line.Site)
+                    .SelectMany(same => StudyText.Paragraph($"{Named(same)}: {same.Key}")),
         ];
     }
 }

@@ -37,7 +37,8 @@ internal static class ValidationText
         return
         [
             "",
-            .. scores.Length == 0 ? [] : StudyText.Table([["site", "rows", .. scores.Select(score => score.Name)], .. sites.Select(RowOf)]),
+            .. scores.Length == 0 ? []
+                : StudyText.Table([["site", "rows", .. scores.Select(score => score.Name)], .. sites.Select(RowOf)]),
             .. sites.Where(site => site.Note is not null).GroupBy(site => site.Note, site => site.Site)
                 .SelectMany(note => StudyText.Paragraph($"{string.Join(", ", note)}: {note.Key}")),
         ];

@@ -21,7 +21,8 @@ internal sealed class ValidateStep : IRunStep
         var models = new FoldModel?[count];
         for (int fold = 0; fold < count; fold++)
         {
-            models[fold] = await TrainAsync(run, ValidationRuns.Fold(main, fold), task, $"training without fold {fold + 1} of {count}", cancellation);
+            models[fold] = await TrainAsync(
+                run, ValidationRuns.Fold(main, fold), task, $"training without fold {fold + 1} of {count}", cancellation);
         }
 
         string first = ValidationRuns.Fold(main, 0).Name;
@@ -41,7 +42,8 @@ internal sealed class ValidateStep : IRunStep
 
         if (run.Lane.Tables.Present.FirstOrDefault(site => site.HasOwnData) is { } other)
         {
-            throw new MalformedInputException("validation.folds", $"{other.Site} is a region or has data of its own, and cannot hold rows "
+            throw new MalformedInputException(
+                "validation.folds", $"{other.Site} is a region or has data of its own, and cannot hold rows "
                 + "out. Remove validation.folds, or use analysis.kind = glm.");
         }
     }
@@ -50,7 +52,8 @@ internal sealed class ValidateStep : IRunStep
     {
         while (true)
         {
-            ReportedTable[] sites = [.. run.Lane.Tables.Present.Where(site => site.ReadsSchema).OrderBy(site => site.Site, StringComparer.Ordinal)];
+            ReportedTable[] sites =
+                [.. run.Lane.Tables.Present.Where(site => site.ReadsSchema).OrderBy(site => site.Site, StringComparer.Ordinal)];
             if (sites.Length >= needed)
             {
                 return sites;
@@ -61,12 +64,15 @@ internal sealed class ValidateStep : IRunStep
         }
     }
 
-    private static async Task<FoldModel> TrainAsync(RunScope run, FederationOptions fold, SeedTask task, string step, CancellationToken cancellation)
+    private static async Task<FoldModel> TrainAsync(
+        RunScope run, FederationOptions fold, SeedTask task, string step, CancellationToken cancellation)
     {
-        if (run.Store.Runs.Find(fold.Name) is not { } known || StoredEnds.Of(run.Store, known, fold.Run, run.Term.Seed.Clock()) is null)
+        if (run.Store.Runs.Find(fold.Name) is not { } known
+            || StoredEnds.Of(run.Store, known, fold.Run, run.Term.Seed.Clock()) is null)
         {
             AggregatorHostOptions options = run.Aggregator.OptionsFor(fold, task) with { Quorum = run.Quorum.ForAggregator };
-            RunEnd end = await LeadAsync(run, options, TrainStep.BriefOf(run, fold) with { Stage = RunStage.TrainFold }, step, cancellation);
+            RunEnd end = await LeadAsync(
+                run, options, TrainStep.BriefOf(run, fold) with { Stage = RunStage.TrainFold }, step, cancellation);
             if (end is { Reason: RunEndReason.Failed or RunEndReason.Stopped } or { CommittedRounds: 0 })
             {
                 throw new IOException($"{step} has failed: {run.Lane.WithNames(end.Detail)}");
@@ -74,7 +80,8 @@ internal sealed class ValidateStep : IRunStep
         }
 
         RoundRecord last = run.Store.LastEntry(fold.Name)!.Open(run.Store.Name);
-        return new FoldModel(Weights(run, fold.Name, task, last.Best?.Model ?? last.NextModel), (last.Best?.Round ?? last.Round).Value);
+        return new FoldModel(
+            Weights(run, fold.Name, task, last.Best?.Model ?? last.NextModel), (last.Best?.Round ?? last.Round).Value);
     }
 
     /// <summary>If a site refuses, the run has no scores, and still trains its model.</summary>
@@ -87,11 +94,17 @@ internal sealed class ValidateStep : IRunStep
         }
 
         FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)
-            ?? CohortOf(run, await SitesAsync(run, Math.Max(1, QuorumChange.MaskedMin(main.Run)), cancellation)).Fix(run.Store, scores);
-        int classes = main.Data.SchemaInForce is not { } schema ? main.Data.Declared.Classes : schema.Label.IsClass ? schema.OutputCount : 0;
+            ?? CohortOf(run, await SitesAsync(run, Math.Max(1, QuorumChange.MaskedMin(main.Run)), cancellation))
+            .Fix(run.Store, scores);
+        int classes = main.Data.SchemaInForce is not { } schema ? main.Data.Declared.Classes
+            : schema.Label.IsClass ? schema.OutputCount : 0;
         var source = new TrainedScoring(TrainedFolds.TargetOf(classes), cohort.Study, models, [.. FoldValidation.NotesOn(main)]);
-        var brief = TrainStep.BriefOf(run, scores) with { Stage = RunStage.ScoreFolds, Sites = cohort.Study.Sites, IsMasked = cohort.Study.IsMasked };
-        RunEnd end = await LeadAsync(run, run.Aggregator.OptionsFor(scores, source, cohort.ToQueryOptions()), brief, "scoring the held-out rows", cancellation);
+        var brief = TrainStep.BriefOf(run, scores) with
+        {
+            Stage = RunStage.ScoreFolds, Sites = cohort.Study.Sites, IsMasked = cohort.Study.IsMasked,
+        };
+        RunEnd end = await LeadAsync(run, run.Aggregator.OptionsFor(scores, source, cohort.ToQueryOptions()), brief,
+            "scoring the held-out rows", cancellation);
         bool isDone = end.Reason == RunEndReason.TargetReached;
         run.Log.Event(isDone ? LogLevel.Information : LogLevel.Warning, "validation", isDone
             ? $"run {run.Name} is cross-validated; `fedactors results` shows the scores"
@@ -105,18 +118,24 @@ internal sealed class ValidateStep : IRunStep
             CellMin = sites.Max(site => site.Table?.CellMin ?? DataSetRules.CellMinDefault),
             IsMasked = sites.Length >= SecAggSetting.CohortMin, Seed = run.Options.Seed,
         };
-        return new FixedCohort(study, [.. sites.Select(site => site.Client.Value)], sites.Length) { Description = $"{run.Lane.Tables.DescriptionDigest}" };
+        return new FixedCohort(study, [.. sites.Select(site => site.Client.Value)], sites.Length)
+        {
+            Description = $"{run.Lane.Tables.DescriptionDigest}",
+        };
     }
 
     /// <summary>Leads a sub-run to its end, and passes on to it that an operator pauses or resumes the run.</summary>
-    private static async Task<RunEnd> LeadAsync(RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
+    private static async Task<RunEnd> LeadAsync(
+        RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
         // A node that asks for no briefs knows no folds, and would train on all its rows.
-        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites cross-validate the model first; connect again.", Retryable: true, RetryAfterMilliseconds: 300);
+        var unaware = new Refusal(Reasons.ColumnsFirst, "the sites cross-validate the model first; connect again.",
+            Retryable: true, RetryAfterMilliseconds: 300);
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));
         run.Wait(new RunNotice.Validating(step));
         AggregatorHost host = run.Aggregator.Start(
-            options with { Observe = (_, happened) => Show(run, step, happened) }, node => run.Lane.Tables.IsAsking(node.Client!.Value) ? null : unaware);
+            options with { Observe = (_, happened) => Show(run, step, happened) },
+            node => run.Lane.Tables.IsAsking(node.Client!.Value) ? null : unaware);
         run.Brief(brief);
         for (bool wasPaused = false; await Task.WhenAny(host.Result, Task.Delay(PollInterval, cancellation)) != host.Result;)
         {
@@ -130,7 +149,8 @@ internal sealed class ValidateStep : IRunStep
 
         run.Brief(new RunBrief(run.Name, RunStage.Wait));
         run.CloseSessions(
-            new Refusal(Reasons.RunEnded, $"{step} has ended", Retryable: true, RetryAfterMilliseconds: 100), Lane.NotYet("the run's next step begins"));
+            new Refusal(Reasons.RunEnded, $"{step} has ended", Retryable: true, RetryAfterMilliseconds: 100),
+                Lane.NotYet("the run's next step begins"));
         return await host.Result;
     }
 
@@ -141,8 +161,10 @@ internal sealed class ValidateStep : IRunStep
             RunEvent.RoundCommitted { Record.Round: var round } => new RunNotice.Validating($"{step}, after round {round}"),
             RunEvent.WaitingForMembers { Missing: [_, ..] missing } =>
                 new RunNotice.Validating($"{step} waits for {string.Join(", ", missing.Select(run.Lane.NameOf))}"),
-            RunEvent.WaitingForMembers waiting => new RunNotice.Validating($"{step} waits for nodes, {waiting.Members} of {waiting.Needed} are here"),
-            RunEvent.RoundFailed failed => new RunNotice.AttemptFailed(failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(failed.Reason)}"),
+            RunEvent.WaitingForMembers waiting =>
+                new RunNotice.Validating($"{step} waits for nodes, {waiting.Members} of {waiting.Needed} are here"),
+            RunEvent.RoundFailed failed => new RunNotice.AttemptFailed(
+                failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(failed.Reason)}"),
             RunEvent.Paused => new RunNotice.Paused(),
             _ => null,
         };

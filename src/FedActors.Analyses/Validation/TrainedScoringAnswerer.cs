@@ -1,0 +1,55 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>A site's half of <see cref="TrainedScoring"/>. It scores only the first models that it gets.</summary>
+/// <param name="rules">The site's threshold, masks and permissions, and where its private result goes; it has no rows.</param>
+/// <param name="isApproved">Whether the run's description covers the training that the comparison needs.</param>
+internal sealed class TrainedScoringAnswerer(TrainedFolds folds, string site, SiteData rules, Func<FoldModels, bool> isApproved)
+    : IQueryAnswerer
+{
+    private readonly Lock _gate = new();
+    private (byte[] Models, HeldOut Rows)? _predicted;
+
+    /// <summary>Sees each answer before it is masked, for the site's log.</summary>
+    public Action<SumLayout, long[]>? Answered { get; init; }
+
+    public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
+    {
+        try
+        {
+            lock (_gate)
+            {
+                return Answer(
+                    JsonSerializer.Deserialize(query.Span, TrainedScoringJson.Default.TrainedScoringQuery)!, cancellation);
+            }
+        }
+        catch (Exception error) when (error is not (QueryRefusedException or OperationCanceledException or OutOfMemoryException))
+        {
+            throw new QueryRefusedException(error is DisclosureException ? error.Message
+                : "the query does not fit the site's model");
+        }
+    }
+
+    private long[] Answer(TrainedScoringQuery asked, CancellationToken cancellation)
+    {
+        byte[] models = JsonSerializer.SerializeToUtf8Bytes(asked.Models, TrainedScoringJson.Default.FoldModels);
+        var data = new SiteData(0, new Dictionary<string, double[]>())
+        {
+            Site = asked.Sites.ToList().IndexOf(site), CellMin = rules.CellMin, IsMasked = rules.IsMasked,
+            Permissions = asked.CellMin < rules.CellMin ? SitePermissions.None : rules.Permissions, Keep = rules.Keep,
+        };
+        if (data.Site < 0 || !isApproved(asked.Models) || _predicted?.Models.SequenceEqual(models) == false)
+        {
+            throw new QueryRefusedException("the query goes beyond the validation that the run describes");
+        }
+
+        HeldOut rows = (_predicted ??= (models, folds.Predict(asked.Models, data, cancellation))).Rows;
+        var scoring = new HeldOutScoring(
+            folds.Target, new Study([], asked.Sites) { CellMin = asked.CellMin, IsMasked = rules.IsMasked }, _ => rows);
+        SumLayout layout = scoring.Layout(asked.Scores);
+        var sum = new SumWriter(layout);
+        scoring.Answer(asked.Scores, data, sum);
+        long[] answer = sum.Encode(data);
+        Answered?.Invoke(layout, answer);
+        return answer;
+    }
+}
