@@ -39,6 +39,17 @@ public sealed class ValidationDisclosureTests
     }
 
     [Fact]
+    public void Under_masks_a_site_with_a_single_case_and_a_single_row_of_a_level_is_validated()
+    {
+        var table = ValidationCase.MadeUp();
+        table.ForEach(row => row["ward"] = row["site"] != "1" && row["e"] == "0" ? "b" : "a");
+        table.FindAll(row => row["site"] == "1").ForEach(row => row["y"] = "0");
+        (table[1]["ward"], table[4]["y"]) = ("b", "1");
+
+        Assert.Equal(240, (Masked with { Table = table, Formula = "y ~ x + ward" }).Validation().All.Rows);
+    }
+
+    [Fact]
     public void Given_folds_that_are_the_sites_do_not_get_around_the_permission()
     {
         var table = ValidationCase.MadeUp();

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using FedActors.Storage;
-using FedActors.Storage.Audit;
 
 namespace FedActors.EndToEnd.Tests;
 
@@ -51,8 +49,7 @@ public sealed class FoldClusterTests
         mark = cluster.Log.Count;
         OperatorCommand.Run(["site", "approve", "plain", .. manual]);
         Assert.Equal(model, seed.Until("run-ended", after: mark).GetProperty("model").GetString());
-        using FederationStore store = cluster.OpenStore();
-        Assert.Empty(StoreAudit.Check(store).Findings);
+        Assert.DoesNotContain("damage", OperatorCommand.Run("verify", "--store", cluster.Store));
     }
 
     private static bool Says(JsonElement line, string words) =>

@@ -54,7 +54,8 @@ internal sealed class HeldOutScoring(PredictionTarget target, Study study, Func<
         }
 
         bool scores = offered.Rows > 0;
-        bool isListed = data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite) && !IsRegion(study.Sites[data.Site]);
+        bool isListed =
+            data.Permits(SitePermissions.TestScores | SitePermissions.FiguresBySite) && !IsRegion(study.Sites[data.Site]);
         ReadOnlySpan<bool> facts = [scores, !scores && all.Rows > 0, scores && !isListed, offered.CellMin > 1, all.HasGaps];
         for (int at = 0; at < facts.Length; at++)
         {

@@ -15,7 +15,7 @@ internal sealed class CrossValidation(ValidatedModel model, FoldScheme scheme)
     : IComputation<CrossValidationState, CrossValidationQuery>
 {
     private readonly Lockstep _fits = new(
-        [.. scheme.Folds.Select((_, fold) => Computation.Of(new FoldFit(model.Fit(), scheme, fold), ValidationJson.Default))],
+        [.. scheme.Folds.Select((_, fold) => Computation.Of(new FoldFit(model, scheme, fold), ValidationJson.Default))],
         results => results[0]);
 
     public CrossValidationState Start() => new(null, null, null);

@@ -15,12 +15,18 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
     public static SumLayout Layout(FoldScheme scheme) => new SumLayout().Fixed(SmallCells).Fixed(SingleFold).Fixed("split groups")
         .Fixed("rows", scheme.Folds.Count).Fixed("sites", scheme.Folds.Count);
 
+    /// <summary>
+    /// Whether sums can be attributed to the site: there are no masks, or a category may be the site in disguise.
+    /// </summary>
+    public static bool HasOwnSums(Study study, AnalysisNeeds needs, ISiteData data) => !data.IsMasked || ColumnsOf(study, needs)
+        .Any(column => column.Levels is not null && column.Name != needs.Outcome && data[column.Name] is [var first, ..] values
+            && !values.ContainsAnyExcept(first));
+
     /// <summary>Why a site answers for no fold; empty if it does.</summary>
     public static string Objection(FoldScheme scheme, Study study, AnalysisNeeds needs, ISiteData data)
     {
         int[] folds = scheme.FoldsOf(data), sizes = [.. folds.CountBy(fold => fold).Select(fold => fold.Value)];
-        bool hasOwnSums = !data.IsMasked || needs.Columns.Contains(Study.SiteColumn);
-        return (hasOwnSums && sizes.Any(size => size < data.CellMin))
+        return (HasOwnSums(study, needs, data) && sizes.Any(size => size < data.CellMin))
             || (!data.IsMasked && data.CellMin > 1 && !scheme.IsBySite && HasSmallCell(folds, study, needs, data)) ? SmallCells
             : data.IsMasked && sizes.Length == 1 && !data.Permits(SitePermissions.LeaveOneSiteOut) ? SingleFold : "";
     }
@@ -61,8 +67,11 @@ internal sealed record FoldCheck(string? Obstacle, bool SplitsGroups)
         return new(obstacle, total.Integers("split groups")[0] > 0);
     }
 
+    private static IEnumerable<StudyColumn> ColumnsOf(Study study, AnalysisNeeds needs) => needs.Columns.Select(study.Column)
+        .Concat(study.Columns.Where(column => needs.UsesAllColumns && !column.IsAuxiliary && column.Name != Study.SiteColumn));
+
     private static bool HasSmallCell(int[] folds, Study study, AnalysisNeeds needs, ISiteData data) =>
-        (needs.UsesAllColumns ? study.Columns : needs.Columns.Select(study.Column)).Any(column =>
+        ColumnsOf(study, needs).Any(column =>
             data[column.Name].ToArray() is var values && (column.Levels is not null || values.Distinct().Take(3).Count() <= 2)
             && values.Zip(folds).CountBy(cell => cell).Any(cell => cell.Value < data.CellMin));
 }

@@ -8,20 +8,21 @@ internal sealed record FoldFitQuery(JsonElement Fit);
 /// <summary>
 /// A method's fit to the rows outside one fold. If the data do not allow it, the result has a warning and no model.
 /// </summary>
-internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
+internal sealed class FoldFit(ValidatedModel model, FoldScheme scheme, int fold) : IComputation<FoldFitState, FoldFitQuery>
 {
-    public FoldFitState Start() => new(fit.Start(), null);
+    private readonly Computation _fit = model.Fit();
 
-    public FoldFitQuery? Ask(FoldFitState state) => state.Failure is null && fit.Ask(state.Fit) is { } query ? new(query) : null;
+    public FoldFitState Start() => new(_fit.Start(), null);
 
-    public SumLayout Layout(FoldFitQuery query) => fit.Layout(query.Fit);
+    public FoldFitQuery? Ask(FoldFitState state) => state.Failure is null && _fit.Ask(state.Fit) is { } query ? new(query) : null;
+
+    public SumLayout Layout(FoldFitQuery query) => _fit.Layout(query.Fit);
 
     public void Answer(FoldFitQuery query, ISiteData data, SumWriter sum)
     {
         try
         {
-            fit.Answer(query.Fit,
-                data.Cached((scheme.Assign, fold), () => data.Subset(scheme.RowsOf(data, fold, isHeldOut: false))), sum);
+            _fit.Answer(query.Fit, model.Training(scheme, fold, data), sum);
         }
         catch (DisclosureException error)
         {
@@ -33,7 +34,7 @@ internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IC
     {
         try
         {
-            return new(fit.Update(state.Fit, total), null);
+            return new(_fit.Update(state.Fit, total), null);
         }
         catch (AnalysisException error)
         {
@@ -45,7 +46,7 @@ internal sealed class FoldFit(Computation fit, FoldScheme scheme, int fold) : IC
     {
         try
         {
-            return state.Failure is null ? fit.Finish(state.Fit) : throw new AnalysisException(state.Failure);
+            return state.Failure is null ? _fit.Finish(state.Fit) : throw new AnalysisException(state.Failure);
         }
         catch (AnalysisException error)
         {

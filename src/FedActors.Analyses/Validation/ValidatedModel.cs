@@ -14,6 +14,14 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
 
     public Computation Fit() => method.Create(_settings, study);
 
+    /// <summary>
+    /// The rows outside a fold. The method's checks at the site see all rows in the model's own fit, and under masks need not see
+    /// these: a level whose rows all fall into one fold would make them refuse, although nothing more of the site shows.
+    /// </summary>
+    public ISiteData Training(FoldScheme scheme, int fold, ISiteData data) => data.Cached((scheme.Assign, fold), () =>
+        (FoldCheck.HasOwnSums(study, Needs, data) ? data : new UncheckedRows(data, staysAtSite: false))
+        .Subset(scheme.RowsOf(data, fold, isHeldOut: false)));
+
     /// <summary>Predicts each fold by its model, and compares that privately with the site's own models.</summary>
     /// <param name="models">Null for a fold that has no model; its rows are left out.</param>
     public HeldOut Predict(FoldScheme scheme, JsonElement?[] models, ISiteData data)
@@ -38,8 +46,7 @@ internal sealed class ValidatedModel(IPredictiveMethod method, AnalysisSpec spec
     private Predicted PredictAlone(FoldScheme scheme, int fold, ISiteData data, List<string> warnings)
     {
         Study alone = study with { CellMin = 1, IsMasked = false };
-        var open = new SiteData(data.Rows, study.Columns.Select(column => column.Name).Append(Study.GroupColumn)
-            .ToDictionary(name => name, name => data[name].ToArray())) { Site = data.Site, Permissions = ~SitePermissions.None };
+        var open = new UncheckedRows(data, staysAtSite: true);
         AnalysisResult fit = LocalComputation.Run(method.Create(_settings, alone), open.Subset(scheme.RowsOf(data, fold, false)));
         if (fit.Terms?.Any(term => term.Note == "separation") == true)
         {

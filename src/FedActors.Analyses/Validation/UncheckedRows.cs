@@ -1,0 +1,28 @@
+namespace FedActors.Analyses.Validation;
+
+/// <summary>A site's rows without its threshold, for sums that masks hide or that do not leave the site.</summary>
+/// <param name="staysAtSite">Whether nothing that is computed from them leaves, so that no permission is needed either.</param>
+internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteData
+{
+    public int Rows => rows.Rows;
+
+    public int Site => rows.Site;
+
+    public int CellMin => 1;
+
+    public bool IsMasked => rows.IsMasked && !staysAtSite;
+
+    public ReadOnlySpan<double> this[string column] => rows[column];
+
+    public bool Permits(SitePermissions permission) => staysAtSite || rows.Permits(permission);
+
+    public ISiteData Subset(ReadOnlySpan<int> chosen) => new UncheckedRows(rows.Subset(chosen), staysAtSite);
+
+    public T Cached<T>(object key, Func<T> create)
+        where T : class => rows.Cached(key, create);
+
+    public void KeepPrivately(AnalysisResult result)
+    {
+        // A fit to some of the rows is no result for the site.
+    }
+}
