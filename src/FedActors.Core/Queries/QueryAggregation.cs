@@ -1,10 +1,11 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// A computation as the aggregator's work. A record names the next query as its next model, and the state as its server vectors. The
-/// last record names the result and no state.
+/// A computation as the aggregator's work. A record names the next query as its next model, and the state as its server vectors.
+/// The last record names the result and no state.
 /// </summary>
-internal sealed class QueryAggregation(string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
+internal sealed class QueryAggregation(
+    string runId, QueryOptions options, IQuerySource source, IModelStore queries, IModelStore states)
     : IAggregation
 {
     private readonly QuerySum _sum = new(options.IsMasked);
@@ -35,7 +36,8 @@ internal sealed class QueryAggregation(string runId, QueryOptions options, IQuer
             _present = At(QueryBlob.Unpack(Find(states, state, last)));
             if (ModelFile.Digest(_present.Blob) != last.NextModel)
             {
-                throw new MalformedInputException($"run {runId}", $"the state after round {last.Round} leads to another query than "
+                throw new MalformedInputException(
+                    $"run {runId}", $"the state after round {last.Round} leads to another query than "
                     + "the committed one. Continue with the release and the computation that began the run, or start another run.");
             }
         }
@@ -75,13 +77,15 @@ internal sealed class QueryAggregation(string runId, QueryOptions options, IQuer
     private Position At(byte[] state) => source.Ask(state) switch
     {
         null => new Position(state, null, QueryBlob.Pack(source.Finish(state))),
-        { AnswerLength: >= 1 and <= Queries.Query.AnswerLengthMax } query => new Position(state, query, QueryBlob.Pack(query.Body)),
+        { AnswerLength: >= 1 and <= Queries.Query.AnswerLengthMax } query =>
+            new Position(state, query, QueryBlob.Pack(query.Body)),
         var query => throw new MalformedInputException(
             $"run {runId}", $"a query asks for {query.AnswerLength} values; 1 to {Queries.Query.AnswerLengthMax} are allowed."),
     };
 
     private ModelVector Find(IModelStore store, Sha256Digest digest, RoundRecord last) => store.Find(digest)
-        ?? throw new MalformedInputException($"run {runId}", $"round {last.Round} is committed, but its blob {digest.Short} is not in "
+        ?? throw new MalformedInputException(
+            $"run {runId}", $"round {last.Round} is committed, but its blob {digest.Short} is not in "
             + "the store. Restore the store from a copy that has it.");
 
     /// <param name="Query">Null if the computation has finished.</param>

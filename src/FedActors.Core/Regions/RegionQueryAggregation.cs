@@ -1,6 +1,8 @@
 namespace FedActors.Core.Regions;
 
-/// <summary>A region's work in a computation: it stores the parent's queries and adds its sites' answers. It has no state.</summary>
+/// <summary>
+/// A region's work in a computation: it stores the parent's queries and adds its sites' answers. It has no state.
+/// </summary>
 internal sealed class RegionQueryAggregation(bool isMasked, RegionBridge parent, IModelStore queries) : IAggregation
 {
     private readonly QuerySum _sum = new(isMasked);

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Regions;
 
 /// <summary>
-/// The schedule of a region in a computation: it passes each query of the parent run to its sites and hands their sum up. A site checks
-/// that a round starts from what the last record names, so a round in which nobody is asked first commits the new query.
+/// The schedule of a region in a computation: it passes each query of the parent run to its sites and hands their sum up. A site
+/// checks that a round starts from what the last record names, so a round in which nobody is asked first commits the new query.
 /// </summary>
 /// <remarks>The same query always has the same sum. A new leader therefore recalls nothing, and asks its sites again.</remarks>
 internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) : QuerySchedule(run, queries)
@@ -64,7 +64,9 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
         }
     }
 
-    /// <summary>A region joins once it has all its sites. While it lacks one it announces no examples, so that the parent run names it.</summary>
+    /// <summary>
+    /// A region joins once it has all its sites. While it lacks one it announces no examples, so that the parent run names it.
+    /// </summary>
     public override void OnStepEnded(Instant now)
     {
         if (Run.End is not null || _announced.Changes == Run.Members.Changes)
@@ -95,7 +97,8 @@ internal sealed class RegionQuerySchedule(RunMachine run, QueryOptions queries) 
         }
 
         // A withdrawn task is mostly asked again, so the open round continues until another query comes.
-        if (asked.Task is { } next && Run.Round is { Phase: RoundPhase.Collecting } open && (next.End is not null || next.Model != open.Plan.Model))
+        if (asked.Task is { } next && Run.Round is { Phase: RoundPhase.Collecting } open
+            && (next.End is not null || next.Model != open.Plan.Model))
         {
             Run.StepRound(now, new RoundInput.Abandon("the run above has gone on without it"));
         }

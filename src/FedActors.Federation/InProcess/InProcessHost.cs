@@ -3,8 +3,8 @@ using System.Runtime.ExceptionServices;
 namespace FedActors.Federation.InProcess;
 
 /// <summary>
-/// Hosts one run in this process, in real time: one aggregator actor, one client actor per site, and threads for the sites' work. The
-/// caller says what the rounds do.
+/// Hosts one run in this process, in real time: one aggregator actor, one client actor per site, and threads for the sites' work.
+/// The caller says what the rounds do.
 /// </summary>
 internal sealed class InProcessHost : IDisposable
 {
@@ -77,7 +77,8 @@ internal sealed class InProcessHost : IDisposable
 
         // A stop may come while a record is being written; what the journal then has counts.
         RunEnd end = _ended.Task.Result;
-        if (end.Reason != RunEndReason.Stopped || _journal.Last(_run.RunId) is not { } last || last.Round.Value <= end.CommittedRounds)
+        if (end.Reason != RunEndReason.Stopped || _journal.Last(_run.RunId) is not { } last
+            || last.Round.Value <= end.CommittedRounds)
         {
             return end;
         }
@@ -86,7 +87,9 @@ internal sealed class InProcessHost : IDisposable
         return end with { CommittedRounds = last.Round.Value, Model = last.NextModel };
     }
 
-    /// <summary>A run continues under the configuration it began with; another one would give a result that none explains.</summary>
+    /// <summary>
+    /// A run continues under the configuration it began with; another one would give a result that none explains.
+    /// </summary>
     /// <exception cref="MalformedInputException">The journal was written under another configuration.</exception>
     public void RequireConfiguration(Sha256Digest configuration)
     {
@@ -130,8 +133,8 @@ internal sealed class InProcessHost : IDisposable
             [.. Enumerable.Range(0, _sites.Count).Select(id => SpawnClient(tree, new ClientId(id), aggregator, ports.Models))];
         _links.Connect(clients);
 
-        // All centres are connected before any is a member, and members before the first of them greets: the first round already has all
-        // to choose from, and who takes part does not depend on who was quickest.
+        // All centres are connected before any is a member, and members before the first of them greets: the first round already
+        // has all to choose from, and who takes part does not depend on who was quickest.
         aggregator.Tell(new RunInput.Population(_sites.Count, _sites.ExamplesOf));
         foreach (IInbox<ClientInput> client in clients)
         {

@@ -12,7 +12,8 @@ internal static class InProcessQueries
         ILocalJournal journal, IModelStore models, Action<Instant, RunEvent>? observe, CancellationToken stop)
     {
         QueryWork[] work = [.. run.Queries!.Cohort.Select(site => new QueryWork(answererOf(site)))];
-        using var host = new InProcessHost(run, new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads), journal);
+        using var host =
+            new InProcessHost(run, new InProcessSites(work.Length, _ => 1, site => work[site.Value], threads), journal);
         host.RequireConfiguration(configuration);
         AggregatorPorts ports = host.Ports(models, new FedAvg(), () => QueryBlob.Pack([])) with
         {

@@ -12,6 +12,8 @@ public sealed record QueryTask(int QueryLength, int AnswerLength, bool IsMasked,
     /// <summary>The values of the answer itself.</summary>
     internal int SumLength => AnswerLength - (IsMasked ? 1 : 0);
 
-    /// <summary>The last value of a masked body. It names the keys, because a body under other keys would spoil the sum.</summary>
+    /// <summary>
+    /// The last value of a masked body. It names the keys, because a body under other keys would spoil the sum.
+    /// </summary>
     internal static long TagOf(Sha256Digest keys) => BitConverter.ToInt64(keys.ToArray());
 }

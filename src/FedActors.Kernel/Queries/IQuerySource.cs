@@ -1,8 +1,9 @@
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// The aggregator's half of a computation: it chooses each query from the exact sum of the sites' answers to the one before. State,
-/// queries and the result are opaque bytes. Every method is a pure function, so a new leader continues from the stored state.
+/// The aggregator's half of a computation: it chooses each query from the exact sum of the sites' answers to the one before.
+/// State, queries and the result are opaque bytes. Every method is a pure function, so a new leader continues from the stored
+/// state.
 /// </summary>
 internal interface IQuerySource
 {
@@ -14,7 +15,9 @@ internal interface IQuerySource
 
     /// <summary>The state after a round.</summary>
     /// <param name="total">The sum of all sites' answers to <see cref="Ask"/> of that state, modulo 2^64.</param>
-    /// <exception cref="MalformedInputException">The data do not allow the computation. The run fails with this message.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The data do not allow the computation. The run fails with this message.
+    /// </exception>
     byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total);
 
     /// <summary>The result of a finished state.</summary>

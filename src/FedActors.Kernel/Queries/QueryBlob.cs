@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Core.Queries;
 
 /// <summary>
-/// Queries, states and results in the form of a flat model, so that they are stored, fetched and audited as models are: the count of
-/// bytes, then the bytes, padded with zeros.
+/// Queries, states and results in the form of a flat model, so that they are stored, fetched and audited as models are: the count
+/// of bytes, then the bytes, padded with zeros.
 /// </summary>
 internal static class QueryBlob
 {

@@ -29,7 +29,8 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         Query = start.Query;
         if (start.Last is { Cohort.Count: > 0 } last && !last.Cohort.SequenceEqual(queries.Cohort))
         {
-            Run.Stop(RunEndReason.Failed, $"round {last.Round} was answered by {string.Join(", ", last.Cohort)}, and the sites are "
+            Run.Stop(
+                RunEndReason.Failed, $"round {last.Round} was answered by {string.Join(", ", last.Cohort)}, and the sites are "
                 + $"now {string.Join(", ", queries.Cohort)}; a computation with other sites needs another run name");
         }
     }
@@ -117,7 +118,8 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
     {
         if (Run.Round is { Phase: RoundPhase.Collecting } open)
         {
-            ReportMissing([.. open.Slots.Where(outcome => outcome is SlotOutcome.Asked or SlotOutcome.Training or SlotOutcome.DroppedOut)
+            ReportMissing(
+                [.. open.Slots.Where(outcome => outcome is SlotOutcome.Asked or SlotOutcome.Training or SlotOutcome.DroppedOut)
                 .Select(slot => queries.Cohort[slot])]);
             Run.Effects.Add(new RoundEffect.SetTimer(RunTimer.Deadline, Run.Options.Deadline));
         }
@@ -128,7 +130,8 @@ internal class QuerySchedule(RunMachine run, QueryOptions queries) : Schedule(ru
         if (missing.Length > 0 && !missing.SequenceEqual(_reported))
         {
             int needed = queries.Cohort.Count;
-            Run.Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(needed - missing.Length, needed) { Missing = missing }));
+            Run.Effects.Add(
+                new RoundEffect.Report(new RunEvent.WaitingForMembers(needed - missing.Length, needed) { Missing = missing }));
         }
 
         _reported = missing;

@@ -1,9 +1,9 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// One site's masks in a fixed cohort. It agrees on a secret with every other site once, and derives a mask from it for each round and
-/// query; the lower slot adds that mask and the higher one subtracts it. No secret is shared or revealed, so only the sum of all
-/// answers can be read. Safe for many threads.
+/// One site's masks in a fixed cohort. It agrees on a secret with every other site once, and derives a mask from it for each
+/// round and query; the lower slot adds that mask and the higher one subtracts it. No secret is shared or revealed, so only the
+/// sum of all answers can be read. Safe for many threads.
 /// </summary>
 internal sealed class PairMasks : IDisposable
 {
@@ -22,8 +22,10 @@ internal sealed class PairMasks : IDisposable
     public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
     {
         (Task, _sites, _trust, _key) = (task, sites, trust, AgreementKey.Generate(randomness));
-        var unsigned = new KeyAdvertisement(ContextOf(runId, task.Round, task.Attempt, sites), task.Slot, _key.Point, _key.Point, []);
-        Offer = new SecAggReply.Keys(unsigned with { Signature = trust.Sign(CohortContext.AdvertisementText(unsigned)) }, trust.Certificate);
+        var unsigned =
+            new KeyAdvertisement(ContextOf(runId, task.Round, task.Attempt, sites), task.Slot, _key.Point, _key.Point, []);
+        Offer = new SecAggReply.Keys(
+            unsigned with { Signature = trust.Sign(CohortContext.AdvertisementText(unsigned)) }, trust.Certificate);
     }
 
     /// <summary>The task for which the key was drawn.</summary>
@@ -58,14 +60,18 @@ internal sealed class PairMasks : IDisposable
     }
 
     /// <summary>The masked answer, followed by the tag of the keys; null if the site must not send one.</summary>
-    /// <param name="admit">Called once with the verified sites. Returns why this site must not answer among them, or null.</param>
-    public float[]? Mask(RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
+    /// <param name="admit">
+    /// Called once with the verified sites. Returns why this site must not answer among them, or null.
+    /// </param>
+    public float[]? Mask(
+        RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
     {
         lock (_gate)
         {
             var asked = (round, query, answer.Note.Body);
             refusal = _isDisposed ? "its keys were replaced"
-                : round.Value <= _last.Round.Value && asked != _last ? $"its keys have masked another answer in round {_last.Round}"
+                : round.Value <= _last.Round.Value && asked != _last
+                    ? $"its keys have masked another answer in round {_last.Round}"
                 : _secrets is null ? Agree(admit) : null;
             if (refusal is not null)
             {

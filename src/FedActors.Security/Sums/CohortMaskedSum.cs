@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The aggregator's half of masks in a fixed cohort. An attempt without keys collects one from every site and sends all sites the list.
-/// Any other attempt is a plain one: the masks cancel by themselves. The sites verify the list, so the aggregator does not.
+/// The aggregator's half of masks in a fixed cohort. An attempt without keys collects one from every site and sends all sites the
+/// list. Any other attempt is a plain one: the masks cancel by themselves. The sites verify the list, so the aggregator does not.
 /// </summary>
 internal sealed class CohortMaskedSum : ISumProtocol
 {
@@ -39,7 +39,8 @@ internal sealed class CohortMaskedSum : ISumProtocol
             _offers[replied.Key.Slot] = offer;
             if (_offers.Count == round.Plan.Slots.Count)
             {
-                Sha256Digest context = PairMasks.ContextOf(round.Setting.Options.RunId, round.Plan.Round, round.Plan.Attempt, _offers.Count);
+                Sha256Digest context =
+                    PairMasks.ContextOf(round.Setting.Options.RunId, round.Plan.Round, round.Plan.Attempt, _offers.Count);
                 var keys = new NeighbourKeys(context, [.. _offers.Values.Select(each => each.Advertisement)]);
                 _list = new SecAggAsk.Share(keys, [.. _offers.Values.Select(each => each.Certificate)]);
                 round.Plan = round.Plan with { Keys = CohortContext.CohortOf(context, keys.Advertised) };

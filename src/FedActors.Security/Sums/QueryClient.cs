@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// A site's half of the sums of a computation. With masks it offers a key when a task names none, waits for the list of all keys, and
-/// then masks one answer after the other with <see cref="PairMasks"/>.
+/// A site's half of the sums of a computation. With masks it offers a key when a task names none, waits for the list of all keys,
+/// and then masks one answer after the other with <see cref="PairMasks"/>.
 /// </summary>
 /// <param name="isMasked">What the site has approved. The aggregator cannot change it.</param>
 /// <param name="admit">Why the site must not answer among these sites, or null; see <see cref="PairMasks.Mask"/>.</param>
@@ -28,7 +28,8 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
 
     /// <summary>A new aggregator counts attempts from 1 again, and has no use for the list of the one before.</summary>
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) =>
-        task.Query is { IsMasked: true, Keys: null } && (_masks?.Task != task.Key || (isFirstOfSession && _masks.List is not null));
+        task.Query is { IsMasked: true, Keys: null }
+            && (_masks?.Task != task.Key || (isFirstOfSession && _masks.List is not null));
 
     public void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt)
     {
@@ -62,7 +63,8 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
         }
         else
         {
-            Mask(client, new AnswerMasking(update, task, _masks, admit), isQuick: _masks.IsAgreed && (long)length * _masks.Sites <= InTurnMax);
+            Mask(client, new AnswerMasking(update, task, _masks, admit), isQuick: _masks.IsAgreed
+                && (long)length * _masks.Sites <= InTurnMax);
         }
     }
 
@@ -80,7 +82,9 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
 
                 break;
             case ClientInput.Masked masked when client.IsAt(masked.Key, ClientPhase.Masking): client.Upload(masked.Update); break;
-            case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking): client.Decline(failed.Reason); break;
+            case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking):
+                client.Decline(failed.Reason);
+                break;
         }
     }
 
@@ -111,9 +115,12 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
     }
 
     private sealed record AnswerMasking(
-        LocalUpdate.Ready Update, ClientMessage.TrainTask Task, PairMasks Masks, Func<ClientId[], string?> Admit) : MaskingOrder(Update, 1)
+        LocalUpdate.Ready Update, ClientMessage.TrainTask Task, PairMasks Masks, Func<ClientId[], string?> Admit)
+            : MaskingOrder(Update, 1)
     {
-        public override LocalUpdate.Ready? Run(out string? refusal) => Masks.Mask(Task.Key.Round, Task.Model, Update, Admit, out refusal)
-            is { } body ? new LocalUpdate.Ready(body, Update.Note with { Body = Sha256Digest.Of(body) }) { IsHidden = true } : null;
+        public override LocalUpdate.Ready? Run(out string? refusal) =>
+            Masks.Mask(Task.Key.Round, Task.Model, Update, Admit, out refusal)
+            is { } body ? new LocalUpdate.Ready(body, Update.Note with { Body = Sha256Digest.Of(body) }) { IsHidden = true }
+                : null;
     }
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>A run of analyses above a region, before its first query: the region describes its sites there and waits for the cohort.</summary>
+/// <summary>
+/// A run of analyses above a region, before its first query: the region describes its sites there and waits for the cohort.
+/// </summary>
 internal sealed class StudyAbove(RunAbove above, RunDescription description)
 {
     private static readonly TimeSpan TellAgain = TimeSpan.FromMilliseconds(500);
@@ -58,7 +60,8 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
             SiteTable? own = table();
             byte[]? said = own is null ? NotReady(waitsFor())
                 : !hasAccepted ? Decision(Acceptance.Accepted)
-                : brief?.Stage == RunStage.Describe ? JsonSerializer.SerializeToUtf8Bytes(own, AgreementJson.Default.SiteTable) : null;
+                : brief?.Stage == RunStage.Describe ? JsonSerializer.SerializeToUtf8Bytes(own, AgreementJson.Default.SiteTable)
+                    : null;
             int known = said is null ? brief?.Version ?? -1 : -1;
             brief = await above.TryAskAsync(said, known, waits: null, cancellation);
             if (own is null)
@@ -75,11 +78,15 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
         return IsPresent(brief) && brief.Sites?.Contains(above.Name) == true ? brief.Sites : null;
     }
 
-    /// <summary>What the region's client approves. It answers only among the sites that were announced, or one other set.</summary>
+    /// <summary>
+    /// What the region's client approves. It answers only among the sites that were announced, or one other set.
+    /// </summary>
     public QuerySite Approved(IReadOnlyList<string> sites) => new(
-        description.Protection.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Join('\n', [$"{description.Digest()}", .. sites]))));
+        description.Protection.IsMasked,
+            Sha256Digest.Of(Encoding.UTF8.GetBytes(string.Join('\n', [$"{description.Digest()}", .. sites]))));
 
-    private bool IsPresent(RunBrief brief) => brief.Stage != RunStage.Ended && brief.Description?.Digest() == description.Digest();
+    private bool IsPresent(RunBrief brief) => brief.Stage != RunStage.Ended
+        && brief.Description?.Digest() == description.Digest();
 
     private byte[] NotReady(string? cause) => cause is null || TimeProvider.System.GetElapsedTime(_began) < PrepareMax
         ? Decision(Acceptance.Considering) : Decision(Acceptance.Declined, $"the region is not ready yet: {cause.TrimEnd('.')}");

@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>A region's part in a run of analyses: it fixes its own sites, joins the cohort above, and passes each query on.</summary>
+/// <summary>
+/// A region's part in a run of analyses: it fixes its own sites, joins the cohort above, and passes each query on.
+/// </summary>
 internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunStep
 {
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
@@ -13,14 +15,16 @@ internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunSt
         {
             var bridge = new RegionBridge();
             AggregatorHostOptions options =
-                rounds.Observed(run.Aggregator.OptionsFor(run.Options, source: null, cohort), new StudyLines(run, cohort).Observe);
+                rounds.Observed(
+                    run.Aggregator.OptionsFor(run.Options, source: null, cohort), new StudyLines(run, cohort).Observe);
             AggregatorHost host = run.Aggregator.Start(options with { Above = bridge });
             run.Brief(new RunBrief(run.Name, RunStage.Compute)
             {
                 Sites = run.Cohort.Study.Sites, IsMasked = cohort.IsMasked, Region = new RegionPlacement(above.Name, sitesAbove),
             });
             await using RegionLink link = above.Join(
-                run.Options, options.Task, host.Actor, bridge, misfit => host.Fail(new RunAbandonedException(misfit)), study.Approved(sitesAbove));
+                run.Options, options.Task, host.Actor, bridge, misfit =>
+                    host.Fail(new RunAbandonedException(misfit)), study.Approved(sitesAbove));
             return await host.Result.WaitAsync(cancellation);
         }, cancellation);
     }
@@ -33,8 +37,10 @@ internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunSt
         Task gathering = fixing.RunAsync(run, left.Token);
         try
         {
-            IReadOnlyList<string> sites = await study.AwaitCohortAsync(gathering, () => run.Cohort?.Table, () => fixing.WaitsFor, cancellation)
-                ?? throw new RunAbandonedException("the run above has changed, or has begun without this region") { IsOutdated = true };
+            IReadOnlyList<string> sites =
+                await study.AwaitCohortAsync(gathering, () => run.Cohort?.Table, () => fixing.WaitsFor, cancellation)
+                ?? throw new RunAbandonedException("the run above has changed, or has begun without this region") { IsOutdated =
+                    true };
             await gathering;
             return sites;
         }

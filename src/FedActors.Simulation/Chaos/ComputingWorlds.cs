@@ -6,9 +6,12 @@ internal static class ComputingWorlds
     private static readonly WorldSize Small =
         new(CentresMax: 6, CentresMaxRarely: 12, SpanSeconds: 15, SpanSecondsMore: 75, FaultsMax: 15);
 
-    /// <summary>The world of a seed for <c>fedactors chaos</c>: a quarter of those with one run compute instead of training.</summary>
+    /// <summary>
+    /// The world of a seed for <c>fedactors chaos</c>: a quarter of those with one run compute instead of training.
+    /// </summary>
     public static ChaosWorld DrawAny(ulong seed) => ConcurrentWorlds.Draw(seed) is var world
-        && (world.Concurrent.Count > 0 || !new SeededRandom(seed, 0, 20, RandomPurpose.World).NextBool(0.25)) ? world : Draw(seed);
+        && (world.Concurrent.Count > 0 || !new SeededRandom(seed, 0, 20, RandomPurpose.World).NextBool(0.25)) ? world
+            : Draw(seed);
 
     public static ChaosWorld Draw(ulong seed)
     {
@@ -18,7 +21,8 @@ internal static class ComputingWorlds
         bool isMasked = world.Centres >= SecAggSetting.CohortMin && random.NextBool(0.75);
 
         // Every round waits for the slowest machine.
-        double slowest = Enumerable.Range(0, world.Centres).Min(site => Device.Draw(world.Cluster.Devices, seed, site).ExamplesPerSecond);
+        double slowest =
+            Enumerable.Range(0, world.Centres).Min(site => Device.Draw(world.Cluster.Devices, seed, site).ExamplesPerSecond);
         TimeSpan round = TimeSpan.FromSeconds(5 + (4 * ChaosTask.ExamplesMax / slowest));
         return world.WithFaults([.. world.Cluster.Faults.Where(fault => fault.Kind != FaultKind.CentrePoison)]) with
         {

@@ -1,8 +1,8 @@
 namespace FedActors.Simulation.Chaos;
 
 /// <summary>
-/// A computation commits the queries and the result that it would have without faults, bit for bit. If it is masked, no answer reaches
-/// an aggregator in the clear, and no site uses a mask for two queries.
+/// A computation commits the queries and the result that it would have without faults, bit for bit. If it is masked, no answer
+/// reaches an aggregator in the clear, and no site uses a mask for two queries.
 /// </summary>
 internal sealed class ResultChecker : WorldChecker
 {
@@ -25,7 +25,8 @@ internal sealed class ResultChecker : WorldChecker
     {
         foreach (RoundRecord record in Run.Journal.ReadDisk())
         {
-            Sha256Digest? expected = _expected.ElementAtOrDefault(record.Round.Value) is { } blob ? ModelFile.Digest(QueryBlob.Pack(blob)) : null;
+            Sha256Digest? expected = _expected.ElementAtOrDefault(record.Round.Value) is { } blob
+                ? ModelFile.Digest(QueryBlob.Pack(blob)) : null;
             Require(
                 SameResult, record.NextModel == expected,
                 $"round {record.Round} leads to {record.NextModel.Short}; without faults it leads to {expected?.Short ?? "nothing"}");

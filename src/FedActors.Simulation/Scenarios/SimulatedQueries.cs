@@ -27,10 +27,12 @@ internal static class SimulatedQueries
             observe?.Invoke(now, happened);
         };
         cluster.Start();
-        cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested || cluster.Loop.Microseconds - progressAt > StallMax.TotalMicroseconds);
+        cluster.Run(TimeSpan.MaxValue, () => stop.IsCancellationRequested
+            || cluster.Loop.Microseconds - progressAt > StallMax.TotalMicroseconds);
         if (cluster.Failure is { } failure)
         {
-            throw failure as MalformedInputException ?? (Exception)new InvariantBrokenException($"The simulated run failed: {failure.Message}");
+            throw failure as MalformedInputException
+                ?? (Exception)new InvariantBrokenException($"The simulated run failed: {failure.Message}");
         }
 
         RunEnd end = run.End ?? EndEarly(run, missing, stop.IsCancellationRequested);
@@ -42,12 +44,17 @@ internal static class SimulatedQueries
 
     private static (string Setting, string Error)? Validate(ClusterOptions world, SimulatedComputation computation) =>
         world.OnDemand ? ("membership.on-demand", "an analysis needs the same sites in every round; remove the setting.")
-        : world.Attack.Kind != AttackKind.None ? ("faults.attack", "attacks change model updates, and an analysis has none; remove the setting.")
-        : world.Faults.Any(fault => fault.Kind == FaultKind.CentrePoison) || world.Script.Any(fault => fault.Kind == FaultKind.CentrePoison)
+        : world.Attack.Kind != AttackKind.None
+            ? ("faults.attack", "attacks change model updates, and an analysis has none; remove the setting.")
+        : world.Faults.Any(fault => fault.Kind == FaultKind.CentrePoison)
+            || world.Script.Any(fault => fault.Kind == FaultKind.CentrePoison)
             ? ("faults.script", "centre-poison changes a model update, and an analysis has none; remove that fault.")
-        : world.Regions > computation.Sites ? ("cluster.regions", $"found {world.Regions}, but there are only {computation.Sites} sites.")
-        : computation.IsMasked && world.Regions > 0 && Math.Min(world.Regions, computation.Sites / world.Regions) < SecAggSetting.CohortMin
-            ? ("cluster.regions", $"masks need {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more sites each, and "
+        : world.Regions > computation.Sites
+            ? ("cluster.regions", $"found {world.Regions}, but there are only {computation.Sites} sites.")
+        : computation.IsMasked && world.Regions > 0
+            && Math.Min(world.Regions, computation.Sites / world.Regions) < SecAggSetting.CohortMin
+            ? ("cluster.regions",
+                $"masks need {SecAggSetting.CohortMin} or more regions with {SecAggSetting.CohortMin} or more sites each, and "
                 + $"there are {computation.Sites} sites in {world.Regions} regions. Change either number, or set aggregation.encryption = none.")
         : null;
 
@@ -57,11 +64,14 @@ internal static class SimulatedQueries
         string cause = run.DesiredState == RunWish.Pause ? "it is still paused"
             : missing.Count == 0 ? "sites keep vanishing before all have answered"
             : $"it waits for {string.Join(", ", missing.Select(site => run.Options.Queries!.NameOf(site.Value)))}";
-        return isInterrupted ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
-            : new RunEnd(RunEndReason.Failed, rounds, default, $"stuck in round {rounds + 1} for {StallMax.TotalHours:0} simulated hours; {cause}");
+        return isInterrupted
+            ? new RunEnd(RunEndReason.Stopped, rounds, default, $"stopped on request after {rounds} committed rounds")
+            : new RunEnd(RunEndReason.Failed, rounds, default,
+                $"stuck in round {rounds + 1} for {StallMax.TotalHours:0} simulated hours; {cause}");
     }
 }
 
 /// <summary>How a simulated computation ended.</summary>
 /// <param name="Elapsed">Virtual time until its last commit, or until the simulation gave up.</param>
-internal sealed record SimulatedOutcome(QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes);
+internal sealed record SimulatedOutcome(
+    QueryOutcome Outcome, TimeSpan Elapsed, long Events, long UploadedBytes, long DownloadedBytes);

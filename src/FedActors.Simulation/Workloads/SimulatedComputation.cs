@@ -1,9 +1,12 @@
 namespace FedActors.Simulation.Workloads;
 
 /// <summary>A computation and its sites, which are numbered from 0.</summary>
-internal sealed record SimulatedComputation(IQuerySource Source, int Sites, Func<ClientId, IQueryAnswerer> AnswererOf, bool IsMasked)
+internal sealed record SimulatedComputation(
+    IQuerySource Source, int Sites, Func<ClientId, IQueryAnswerer> AnswererOf, bool IsMasked)
 {
-    /// <summary>The names of those that the run itself asks: the sites or, if there are any, the regions. Null for their numbers.</summary>
+    /// <summary>
+    /// The names of those that the run itself asks: the sites or, if there are any, the regions. Null for their numbers.
+    /// </summary>
     public IReadOnlyList<string>? Names { get; init; }
 
     /// <summary>The rows of a site, which decide how long its answers take in virtual time.</summary>
