@@ -1,3 +1,4 @@
+using FedActors.Computations;
 using FedActors.Computations.Agreement;
 using FedActors.Computations.Statistics;
 using FedActors.Configuration.Options;
@@ -55,7 +56,7 @@ internal static class HeartTables
     {
         SchemaDraft draft = new SchemaMerge([.. tables.Select((table, i) => (HeartHospitals.Names[i], SiteTable.Of(table.Profile, table.Options, DataSetRules.CellMinDefault)))]).Run();
         var layout = new ColumnLayout(draft);
-        SumsTrainer[] sites = [.. tables.Select(table => new SumsTrainer(layout, new ColumnSums(layout, table.Profile, DataSetRules.CellMinDefault, isMasked: false)))];
+        AddingTrainer[] sites = [.. tables.Select(table => SumsRun.PartOf(layout, new ColumnSums(layout, table.Profile, DataSetRules.CellMinDefault, isMasked: false)))];
         var sums = new float[layout.Length];
         var part = new float[layout.Length];
         for (int round = 1; round <= ColumnLayout.Rounds; round++)

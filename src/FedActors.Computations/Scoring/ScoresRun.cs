@@ -6,7 +6,24 @@ namespace FedActors.Computations.Scoring;
 /// </summary>
 internal static class ScoresRun
 {
+    /// <summary>The kind of trainer that nodes announce for this round.</summary>
+    public const string Kind = "scores";
+
     private const string Infix = ".scores-";
+
+    /// <summary>A site's part in the round.</summary>
+    /// <param name="tellsStep">Whether the site adds, without its name, the model's accuracy there to a twentieth.</param>
+    public static AddingTrainer PartOf(SiteScores scores, bool tellsStep) =>
+        new(LengthFor(scores.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0), rounds: 1, examples: 1, (_, _, part) =>
+        {
+            if (scores.Counts is { } counts)
+            {
+                ScoreDigits.Write(counts, tellsStep, part);
+            }
+        })
+        {
+            Metrics = scores.Metrics,
+        };
 
     /// <summary>Whether a run ends with it: sums without noise would break a promise of privacy.</summary>
     public static bool Follows(FederationOptions main) => main is { Data.Source: DataSource.Declared } or { Run.Local.WantsMetrics: true }
@@ -26,7 +43,7 @@ internal static class ScoresRun
     {
         int length = LengthFor(classes, outputs);
         FederationOptions sum = new AddingRun(
-            $"{main.Name}{Infix}{round}-{epoch.Value}", $"Adds up how good the model of round {round} of {main.Name} is.", ScoresTrainer.Kind, length, Rounds: 1, sites,
+            $"{main.Name}{Infix}{round}-{epoch.Value}", $"Adds up how good the model of round {round} of {main.Name} is.", Kind, length, Rounds: 1, sites,
             ScoreDigits.ElementMax * Math.Sqrt(length)).Of(main);
         return sum with { CellMin = cellMin, Run = sum.Run with { Local = sum.Run.Local with { WantsMetrics = main.Run.Local.WantsMetrics } } };
     }

@@ -123,8 +123,8 @@ internal sealed class SiteExit(
         TableProfile profile = table.ProfileBy(draft.Schema);
         var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
         var release = new SumRelease("column-sums", "counts, means and deviations of the columns", isMasked);
-        return (new NodeTask(new SumsTrainer(layout, sums) { Filled = values => release.Values = values },
-            ModelShape.Flat(layout.Length)), release);
+        AddingTrainer trainer = SumsRun.PartOf(layout, sums, values => release.Values = values);
+        return (new NodeTask(trainer, trainer.Shape), release);
     }
 
     /// <summary>The site's part in the masked sum of a run's test scores.</summary>
@@ -135,8 +135,8 @@ internal sealed class SiteExit(
         string summary = counts is null ? "the script's metrics of the model on the test data"
             : "counts of the model's answers on the test rows";
         var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
-        var shape = ModelShape.Flat(ScoresRun.LengthFor(counts?.Classes ?? 0, counts?.Outputs ?? 0));
-        return (new NodeTask(new ScoresTrainer(scores, tellsStep), shape), release);
+        AddingTrainer trainer = ScoresRun.PartOf(scores, tellsStep);
+        return (new NodeTask(trainer, trainer.Shape), release);
     }
 
     /// <summary>

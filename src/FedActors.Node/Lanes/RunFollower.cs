@@ -206,7 +206,7 @@ internal sealed class RunFollower(
                 (NodeTask task, SumRelease release) =
                     SiteExit.TestScores(part, brief.IsOfMetricsOnly ? scores! with { Counts = null } : scores!);
                 NodeOptions own =
-                    ForSums(part, ScoresTrainer.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
+                    ForSums(part, ScoresRun.Kind, brief) with { ExitWhenRunEnds = node.Options.ExitWhenRunEnds };
                 _end = NodeHost.RunOnce(node with { Options = own }, task, new SingleRunGate(part),
                     new HostedRun(brief.Run) { Sum = release }).Exit;
                 break;
@@ -242,7 +242,7 @@ internal sealed class RunFollower(
         var draft = new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit);
         (NodeTask task, SumRelease release) = SiteExit.ColumnSums(part, draft, node.Site.Ledgers.Rows(part.Options));
         _end = While(brief, over => NodeHost.RunOnce(
-            node with { Options = ForSums(part, SumsTrainer.Kind, brief) }, task, new SingleRunGate(part),
+            node with { Options = ForSums(part, SumsRun.Kind, brief) }, task, new SingleRunGate(part),
             new HostedRun(brief.Run) { Sum = release, Over = Task.WhenAny(over, release.Declined) }).Exit);
         (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
     }

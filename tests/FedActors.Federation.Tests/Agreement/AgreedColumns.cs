@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using FedActors.Computations;
 using FedActors.Computations.Agreement;
 using FedActors.Computations.Statistics;
 using FedActors.Core.Clients;
@@ -24,7 +25,7 @@ internal sealed class AgreedColumns
             foreach (TableProfile site in sites.Where((_, i) => Tables[i].GivesSums))
             {
                 float[] update = new float[layout.Length];
-                var trainer = new SumsTrainer(layout, new ColumnSums(layout, site, cellMin, isMasked)) { Filled = Parts.Add };
+                AddingTrainer trainer = SumsRun.PartOf(layout, new ColumnSums(layout, site, cellMin, isMasked), Parts.Add);
                 Assert.IsType<TrainingOutcome.Trained>(trainer.Train(
                     new TrainingTask(1, new RoundNumber(round), new ClientId(0), new LocalTraining()), sums, update, TestContext.Current.CancellationToken));
                 System.Numerics.Tensors.TensorPrimitives.Subtract(next, update, next);

@@ -1,0 +1,36 @@
+namespace FedActors.Computations;
+
+/// <summary>
+/// Answers the rounds of an <see cref="AddingRun"/>. It is the one adapter that carries column statistics and test scores as
+/// float32 updates, which nodes of every release can send. Any new sum over sites is an <see cref="IComputation{TState, TQuery}"/>.
+/// </summary>
+/// <param name="length">How many elements an answer has.</param>
+internal sealed class AddingTrainer(int length, int rounds, long examples, AddingTrainer.Answer answer) : ITrainer
+{
+    /// <summary>Writes the site's part of a round, counted from 1.</summary>
+    /// <param name="totals">The sum of all earlier rounds.</param>
+    public delegate void Answer(int round, ReadOnlySpan<float> totals, Span<float> part);
+
+    public long Examples => examples;
+
+    /// <summary>A script's metrics, which travel under the same masks; null for none.</summary>
+    public IReadOnlyList<NamedMetric>? Metrics { get; init; }
+
+    public ModelShape Shape => ModelShape.Flat(length);
+
+    public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)
+    {
+        if (update.Length != length || task.Round.Value > rounds)
+        {
+            return new TrainingOutcome.Failed(
+                $"Round {task.Round} asks for {update.Length} sums; this site has {length} in each of {rounds} rounds.");
+        }
+
+        update.Clear();
+        answer(task.Round.Value, model, update);
+
+        // The aggregator subtracts a gradient.
+        System.Numerics.Tensors.TensorPrimitives.Negate(update, update);
+        return new TrainingOutcome.Trained(Math.Max(1, examples), Steps: 0, TrainLoss: null, GlobalModel: null) { Metrics = Metrics };
+    }
+}
