@@ -5,4 +5,5 @@ global using FedActors.Analyses.Primitive;
 global using FedActors.Analyses.Results;
 global using FedActors.Analyses.Scores;
 global using FedActors.Analyses.Studies;
+global using FedActors.Analyses.StudyResults;
 global using FedActors.Analyses.Validation;

@@ -1,5 +1,6 @@
 using FedActors.Analyses.Glm;
 using FedActors.Analyses.Models;
+using FedActors.Analyses.StudyResults;
 using FedActors.Core;
 using FedActors.Core.Safetensors;
 using FedActors.Data.Tables.Options;

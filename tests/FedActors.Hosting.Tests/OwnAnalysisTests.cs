@@ -1,5 +1,6 @@
 using System.Text.Json;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.StudyResults;
 using FedActors.Configuration;
 using FedActors.Core.Queries;
 using FedActors.Hocon.Values;

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using Contracts;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
+using FedActors.Analyses.StudyResults;
 using FedActors.Reports.Charts;
 using FedActors.Reports.Results;
 using FedActors.Reports.Studies;

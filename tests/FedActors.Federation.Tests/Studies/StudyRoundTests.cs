@@ -2,6 +2,7 @@ using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.Studies;
+using FedActors.Analyses.StudyResults;
 using FedActors.Core.Queries;
 using static FedActors.Federation.Tests.Studies.StudyTrial;
 

@@ -5,6 +5,7 @@ using FedActors.Analyses.Methods;
 using FedActors.Analyses.Primitive;
 using FedActors.Analyses.Results;
 using FedActors.Analyses.Studies;
+using FedActors.Analyses.StudyResults;
 using FedActors.Computations.Agreement;
 using FedActors.Configuration;
 using FedActors.Data.Requests;

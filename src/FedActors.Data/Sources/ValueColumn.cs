@@ -1,4 +1,4 @@
-namespace FedActors.Data.Tables;
+namespace FedActors.Data.Sources;
 
 /// <summary>A table's column as float64: numbers as written, days since 1970 for dates, and NaN for a missing value.</summary>
 /// <param name="Profile">What the scan of the table found in it.</param>

@@ -1,4 +1,4 @@
-namespace FedActors.Data.Tables;
+namespace FedActors.Data.Sources;
 
 /// <summary>Reads columns of a table in one pass, as float64. Nothing is scaled, clipped or filled in.</summary>
 internal sealed class ValueReader

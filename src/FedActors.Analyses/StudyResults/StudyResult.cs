@@ -1,4 +1,4 @@
-namespace FedActors.Analyses.Results;
+namespace FedActors.Analyses.StudyResults;
 
 /// <summary>The result of a run of analyses. Its JSON is what the run's last record names.</summary>
 internal sealed record StudyResult(Study Study, Participants Participants, IReadOnlyList<AnalysisResult> Analyses)

@@ -1,4 +1,4 @@
-namespace FedActors.Analyses.Results;
+namespace FedActors.Analyses.StudyResults;
 
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull)]
