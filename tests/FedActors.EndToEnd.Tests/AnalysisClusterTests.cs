@@ -101,6 +101,7 @@ public sealed class AnalysisClusterTests
         cluster.Proxy().Delay = TimeSpan.Zero;
 
         JsonElement status = OperatorCommand.Ask("status", "--kit", kit).GetProperty("run");
+        Assert.DoesNotContain("node-3", status.GetProperty("detail").GetString());
         Assert.StartsWith("it waits for node-1,", status.GetProperty("detail").GetString());
         Assert.Contains("`fedactors resume --without node-1`", status.GetProperty("next").GetString());
         Assert.NotEqual(0, CommandLine.Run(["resume", "--members-min", "2", "--kit", kit]));

@@ -9,6 +9,7 @@ internal sealed class ComputeStep : IRunStep
         var source = new StudySource(run.Options.Study!, run.Options.Methods, study);
         var rounds = new SupervisedRounds(run);
         run.Lane.Progress.Fix(cohort);
+        run.Term.WhileLeading(() => run.Lane.Tables.Decisions.Restrict(study.Sites));
         return rounds.RunAsync(async () =>
         {
             AggregatorHostOptions options =

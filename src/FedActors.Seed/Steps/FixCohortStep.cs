@@ -98,6 +98,7 @@ internal sealed class FixCohortStep : IRunStep
     {
         RunDescription description = FixedCohort.DescriptionOf(run.Options, promised);
         run.Lane.Tables.Describe(description);
+        run.Lane.Tables.Decisions.Restrict(run.Options.Run.Sites);
         run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait) { IsMasked = description.Protection.IsMasked });
         _promised = promised;
     });

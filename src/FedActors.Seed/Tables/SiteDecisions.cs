@@ -10,6 +10,7 @@ internal sealed class SiteDecisions(TimeProvider time)
 
     private readonly Lock _gate = new();
     private readonly SortedDictionary<ClientId, Said> _said = [];
+    private IReadOnlyList<string> _only = [];
 
     /// <summary>Told a sentence when a site begins to wait or declines.</summary>
     public Action<string, string>? Changed { get; set; }
@@ -20,6 +21,11 @@ internal sealed class SiteDecisions(TimeProvider time)
         bool isNews;
         lock (_gate)
         {
+            if (!Matters(node.Name))
+            {
+                return;
+            }
+
             // A site that reads its data again has not changed its mind yet.
             Said? before = _said.GetValueOrDefault(node.Client!.Value);
             said = decision == Acceptance.Considering && before is { Decision: Acceptance.Declined } ? before with { At = said.At } : said;
@@ -39,8 +45,12 @@ internal sealed class SiteDecisions(TimeProvider time)
         lock (_gate)
         {
             _said.Clear();
+            _only = [];
         }
     }
+
+    /// <summary>Only these sites take part in the present run, so the decisions of others are not reported. Empty means any.</summary>
+    public void Restrict(IReadOnlyList<string> sites) => _gate.Read(() => _only = sites);
 
     /// <summary>How many sites are there and refuse the run by their policy. They count for <c>run.members-min</c>, because waiting would not help.</summary>
     public int RefusedByPolicy => Current().Count(said => said.Decision == Acceptance.Declined && said.Reason.StartsWith("policy: ", StringComparison.Ordinal));
@@ -63,7 +73,10 @@ internal sealed class SiteDecisions(TimeProvider time)
     }
 
     private Said[] Current() =>
-        _gate.Read<Said[]>(() => [.. _said.Values.Where(said => said.Decision != Acceptance.Accepted && time.GetElapsedTime(said.At) < GoneAfter)]);
+        _gate.Read<Said[]>(() => [.. _said.Values.Where(said => said.Decision != Acceptance.Accepted && Matters(said.Site)
+            && time.GetElapsedTime(said.At) < GoneAfter)]);
+
+    private bool Matters(string site) => _only.Count == 0 || _only.Contains(site);
 
     private sealed record Said(string Site, Acceptance Decision, string Reason, long At)
     {
