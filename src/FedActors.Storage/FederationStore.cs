@@ -30,6 +30,8 @@ internal abstract class FederationStore : IDisposable
 
     public SqlCohorts Cohorts => field ??= new SqlCohorts(Database);
 
+    public SqlFailures Failures => field ??= new SqlFailures(Database);
+
     public abstract IBlobStore Blobs { get; }
 
     public IReceiptStore Receipts => field ??= new SqlReceipts(Database);

@@ -73,6 +73,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         string? detail = status?.Detail?.TrimEnd('.');
         string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
             ? "its folds were not scored, and the event \"validation\" in the leading seed's log says why"
+            : runs.Store.Failures.Of(run.Name) is { } failure ? $"it has failed: {failure.TrimEnd('.')}"
             : status is { Phase: "ended" } ? detail ?? "it has ended early, and the leading seed's log says why"
             : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)

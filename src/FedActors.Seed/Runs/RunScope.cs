@@ -69,6 +69,7 @@ internal sealed class RunScope
         {
             await ExecuteAsync(steps);
             Announce(End!);
+            RecordFailure();
             return End!;
         }
         finally
@@ -221,6 +222,27 @@ internal sealed class RunScope
         if (End is null)
         {
             ReportEnd(StoredEnds.AtLastRound(Store, Name, reason, detail));
+        }
+    }
+
+    /// <summary>
+    /// A queued run of analyses is not tried again by the next leader: it would hold up the queue until all its sites are back,
+    /// and then fail again.
+    /// </summary>
+    private void RecordFailure()
+    {
+        if (Options is not { Study: not null, Run.StartedBy: not null } || Lane.Progress.IsConcurrent || End!.Reason != RunEndReason.Failed)
+        {
+            return;
+        }
+
+        try
+        {
+            Store.Failures.Add(Name, End.Detail);
+        }
+        catch (StoreException)
+        {
+            // The lease reports a store that does not answer, and the next leader tries the run again.
         }
     }
 

@@ -6,7 +6,8 @@ internal static class StoredEnds
     public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
 
     /// <summary>
-    /// How the run has ended under these options; null if it has rounds to train. A run that has failed is tried again.
+    /// How the run has ended under these options; null if it has rounds to train. A failed run is tried again,
+    /// unless its failure is recorded.
     /// </summary>
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
@@ -15,6 +16,7 @@ internal static class StoredEnds
             : last.Strategy != QueryBlob.RecordKind ? run.CreateRules().EndAfter(last)
             : QueryBlob.IsResult(last) ? (RunEndReason.TargetReached, ComputedDetail) : null;
         end ??= known.Wish == RunWish.Stop ? (RunEndReason.Stopped, StoppedDetail) : null;
+        end ??= store.Failures.Of(known.RunId) is { } failure ? (RunEndReason.Failed, failure) : null;
         end ??= last is null ? null : SpentBudget(store, run, now);
         return end is var (reason, detail)
             ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
