@@ -129,7 +129,8 @@ internal abstract record RunNotice
         public override string Cause => $"it waits for {string.Join(", ", Sites)}, because each of its sites must answer every query";
 
         public override string Next =>
-            (IsFixed ? "start the missing nodes, and the run continues where it is" : "start the missing nodes, or ask their sites to accept the run")
+            (IsFixed ? "start the missing nodes, and the run continues where it is"
+                : "ask each of these sites to accept the run, or to start its node if that is down; `fedactors stop` ends the run")
             + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts it again "
                 + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
@@ -236,8 +237,8 @@ internal abstract record RunNotice
     public sealed record Ended(RunEnd End, bool IsStarted = false, bool IsStudy = false) : RunNotice
     {
         /// <summary>What to do about a run of analyses that has failed.</summary>
-        public const string StudyAgain = "Correct the cause and start the run under a new name; "
-            + "`fedactors resume --without SITE` starts it again without a site that refuses.";
+        public const string StudyAgain = "Correct the cause and start the run under a new name. "
+            + "If a site keeps refusing, `fedactors resume --without SITE` starts it again without that site.";
 
         /// <summary>The reason of a failure quotes a site, and is not for the others.</summary>
         public const string FailureForSites = "it has failed; the operators see why";

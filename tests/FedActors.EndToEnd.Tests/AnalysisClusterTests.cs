@@ -45,7 +45,10 @@ public sealed class AnalysisClusterTests
 
         seed.Terminate();
         seed.End();
-        cluster.Seed(OwnRun).Until("leads");
+        cluster.Seed([.. OwnRun, "name=renamed"]).Until("leads");
+
+        // The seed's new study waits for its quorum, and no earlier result stands in for it.
+        Assert.NotEqual(0, CommandLine.Run(["results", "--kit", kit]));
         string directory = Path.Combine(Path.GetDirectoryName(cluster.RunFile)!, "fetched");
         Assert.Equal(Terms(result), Terms(OperatorCommand.Ask("results", "--run", "wards", "--to", directory, "--kit", kit)));
         Assert.NotEmpty(Directory.GetFiles(directory, "*.safetensors"));

@@ -52,6 +52,28 @@ public sealed class FoldClusterTests
         Assert.DoesNotContain("damage", OperatorCommand.Run("verify", "--store", cluster.Store));
     }
 
+    [Fact]
+    public void Sites_that_describe_no_table_are_scored_under_their_own_threshold()
+    {
+        const string Schema = """
+            data.schema { label = outcome, classes = [no, yes], columns = [{ name = age, kind = number, mean = 60, deviation = 15 }] }
+            """;
+        using var cluster = new Cluster($"{PatientTables.Run("none", 3)}\n{Schema}");
+        string files = PatientTables.Write(cluster, 3, (_, patient) =>
+            patient.Line("age,ward,pressure,outcome", ',', "yes", "no", "surgery"));
+        Site seed = cluster.Seed("validation.folds=2", "run.uploads-min=3");
+        for (int site = 0; site < 3; site++)
+        {
+            cluster.Node(site, [.. PatientTables.Data(string.Format(CultureInfo.InvariantCulture, files, site)), "node.policy.cell-min=8"]);
+        }
+
+        seed.Until("run-ended");
+
+        JsonElement result = OperatorCommand.Ask("results", "--kit", cluster.Operator());
+        Assert.Equal(8, result.GetProperty("study").GetProperty("cellMin").GetInt32());
+        Assert.Equal(3 * PatientTables.Rows, result.GetProperty("validation")[0].GetProperty("all").GetProperty("rows").GetInt32());
+    }
+
     private static bool Says(JsonElement line, string words) =>
         line.GetProperty("text").GetString()!.Contains(words, StringComparison.Ordinal);
 }

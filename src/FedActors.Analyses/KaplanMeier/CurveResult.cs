@@ -99,6 +99,7 @@ internal sealed class CurveResult
     {
         string Median(Group group) => group.Estimate is null ? Withheld
             : group.Estimate.Median is { } median ? $"{Time(median.Estimate)} ({Time(median.Lower)} to {Time(median.Upper)})"
+            : group.Estimate.MedianLower is { } lower ? $"{Time(null)} ({Time(lower)} to {Time(null)})"
             : Time(null);
         string[] Row(Group group) => [group.Label, Text(group.Rows), Text(group.Events),
             .. HasTest ? [group.Events is null ? Withheld : $"{group.Expected:F1}"] : Array.Empty<string>(), Median(group)];

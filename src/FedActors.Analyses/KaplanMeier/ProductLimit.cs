@@ -37,6 +37,9 @@ internal sealed class ProductLimit
     public Interval? Median => MedianOf(point => point.Survival) is { } median
         ? new Interval(median, MedianOf(point => point.Lower), MedianOf(point => point.Upper)) : null;
 
+    /// <summary>The median's lower limit, which may exist although the median does not.</summary>
+    public double? MedianLower => MedianOf(point => point.Lower);
+
     private int Last => _points.FindLastIndex(point => point.AtRisk >= _cellMin);
 
     public long? AtRisk(double time) => (_points.Find(point => point.Time >= time)?.AtRisk ?? 0) is var rows

@@ -25,10 +25,10 @@ internal static class EffectiveConfiguration
     private static string Write(FederationOptions options, bool isIdentity)
     {
         System.Text.Json.Nodes.JsonObject json = FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity);
-        if (options.MasksByDefault && !isIdentity)
+        if (options.MasksByDefault)
         {
             // "none" would read back as a decision against masks.
-            json["aggregation"]!["encryption"] = null;
+            (json["aggregation"] ??= new System.Text.Json.Nodes.JsonObject())["encryption"] = null;
         }
 
         return json.ToJsonString();

@@ -110,10 +110,15 @@ internal static class RunSettings
         .Set("members-min", Whole(1, Roster.PopulationMax), o => o.MembersMin,
             "No round starts with fewer free members. Raise it to make the first rounds of a real cluster wait for all centres.").CountsAlways()
             .In(RunOrRegion)
-        .Set("sites", Texts.Unless(names => names.Distinct().Count() == names.Count ? null : "a site is named twice."),
-            o => o.Sites, (o, v) => o with { Sites = v },
-            "The sites of a run of analyses, by the names of their kits. The run waits for all of them and takes no others. "
-            + "Without it, members-min says how many to wait for; without either, \"fedactors start\" names all sites that the seed knows.")
+        // Written only if it is set, so that earlier releases can read the settings of training runs.
+        .Several(
+            (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
+                ? o with { Sites = sites } : throw section.Error("sites", "a site is named twice."),
+            (o, _) => o.Sites.Count == 0 ? [] : new() { ["sites"] = Texts.Json(o.Sites) },
+            () => [new("sites",
+                "The sites of a run of analyses, by the names of their kits. The run waits for all of them and takes no others. "
+                + "Without it, members-min says how many to wait for; without either, \"fedactors start\" names all sites that "
+                + "the seed knows.", "list of texts, or null", "null", [])])
             .In(SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & When("analyses", o => o.Study is not null))
         .Set("target-accuracy", Number(above: 0, max: 1).OrNull(1), o => o.TargetAccuracy,
             "Stop once the test accuracy reaches this share, in (0, 1]; null never stops for it.").CountsNever().In(TheRun)

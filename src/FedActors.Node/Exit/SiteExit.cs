@@ -73,6 +73,11 @@ internal sealed class SiteExit(
         }
 
         SiteTable? table = DescriptionOf(part, withSums);
+        if (table is null && part is { IsAccepted: true, Description.Validation: not null })
+        {
+            return SendAsync(new SiteDecision { Threshold = part.Rules.CellMin }, AgreementJson.Default.SiteDecision, cancellation);
+        }
+
         SiteLogEntry EntryOf(SiteTable told) =>
             Release(part, "columns", "names and types of columns, categories and classes") with
             {

@@ -1,14 +1,15 @@
+using FedActors.Computations.InProcess;
 using FedActors.Hocon;
 
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Does what a run asks of a node once before the run, while the node waits for other sites: dials, trains and keeps an update.
+/// Does what a run asks of a node once before the run, while the node waits for other sites: dials, and trains or analyses.
 /// The code is compiled then when all sites are there; on a machine that they share they would otherwise all compile at that
 /// moment. It changes nothing, and a failure costs only time.
 /// </summary>
 /// <param name="isMasked">Whether the run masks updates.</param>
-internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
+internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
 {
     // A run of this name is never led, so that no seed takes the node in for it.
     private const string Name = "rehearsal";
@@ -22,7 +23,7 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }, training.clip-norm = 1";
 
     // A long table takes longer to read than code takes to compile.
-    private const int RowsMax = 10_000;
+    private const int RowsMax = 10_000, QueriesMax = 4;
 
     // Where the last site comes within this time there is nothing to be gained.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300), DialMax = TimeSpan.FromSeconds(1);
@@ -34,7 +35,7 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
     {
         await Task.Delay(Patience, _ending.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Try(Dial);
-        _ = Task.Run(() => Try(Train), CancellationToken.None);
+        _ = Task.Run(() => Try(Work), CancellationToken.None);
     });
 
     /// <summary>
@@ -47,7 +48,7 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         _dialling.GetAwaiter().GetResult();
     }
 
-    private void Try(Action part)
+    private void Try(Action step)
     {
         if (_ending.IsCancellationRequested)
         {
@@ -56,7 +57,7 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
 
         try
         {
-            part();
+            step();
         }
         catch (Exception error)
         {
@@ -79,9 +80,41 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         Directory.Delete(own.State, recursive: true);
     }
 
-    private void Train()
+    private void Work()
     {
-        Schema schema = OwnSchema();
+        var frame = new ArrayBufferWriter<byte>();
+        WireCodec.Write(new WireMessage.FromSeed(new ClientMessage.TrainTask(new TaskKey(new RoundNumber(1), 1, 0), default, 1,
+            new LocalTraining(), TimeSpan.Zero)), frame);
+        WireCodec.Read(frame.WrittenSpan, WireSide.Seed);
+        if (part.Data!.Study is null)
+        {
+            Train(part.Data.Rows!.Table);
+        }
+
+        InProcessFederation.Rehearse(isMasked || part.Data.Study is not null ? $"{Play}\n{Masked}" : Play, _ending.Token);
+        if (part.Data.Study is { Table: { AllRows: <= RowsMax } table })
+        {
+            Analyse(table, part.Description!.Study! with { Validation = null });
+        }
+
+        node.Log.Event(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
+    }
+
+    /// <summary>Answers the first queries of the accepted study for this site alone, and discards the answers.</summary>
+    private void Analyse(StudyTable table, StudyPlan plan)
+    {
+        FederationOptions options = node.Options.Federation with { Study = plan };
+        var study = new LocalStudy(options, StudyNeeds.Of(plan, options.Methods), [(Name, table)]);
+        (IQueryAnswerer answerer, byte[] state) = (study.AnswererOf(new ClientId(0)), study.Source.Start());
+        for (int round = 0; round < QueriesMax && !_ending.IsCancellationRequested && study.Source.Ask(state) is { } query; round++)
+        {
+            state = study.Source.Update(state, answerer.Answer(query.Body, _ending.Token));
+        }
+    }
+
+    private void Train(Table table)
+    {
+        Schema schema = SchemaFit.Of(table.Profile, table.Options);
         if (table.Profile.Rows <= RowsMax)
         {
             table.Read(schema);
@@ -97,15 +130,5 @@ internal sealed class Rehearsal(NodeContext node, Table table, bool isMasked)
         updates.Save(new FinishedUpdate(new RoundNumber(1), default, 1, new LocalTraining(),
             new LocalUpdate.Ready(values, new UpdateNote(Sha256Digest.Of(values), 1, 1, 1, null, null))));
         Directory.Delete(directory, recursive: true);
-
-        var frame = new ArrayBufferWriter<byte>();
-        WireCodec.Write(new WireMessage.FromSeed(new ClientMessage.TrainTask(new TaskKey(new RoundNumber(1), 1, 0), default, 1,
-            new LocalTraining(), TimeSpan.Zero)), frame);
-        WireCodec.Read(frame.WrittenSpan, WireSide.Seed);
-
-        InProcessFederation.Rehearse(isMasked ? $"{Play}\n{Masked}" : Play, _ending.Token);
-        node.Log.Event(LogLevel.Debug, "rehearsed", "the code of the first round is compiled");
     }
-
-    private Schema OwnSchema() => SchemaFit.Of(table.Profile, table.Options);
 }

@@ -144,8 +144,8 @@ internal sealed class RunFollower(
             case RunStage.Describe:
             case RunStage.Wait when _described != part:
                 return Describe(part);
-            case RunStage.Wait when node.Lane.IsQueue && _rehearsal is null && part.Data?.Rows is { } rows:
-                _rehearsal = new Rehearsal(node, rows.Table, brief.IsMasked);
+            case RunStage.Wait when node.Lane.IsQueue && _rehearsal is null && part.Data is not (null or { Rows: null, Study: null }):
+                _rehearsal = new Rehearsal(node, part, brief.IsMasked);
                 _rehearsal.Begin();
                 break;
             case RunStage.Sum when SiteExit.GivesSums(part) && _withoutSums != part:

@@ -116,7 +116,9 @@ internal static class ChangedSettings
     }
 
     private static string Shown(Dictionary<string, string> settings, string name) =>
-        settings.GetValueOrDefault(name) is not { } value ? "not set" : value.Length > LettersMax ? $"{value[..LettersMax]}..." : value;
+        settings.GetValueOrDefault(name) is not { } json ? "not set"
+        : (JsonNode.Parse(json)?.ToJsonString(Legible) ?? "null") is var value && value.Length > LettersMax ? $"{value[..LettersMax]}..."
+        : value;
 
     /// <summary>Each setting by its full name; lists are values.</summary>
     private static Dictionary<string, string> Flat(string json)

@@ -86,6 +86,11 @@ internal static class SeedProgram
         if (task is null)
         {
             InstalledMethods.NeedsOf(options.Federation);
+            if (options.Federation.Data.IsTable)
+            {
+                log.Event(LogLevel.Warning, "setting", "a seed reads no table for analyses, and does not send data.csv or "
+                    + "data.sql to the sites. Settings such as categorical, missing, spellings and group act only in a node's file.");
+            }
         }
         else
         {

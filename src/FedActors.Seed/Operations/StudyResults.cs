@@ -3,6 +3,8 @@ namespace FedActors.Seed.Operations;
 /// <summary>Reads the results of runs of analyses from the store, so that every seed can give them at any time.</summary>
 internal sealed class StudyResults(SeedState state, RunCatalog runs, string federation)
 {
+    private readonly DateTimeOffset _startedAt = TimeProvider.System.GetUtcNow();
+
     /// <summary>Null if the run has no result.</summary>
     public StoredStudy? Find(string run)
     {
@@ -15,7 +17,8 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
         byte[] json = QueryBlob.Unpack(StoredColumns.Read(runs.Store, last.NextModel)
             ?? throw new IOException($"the result of run {run} is missing from the store; `fedactors verify` checks it."));
         StudyFacts facts = FactsOf(known, last, json) with { Run = run };
-        return new StoredStudy(JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!, facts);
+        StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
+        return new StoredStudy(scores is null ? result : WarnIfTrainedLonger(result, run, scores), facts);
     }
 
     /// <inheritdoc cref="ISeedView.Result"/>
@@ -58,8 +61,25 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record)));
     }
 
-    private string? Newest() => runs.Store.Runs.All().Reverse().FirstOrDefault(run => StoredColumns.OptionsOf(run) is { Study: not null } or { Validation: not null })?.RunId
-        ?? (runs.OwnRun is ({ Study: not null } or { Validation: not null }) and var own ? own.Name : null);
+    /// <summary>The seed's own run is stored only when it begins. Until then it is newer than what earlier processes left.</summary>
+    private string? Newest()
+    {
+        static bool HasResults(FederationOptions? run) => run is { Study: not null } or { Validation: not null };
+        RegisteredRun? stored = runs.Store.Runs.All().LastOrDefault(run => HasResults(StoredColumns.OptionsOf(run)));
+        return runs.OwnRun is { } own && HasResults(own) && runs.Find(own.Name) is null && !(stored?.CreatedAt > _startedAt)
+            ? own.Name : stored?.RunId;
+    }
+
+    /// <summary>A finished run can be given more rounds, but its folds are not trained again.</summary>
+    private StudyResult WarnIfTrainedLonger(StudyResult result, string run, RegisteredRun scores)
+    {
+        (int? folds, int? model) = (StoredColumns.OptionsOf(scores)?.Run.RoundsMax, runs.Journal().Last(run)?.Round.Value);
+        string warning = $"The folds were trained for at most {folds} rounds and the model for {model}, so these scores are "
+            + "those of a shorter training. Start the run under a new name to validate the longer one.";
+        return model > folds
+            ? result with { Analyses = [.. result.Analyses.Select(each => each with { Warnings = [warning, .. each.Warnings ?? []] })] }
+            : result;
+    }
 
     private Problem WhyNone(FederationOptions run, RunStatus? status)
     {

@@ -37,7 +37,8 @@ internal sealed class ValidateStep : IRunStep
         {
             run.CloseSessions(Lane.NotYet("the sites report for the validation first"));
             run.Term.WhileLeading(() => run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait)));
-            await SitesAsync(run, Math.Max(run.Options.Run.MembersMin, run.Options.Run.UploadsMin), cancellation);
+            int Needed() => run.Lane.Progress.Quorum is var (members, uploads) ? Math.Max(members, uploads) : 0;
+            await SitesAsync(run, Needed, cancellation);
         }
 
         if (run.Lane.Tables.Present.FirstOrDefault(site => site.HasOwnData) is { } other)
@@ -48,18 +49,18 @@ internal sealed class ValidateStep : IRunStep
         }
     }
 
-    private static async Task<ReportedTable[]> SitesAsync(RunScope run, int needed, CancellationToken cancellation)
+    private static async Task<ReportedTable[]> SitesAsync(RunScope run, Func<int> needed, CancellationToken cancellation)
     {
         while (true)
         {
             ReportedTable[] sites =
                 [.. run.Lane.Tables.Present.Where(site => site.ReadsSchema).OrderBy(site => site.Site, StringComparer.Ordinal)];
-            if (sites.Length >= needed)
+            if (sites.Length >= needed())
             {
                 return sites;
             }
 
-            run.Wait(new RunNotice.NodesMissing(sites.Length, needed));
+            run.Wait(new RunNotice.NodesMissing(sites.Length, needed()));
             await Task.Delay(PollInterval, cancellation);
         }
     }
@@ -93,9 +94,11 @@ internal sealed class ValidateStep : IRunStep
             return;
         }
 
+        // A site that joined during the folds describes itself only now.
+        RoundRecord trained = run.Store.LastEntry(ValidationRuns.Fold(main, models.Folds.Count - 1).Name)!.Open(run.Store.Name);
+        int needed = Math.Max(trained.Accepted.DistinctBy(update => update.Client).Count(), QuorumChange.MaskedMin(main.Run));
         FixedCohort cohort = FixedCohort.Find(run.Store, scores.Name, scores.Configuration)
-            ?? CohortOf(run, await SitesAsync(run, Math.Max(1, QuorumChange.MaskedMin(main.Run)), cancellation))
-            .Fix(run.Store, scores);
+            ?? CohortOf(run, await SitesAsync(run, () => Math.Max(1, needed), cancellation)).Fix(run.Store, scores);
         int classes = main.Data.SchemaInForce is not { } schema ? main.Data.Declared.Classes
             : schema.Label.IsClass ? schema.OutputCount : 0;
         var source = new TrainedScoring(TrainedFolds.TargetOf(classes), cohort.Study, models, [.. FoldValidation.NotesOn(main)]);
@@ -115,7 +118,7 @@ internal sealed class ValidateStep : IRunStep
     {
         var study = new Study([], [.. sites.Select(site => site.Site)])
         {
-            CellMin = sites.Max(site => site.Table?.CellMin ?? DataSetRules.CellMinDefault),
+            CellMin = sites.Max(site => site.Table?.CellMin ?? site.Threshold ?? DataSetRules.CellMinDefault),
             IsMasked = sites.Length >= SecAggSetting.CohortMin, Seed = run.Options.Seed,
         };
         return new FixedCohort(study, [.. sites.Select(site => site.Client.Value)], sites.Length)

@@ -208,11 +208,13 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             SiteTable? table;
             string? flaw;
             bool hasOwnData;
+            int? threshold;
             try
             {
                 SiteDecision? instead = JsonSerializer.Deserialize(said, AgreementJson.Default.SiteDecision);
-                (flaw, hasOwnData) = (instead?.Flaw, instead?.HasOwnData == true);
-                table = flaw is null && !hasOwnData ? JsonSerializer.Deserialize(said, AgreementJson.Default.SiteTable) : null;
+                (flaw, hasOwnData, threshold) = (instead?.Flaw, instead?.HasOwnData == true, instead?.Threshold);
+                table = flaw is null && !hasOwnData && threshold is null
+                    ? JsonSerializer.Deserialize(said, AgreementJson.Default.SiteTable) : null;
             }
             catch (JsonException error)
             {
@@ -224,7 +226,10 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
                 // What training has begun with stands.
                 if (flaw is null || IsOpen || _brief!.Stage == RunStage.Sum || !_told.ContainsKey(client))
                 {
-                    _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true) { Client = client, Flaw = flaw, HasOwnData = hasOwnData };
+                    _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true)
+                    {
+                        Client = client, Flaw = flaw, HasOwnData = hasOwnData, Threshold = threshold,
+                    };
                 }
             }
 
@@ -326,6 +331,9 @@ internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt
     public ClientId Client { get; init; }
 
     public long SinceAt { get; init; }
+
+    /// <inheritdoc cref="SiteDecision.Threshold"/>
+    public int? Threshold { get; init; }
 
     /// <summary>Whether it asks for briefs although it has no table, as a script with its own data does.</summary>
     public bool HasOwnData { get; init; }

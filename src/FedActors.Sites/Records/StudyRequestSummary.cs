@@ -61,6 +61,7 @@ internal static class StudyRequestSummary
     public static IEnumerable<string> Leaving(SiteRequest request)
     {
         yield return "the names and types of these columns, and the names of their categories";
+        yield return "for each numeric column, its order of magnitude and whether it holds only 0 and 1";
         yield return "the number of analysed rows at this site, and how many rows lack each column";
         yield return "counts and sums over the analysed rows in each round"
             + (request.Description.Protection.IsMasked ? ", masked" : "");

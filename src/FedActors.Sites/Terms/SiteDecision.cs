@@ -14,6 +14,9 @@ internal sealed record SiteDecision
 
     /// <summary>Sent alone, instead of a table's description, by a site whose script has its own data.</summary>
     public bool? HasOwnData { get; init; }
+
+    /// <summary>The site's <c>cell-min</c>. Sent alone, in a run with folds, by a site that does not describe its table.</summary>
+    public int? Threshold { get; init; }
 }
 
 /// <summary>Where a site stands on a run.</summary>

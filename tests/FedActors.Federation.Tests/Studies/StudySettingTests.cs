@@ -21,6 +21,18 @@ public sealed class StudySettingTests
         """;
 
     [Fact]
+    public void A_study_without_masks_is_another_run_than_one_that_leaves_them_to_the_default() =>
+        Assert.NotEqual(Read(Several).Configuration, Read($"{Several}\naggregation.encryption = none").Configuration);
+
+    [Theory]
+    [InlineData("sites")]
+    [InlineData("analyses")]
+    [InlineData("analysis")]
+    [InlineData("validation")]
+    public void The_stored_settings_of_a_training_run_have_no_key_that_earlier_releases_refuse(string key) =>
+        Assert.DoesNotContain($"\"{key}\":", EffectiveConfiguration.Json(Read("name = training")));
+
+    [Fact]
     public void A_study_reads_back_from_its_effective_configuration_in_its_order_and_with_masks_left_open()
     {
         FederationOptions options = Read(Several), again = Read(EffectiveConfiguration.Json(options));
