@@ -130,7 +130,7 @@ internal abstract record RunNotice
 
         public override string Next =>
             (IsFixed ? "start the missing nodes, and the run continues where it is"
-                : "ask each of these sites to accept the run, or to start its node if that is down; `fedactors stop` ends the run")
+                : "ask each of these sites to accept the run, or to start its node if that is down; `fedactors stop --yes` ends the run")
             + (Sites.Count == All ? "" : $". `fedactors resume {string.Join(' ', Sites.Select(site => $"--without {site}"))}` starts it again "
                 + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
@@ -237,15 +237,16 @@ internal abstract record RunNotice
     public sealed record Ended(RunEnd End, bool IsStarted = false, bool IsStudy = false) : RunNotice
     {
         /// <summary>What to do about a run of analyses that has failed.</summary>
-        public const string StudyAgain = "Correct the cause and start the run under a new name. "
-            + "If a site keeps refusing, `fedactors resume --without SITE` starts it again without that site.";
+        public const string StudyAgain = "Correct the cause and start the run under a new name.";
 
         /// <summary>The reason of a failure quotes a site, and is not for the others.</summary>
         public const string FailureForSites = "it has failed; the operators see why";
 
         public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";
 
-        public override string Next => IsStudy && IsFailure ? $"c{StudyAgain[1..^1]}"
+        public override string Next => IsStudy && IsFailure
+            ? $"c{StudyAgain[1..^1]}" + (End.Detail.Contains("refused the query", StringComparison.Ordinal)
+                ? ". If the site keeps refusing, `fedactors resume --without SITE` starts the run again without it" : "")
             : IsStudy ? $"{(End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows them, " : "")}`fedactors start FILE.conf` begins the next run"
             : $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 

@@ -7,6 +7,17 @@ public sealed class CoxTests
 {
     private static readonly (string, string)[] Common = [("baseline", "common"), ("grid", "0.1")];
 
+    [Fact]
+    public void Close_risks_of_a_model_of_categories_are_told_apart_across_sites()
+    {
+        // The offset gives the rows of each arm two risks that differ by far less than a bin.
+        AnalysisResult With(string shift) => Fit(
+            SmallTrial.Rows(("shift", i => i % 5 < 2 ? shift : "0")), "arm + offset(shift)", [("ties", "efron"), .. Common]);
+
+        Assert.Equal(0, With("0.00001").Statistics!["concordanceErrorMax"]);
+        Assert.Equal(With("0.001").Statistics!["concordance"], With("0.00001").Statistics!["concordance"]);
+    }
+
     [Theory]
     [InlineData(
         "arm + age + stamp", "efron", false, -0.0984361467943, 0.288442127559, -175.106449356, 0.548192771084, 0.0441799695412)]

@@ -118,6 +118,18 @@ public sealed class KaplanMeierTests
         Assert.Equal(2, Run(rows, by, cellMin: 5, isMasked, SitePermissions.EventTimes, ("grid", grid)).Curves!.Count);
     }
 
+    [Fact]
+    public void A_median_that_is_not_reached_keeps_its_lower_limit()
+    {
+        // R's survfit gives NA (7 to NA) for events at 1 to 8 among 20 rows.
+        List<Dictionary<string, string>> rows = [.. Enumerable.Range(1, 20).Select(i => new Dictionary<string, string>
+        {
+            ["site"] = "a", ["time"] = $"{i}", ["event"] = i <= 8 ? "1" : "0",
+        })];
+
+        Assert.Equal("not reached (7 to not reached)", Run(rows, "1", ("grid", "1")).Tables![0].Rows[0][^1]);
+    }
+
     [Theory]
     [InlineData("log(age)", "grid", "1", "formula")]
     [InlineData("arm * site", "grid", "1", "formula")]

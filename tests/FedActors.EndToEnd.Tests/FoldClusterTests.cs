@@ -70,6 +70,7 @@ public sealed class FoldClusterTests
         seed.Until("run-ended");
 
         JsonElement result = OperatorCommand.Ask("results", "--kit", cluster.Operator());
+        Assert.Contains("This model is approximate", result.GetRawText());
         Assert.Equal(8, result.GetProperty("study").GetProperty("cellMin").GetInt32());
         Assert.Equal(3 * PatientTables.Rows, result.GetProperty("validation")[0].GetProperty("all").GetProperty("rows").GetInt32());
     }

@@ -69,7 +69,7 @@ internal sealed class CommonCox(CoxPlan plan, TimeGrid grid) : IComputation<CoxS
         CoxStep.Events => ReadEvents(state, total),
         CoxStep.RiskSums => ReadRiskSums(state, total),
         CoxStep.Derivatives => ReadDerivatives(state, total),
-        _ => state.Finished(new RiskBins(state.Query).Read(total)),
+        _ => new RiskBins(state.Query).Next(state, total),
     };
 
     public AnalysisResult Finish(CoxState state) => CoxResult.Of(plan, state, _strata.Columns.Count == 0

@@ -20,7 +20,7 @@ internal static class CoxResult
         string bins = state.Concordance?.ErrorMax is > 0 and { } error
             ? $" The concordance is computed from binned risks, which moves it by at most {Math.Ceiling(error * 1e4) / 1e4:F4}."
             : "";
-        return new AnalysisResult($"Cox regression of {plan.Frame.OutcomeLabel}")
+        return new AnalysisResult($"Cox regression of {plan.Frame.OutcomeLabel}, {baseline}")
         {
             Formula = plan.Frame.Formula.Text,
             Method = $"Cox proportional hazards model {baseline}. Ties are handled by "

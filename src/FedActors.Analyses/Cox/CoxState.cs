@@ -37,6 +37,9 @@ internal sealed record CoxQuery(CoxStep Step)
 
     /// <summary>The mean and the standard deviation of xb there.</summary>
     public double[] Spread { get; init; } = [];
+
+    /// <summary>The bins of risk that have rows, if a second count divides only these.</summary>
+    public int[]? Occupied { get; init; }
 }
 
 /// <summary>The event times of all sites.</summary>

@@ -7,6 +7,7 @@ namespace FedActors.Analyses.Cox;
 internal sealed class RiskBins(CoxQuery query)
 {
     private const int CountsWanted = 1 << 18, BinsMin = 32, BinsMax = 512;
+    private const double ErrorWanted = 1e-3;
 
     private readonly int _times = query.Times!.Cells.Length;
     private readonly int _bins = Math.Clamp(CountsWanted / 2 / query.Times!.Cells.Length, BinsMin, BinsMax);
@@ -24,13 +25,30 @@ internal sealed class RiskBins(CoxQuery query)
             double z = query.Spread[1] > 0 ? (risk - query.Spread[0]) / query.Spread[1] : 0;
             double place = _bins * (1 + (z / Math.Sqrt(2 + (z * z)))) / 2;
             int bin = Math.Clamp((int)place, 0, _bins - 1);
+            if (query.Occupied is { } occupied)
+            {
+                int parts = _bins / occupied.Length, first = Array.BinarySearch(occupied, bin) * parts;
+                place = first + ((place - bin) * parts);
+                bin = Math.Clamp((int)place, first, first + parts - 1);
+            }
+
             counts[(((bin * _times) + rows.Times[row]) * 2) + (int)rows.Events[row]]++;
             positions[bin] += place - bin;
             squares[bin] += (place - bin) * (place - bin);
         }
     }
 
-    public Concordance? Read(SumReader total)
+    /// <summary>A model of categories has few risks, and two close ones may share a bin. One finer count then separates them.</summary>
+    public CoxState Next(CoxState state, SumReader total)
+    {
+        Concordance? found = Read(total);
+        int[] occupied = [.. total.Integers("rows").Chunk(2 * _times).Index()
+            .Where(bin => bin.Item.AsSpan().ContainsAnyExcept(0)).Select(bin => bin.Index)];
+        return query.Occupied is null && found?.ErrorMax > ErrorWanted && 2 * occupied.Length <= _bins
+            ? state with { Query = query with { Occupied = occupied } } : state.Finished(found);
+    }
+
+    private Concordance? Read(SumReader total)
     {
         double[] positions = total.Values("position"), squares = total.Values("squares");
         RiskSets sets = query.Times!.Sets;

@@ -83,7 +83,8 @@ internal static class Transform
         "scale" => "Write the centre and scale as numbers: I((x - 50)/10).",
         "cbind" => "Give one row for each observation, with one outcome column.",
         "ln" => "Write log().",
-        _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables.",
+        _ => $"Use {string.Join(", ", Functions)}, I, factor, relevel or offset, or add a computed column to the tables. "
+            + "Write a column's name that has spaces or signs in `backquotes`.",
     };
 
     private static string? ProblemOf(FormulaNode node) => node.Kind switch

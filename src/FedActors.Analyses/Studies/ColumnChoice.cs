@@ -41,6 +41,8 @@ internal sealed class ColumnChoice(Table table, AnalysisNeeds needs, DividingCol
     private DataRequestException NotOffered(string name, string[] offered)
     {
         string near = Wording.Nearest(name, offered) is { } nearest ? $" Is it \"{nearest}\"?" : "";
+        string? whole = offered.FirstOrDefault(column => column.Split(' ', '-', '+', '/', ':', '*', '(').Contains(name));
+        near = near.Length == 0 && whole is not null ? $" For the column \"{whole}\", write `{whole}` in backquotes." : near;
         string problem = table.Profile.Find(name) is not null
             ? "which the settings of data exclude (ignored, columns, key or group). Remove it there."
             : $"and there is no such column.{near} The table has {Cells.List(offered)}.";

@@ -30,7 +30,7 @@ internal sealed record ClassTwins((string Word, CategoryClusters Found) Usual, (
     private static bool AreTwins((string Word, Told[] Sites) one, (string Word, Told[] Sites) other, bool haveAsMany)
     {
         string[] pair = [CategoryKey.Of(one.Word), CategoryKey.Of(other.Word)];
-        if (one.Sites.Any(site => site.Keys.Contains(pair[1])))
+        if (one.Sites.Any(site => site.Keys.Contains(pair[1])) || !(haveAsMany || Wording.AreAlike(one.Word, other.Word)))
         {
             return false;
         }

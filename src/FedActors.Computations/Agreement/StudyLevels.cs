@@ -3,6 +3,9 @@ namespace FedActors.Computations.Agreement;
 /// <summary>Decides the levels of a study's category and their order, as R's <c>factor</c> does.</summary>
 internal static class StudyLevels
 {
+    // Looking for similar words compares every pair, which takes minutes for a column of identifiers.
+    private const int ComparedMax = 50;
+
     /// <param name="merged">The column as training would take it.</param>
     /// <param name="found">What each site says about it.</param>
     /// <exception cref="AgreementException">The stated reference is none of the levels.</exception>
@@ -72,7 +75,8 @@ internal static class StudyLevels
             return (same.First(), same.Last());
         }
 
-        ClassTwins? twins = ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? [])));
+        ClassTwins? twins = levels.Count > ComparedMax ? null
+            : ClassTwins.Of(found.Select(each => (each.Site, each.Column.Words ?? [])));
         return twins is { Usual.Word: var one, Other.Word: var other } && Wording.AreAlike(one, other) ? (one, other) : null;
     }
 

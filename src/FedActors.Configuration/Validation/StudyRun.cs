@@ -114,6 +114,7 @@ internal static class StudyRun
         return options switch
         {
             { Run.Privacy: not null } => ("privacy.mechanism", Noise),
+            _ when root.HasValue("privacy") && !root.HasValue("privacy.mechanism") => ("privacy", Noise),
             { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", Noise),
             { Run.Encryption.Kind: SecAggKind.Paillier } =>
                 ("aggregation.encryption",

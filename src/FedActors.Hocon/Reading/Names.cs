@@ -14,6 +14,7 @@ internal static class Names
             .Select(name => (name, distance: found.Length > 2 && name.StartsWith(found, StringComparison.Ordinal) ? 1 : Distance(Plain(found), Plain(name))))
             .Where(c => c.distance <= limit)
             .OrderBy(c => c.distance)
+            .ThenBy(c => c.name.StartsWith(found, StringComparison.Ordinal) ? c.name.Length : 0)
             .ThenBy(c => c.name, StringComparer.Ordinal)
             .Select(c => c.name)
             .FirstOrDefault();

@@ -1,3 +1,6 @@
+using FedActors.Learning.Models;
+using FedActors.Reports.Results;
+
 namespace FedActors.Seed.Operations;
 
 /// <summary>Reads the results of runs of analyses from the store, so that every seed can give them at any time.</summary>
@@ -18,7 +21,7 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             ?? throw new IOException($"the result of run {run} is missing from the store; `fedactors verify` checks it."));
         StudyFacts facts = FactsOf(known, last, json) with { Run = run };
         StudyResult result = JsonSerializer.Deserialize(json, ResultJson.Default.StudyResult)!;
-        return new StoredStudy(scores is null ? result : WarnIfTrainedLonger(result, run, scores), facts);
+        return new StoredStudy(scores is null ? result : WithWarningsOfTraining(result, run, scores), facts);
     }
 
     /// <inheritdoc cref="ISeedView.Result"/>
@@ -70,15 +73,24 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             ? own.Name : stored?.RunId;
     }
 
-    /// <summary>A finished run can be given more rounds, but its folds are not trained again.</summary>
-    private StudyResult WarnIfTrainedLonger(StudyResult result, string run, RegisteredRun scores)
+    private StudyResult WithWarningsOfTraining(StudyResult result, string run, RegisteredRun scores)
     {
-        (int? folds, int? model) = (StoredColumns.OptionsOf(scores)?.Run.RoundsMax, runs.Journal().Last(run)?.Round.Value);
-        string warning = $"The folds were trained for at most {folds} rounds and the model for {model}, so these scores are "
-            + "those of a shorter training. Start the run under a new name to validate the longer one.";
-        return model > folds
-            ? result with { Analyses = [.. result.Analyses.Select(each => each with { Warnings = [warning, .. each.Warnings ?? []] })] }
-            : result;
+        FederationOptions? folds = StoredColumns.OptionsOf(scores);
+        List<string> warnings = [];
+        if (folds is not null && Approximation.Of(FederatedTaskFactory.CardOf(folds)) is { } notice)
+        {
+            warnings.Add($"{StudyNumbers.Capitalised(notice)}.");
+        }
+
+        // A finished run can be given more rounds, but its folds are not trained again.
+        if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
+        {
+            warnings.Add($"The folds were trained for at most {folds.Run.RoundsMax} rounds and the model for {rounds}, so these "
+                + "scores are those of a shorter training. Start the run under a new name to validate the longer one.");
+        }
+
+        AnalysisResult Warned(AnalysisResult one) => one with { Warnings = [.. warnings, .. one.Warnings ?? []] };
+        return warnings.Count == 0 ? result : result with { Analyses = [.. result.Analyses.Select(Warned)] };
     }
 
     private Problem WhyNone(FederationOptions run, RunStatus? status)

@@ -23,6 +23,10 @@ public sealed class StudyColumnTests
     public void Numbers_arrive_as_they_are_written(string table, string settings, double first, double second, double third) =>
         Assert.Equal([first, second, third], new StudyTrial(Glm("y ~ x", settings), [table]).Column(0, "x"));
 
+    [Fact]
+    public void A_part_of_a_name_with_signs_gets_the_advice_to_quote_it() => Assert.Contains("write `fu-days` in backquotes",
+        Assert.ThrowsAny<MalformedInputException>(() => new StudyTrial(Glm("y ~ fu-days", ""), ["y,fu-days\n1,2\n2,5\n3,4"])).Message);
+
     [Theory]
     [InlineData("x", "", "b,B ,b,a", "c,a,a,c", "a b c")]
     [InlineData("x", "analysis.reference.x = C", "b,b,a,a", "c,a,a,c", "c a b")]

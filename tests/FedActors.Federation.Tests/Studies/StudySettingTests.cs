@@ -58,6 +58,7 @@ public sealed class StudySettingTests
     [InlineData("analysis.levels.x = [a, A]", "analysis.levels.x", "all different")]
     [InlineData("analyses { \"a/b\".kind = describe }", "analyses.a/b", "names files")]
     [InlineData("validation { folds = 5, fold-column = f }", "validation.folds", "remove one")]
+    [InlineData("privacy.epsilon = 1", "privacy", "differential privacy")]
     [InlineData("privacy.mechanism = central", "privacy.mechanism", "differential privacy")]
     [InlineData("training.example-privacy { noise-multiplier = 1 }", "training.example-privacy", "differential privacy")]
     [InlineData("aggregation.encryption = paillier", "aggregation.encryption", "Set secagg")]
