@@ -139,8 +139,9 @@ public class SqliteSourceTests : SqlSourceContract
 public sealed class OdbcSourceTests : SqliteSourceTests
 {
     public OdbcSourceTests() => Assert.SkipUnless(
-        File.Exists("/etc/odbcinst.ini") && File.ReadAllText("/etc/odbcinst.ini").Contains("[SQLite3]", StringComparison.Ordinal),
-        "The ODBC driver for SQLite is not installed here: apt-get install libsqliteodbc (or ./fedactors test as root) brings it.");
+        File.Exists("/etc/odbcinst.ini") && File.ReadAllText("/etc/odbcinst.ini").Contains("[SQLite3]", StringComparison.Ordinal)
+            && System.Runtime.InteropServices.NativeLibrary.TryLoad("libodbc.so.2", out _),
+        "ODBC for SQLite is not installed here: apt-get install libsqliteodbc libodbc2 (or ./fedactors test as root) brings it.");
 
     protected override string Connection => $"driver = odbc, connection = \"Driver=SQLite3;Database={Folder["wards.db"]}\"";
 }
