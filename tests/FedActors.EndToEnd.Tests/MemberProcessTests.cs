@@ -23,6 +23,8 @@ public sealed class MemberProcessTests
         HostProcess node = cluster.NodeProcess(0);
         await UntilAsync("up");
 
+        // The seed knows it first. A node that hangs before it has heard of it has to join again.
+        node.Until("cluster");
         node.Signal("STOP");
         await UntilAsync("away");
         seed.UntilRound(seed.LastRound() + 2);
