@@ -58,6 +58,9 @@ public sealed class QueryTransferTests : IAsyncDisposable
     {
         await using SeedFixture seed = await StartAsync();
         using HttpClient http = seed.Http();
+
+        // As a node does with a long body. Otherwise the refusal may close the connection while the body is being written.
+        http.DefaultRequestHeaders.ExpectContinue = true;
         var values = new float[2 * length];
         var image = SafetensorsImage.OfRing(values.Length);
         var file = new byte[image.Length];
