@@ -1,5 +1,6 @@
 using Surface;
 
-// Surface FOLDER ASSEMBLY...: writes them there without what is not for others, and the list of what is.
+// Usage: Surface FOLDER ASSEMBLY... Writes the assemblies to FOLDER with only the public API visible, and a listing of that
+// API.
 using var reduced = ReducedAssemblies.Read(args[1..]);
 reduced.Write(args[0]);

@@ -3,10 +3,10 @@ using Mono.Cecil;
 
 namespace Surface;
 
-/// <summary>A type and its public members as lines of text.</summary>
+/// <summary>Formats a type and its public members as text.</summary>
 internal static partial class PublicType
 {
-    /// <summary>The type's line, and below it one for each member.</summary>
+    /// <summary>Returns one line for the type, followed by one line for each member.</summary>
     public static string Describe(TypeDefinition type)
     {
         string kind = type.IsEnum ? "enum" : type.IsInterface ? "interface" : type.IsValueType ? "struct" : type is { IsAbstract: true, IsSealed: true } ? "static class" : type.IsAbstract ? "abstract class" : "class";
@@ -23,11 +23,11 @@ internal static partial class PublicType
 
     private static bool IsShown(MethodDefinition? method) => method is { IsPublic: true } or { IsFamily: true } or { IsFamilyOrAssembly: true };
 
-    /// <summary>Accessors, which their properties stand for, and what each record has.</summary>
+    /// <summary>Whether the method is a property accessor or a member that the compiler generates for every record.</summary>
     private static bool IsOfCompiler(MethodDefinition method) =>
         method.IsGetter || method.IsSetter || method.Name is "ToString" or "GetHashCode" or "Equals" or "Deconstruct" or "PrintMembers" or "<Clone>$" or "op_Equality" or "op_Inequality";
 
-    /// <summary>Without namespaces, and without what only the compiler reads.</summary>
+    /// <summary>Removes namespaces and custom modifiers from a signature.</summary>
     private static string Short(string text) => Namespaces().Replace(Modifiers().Replace(text, ""), "").Replace('/', '.');
 
     [GeneratedRegex(@" modreq\([^)]*\)")]

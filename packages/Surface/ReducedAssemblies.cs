@@ -3,14 +3,16 @@ using Mono.Cecil;
 namespace Surface;
 
 /// <summary>
-/// Assemblies in which only those types are public that others are to use: the named ones, and whatever types their public members speak of.
+/// Copies of assemblies in which only the public API stays public: the listed types, and every type that their public members
+/// refer to.
 /// </summary>
 public sealed class ReducedAssemblies : IDisposable
 {
-    /// <summary>The file that lists what is public.</summary>
+    /// <summary>The name of the file that lists the public API.</summary>
     public const string ListFile = "PublicApi.txt";
 
-    // All of Hosting and Analyses, what strategies and trainers are written with, and how actors ask for the run.
+    // All of Hosting and Analyses, the types needed to write strategies and trainers, and the messages with which actors query
+    // a run.
     private static readonly string[] Named =
     [
         "FedActors.Hosting.", "FedActors.Core.Strategies.Strategy", "FedActors.Core.Strategies.AveragingStrategy", "FedActors.Core.Strategies.StrategyNameAttribute",
@@ -31,17 +33,17 @@ public sealed class ReducedAssemblies : IDisposable
         }
     }
 
-    /// <summary>Reads them; each finds the others.</summary>
+    /// <summary>Reads the assemblies and resolves their references to each other.</summary>
     public static ReducedAssemblies Read(IReadOnlyList<string> files)
     {
         var resolver = new Resolver();
         return new ReducedAssemblies([.. files.Select(file => resolver.Add(AssemblyDefinition.ReadAssembly(file, new ReaderParameters { AssemblyResolver = resolver, InMemory = true })))]);
     }
 
-    /// <summary>What is public, a line for each type and member.</summary>
+    /// <summary>Returns the public API, with one line for each type and member.</summary>
     public string List() => string.Concat(_shown.OrderBy(type => type.FullName, StringComparer.Ordinal).Select(PublicType.Describe));
 
-    /// <summary>Writes the assemblies and the list.</summary>
+    /// <summary>Writes the reduced assemblies and the API listing to the folder.</summary>
     public void Write(string folder)
     {
         Directory.CreateDirectory(folder);

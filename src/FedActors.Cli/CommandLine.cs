@@ -4,11 +4,11 @@ using System.CommandLine.Parsing;
 
 namespace FedActors.Cli;
 
-/// <summary>The whole command line: parses, runs one command, turns every failure into one message and an exit code.</summary>
+/// <summary>Parses the command line, runs one command, and turns any failure into one message and an exit code.</summary>
 internal static class CommandLine
 {
     private const string Description =
-        "Federated learning with actors: train one model across centres that cannot share their data, simulated from one seed number or for real.";
+        "Federated learning and analysis: train a model or compute statistics across sites that cannot share their data.";
 
     /// <returns>The exit code; see <see cref="ExitCode"/>.</returns>
     public static int Run(string[] arguments)
@@ -74,20 +74,20 @@ internal static class CommandLine
             RunControlCommands.BuildStop(),
             VerifyCommand.Build(),
             ReceiptCommand.Build(),
-            AbsentCommands.BuildForHost("seed", "Run a seed: serve nodes, lead or stand by."),
-            AbsentCommands.BuildForHost("node", "Run a data centre's worker node."),
-            AbsentCommands.BuildForLauncher("build-trainer", "Fetch and build the trainer on libtorch ahead of time (by the launcher ./fedactors)."),
-            AbsentCommands.BuildForLauncher("test", "Build and run every test (by the launcher ./fedactors)."),
-            AbsentCommands.BuildForLauncher("bench", "Measure ours beside the limit or a peer (by the launcher ./fedactors)."),
-            AbsentCommands.BuildForLauncher("pack", "Make the NuGet packages and the Python wheel (by the launcher ./fedactors)."),
-            AbsentCommands.BuildForLauncher("clean", "Remove what was built (by the launcher ./fedactors)."),
+            AbsentCommands.BuildForHost("seed", "Run a seed node, which serves the sites' nodes as leader or standby."),
+            AbsentCommands.BuildForHost("node", "Run a site's node."),
+            AbsentCommands.BuildForLauncher("build-trainer", "Download and build the libtorch trainer in advance."),
+            AbsentCommands.BuildForLauncher("test", "Build everything and run the tests."),
+            AbsentCommands.BuildForLauncher("bench", "Run benchmarks against a hardware limit or another tool."),
+            AbsentCommands.BuildForLauncher("pack", "Build the NuGet packages and the Python wheel."),
+            AbsentCommands.BuildForLauncher("clean", "Remove the build output."),
         };
         HelpOption help = root.Options.OfType<HelpOption>().First();
         help.Action = new HelpWithExamples((HelpAction)help.Action!);
         return root;
     }
 
-    /// <summary>The first mistake in a sentence, with the nearest name where one is near.</summary>
+    /// <summary>Describes the first parse error, and suggests a similar name if there is one.</summary>
     private static string Mistake(ParseResult parsed)
     {
         CommandResult at = parsed.CommandResult;
@@ -105,12 +105,13 @@ internal static class CommandLine
 
         if (at.Command.Subcommands.Count > 0)
         {
-            return $"{CommandPath(at)} wants one of: {string.Join(", ", at.Command.Subcommands.Select(command => command.Name))}. {help}";
+            return $"{CommandPath(at)} needs one of: "
+                + $"{string.Join(", ", at.Command.Subcommands.Select(command => command.Name))}. {help}";
         }
 
         if (at.Command.Arguments.FirstOrDefault(argument => at.GetResult(argument) is not { Tokens.Count: > 0 }) is { Arity.MinimumNumberOfValues: > 0 } missing)
         {
-            return $"{CommandPath(at)} wants {missing.Name}. {help}";
+            return $"{CommandPath(at)} needs {missing.Name}. {help}";
         }
 
         return $"{string.Join(' ', parsed.Errors.Select(error => error.Message).Distinct())} {help}";
@@ -135,7 +136,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
 {
     public override int Invoke(ParseResult parseResult)
     {
-        // The library names the program after its file; people start it through the launcher.
+        // System.CommandLine names the program after its assembly, but users know it as "fedactors".
         TextWriter output = parseResult.InvocationConfiguration.Output;
         using var text = new StringWriter();
         parseResult.InvocationConfiguration.Output = text;
@@ -157,7 +158,7 @@ internal sealed class HelpWithExamples(HelpAction help) : SynchronousCommandLine
     }
 }
 
-/// <summary><c>fedactors version</c>: what a report of a bug should name.</summary>
+/// <summary><c>fedactors version</c>: prints the details that a bug report should include.</summary>
 internal static class VersionCommand
 {
     public static Command Build() => new DocumentedCommand("version", "Print the version, the runtime and the machine.", "fedactors version").Does(_ =>

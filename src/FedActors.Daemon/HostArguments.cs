@@ -4,16 +4,19 @@ internal sealed record HostArguments
 {
     public string? File { get; private init; }
 
-    /// <summary>Settings laid over it: <c>path=value</c>.</summary>
+    /// <summary>Overrides for the configuration file, as <c>path=value</c>.</summary>
     public IReadOnlyList<string> Settings { get; private init; } = [];
 
-    /// <summary>Whether the process ends when its standard input does, as it does when the program that started it dies.</summary>
+    /// <summary>Whether the process exits when its standard input closes, which happens when its parent dies.</summary>
     public bool EndsWithParent { get; private init; }
 
     public bool WantsHelp { get; private init; }
 
-    /// <param name="shorthands">Options that stand for a setting, whose value needs no quotes of its own; several seeds make a list.</param>
-    /// <exception cref="ArgumentException">Something on it is not known or lacks its value; the message says what is allowed.</exception>
+    /// <param name="shorthands">
+    /// Options that are shorthands for a setting. Their values need no HOCON quoting, and repeated seed node addresses form a
+    /// list.
+    /// </param>
+    /// <exception cref="ArgumentException">An argument is unknown or lacks its value.</exception>
     public static HostArguments Parse(IReadOnlyList<string> arguments, string fileInKit, IReadOnlyDictionary<string, string>? shorthands = null)
     {
         var parsed = new HostArguments();
@@ -22,7 +25,8 @@ internal sealed record HostArguments
         for (int i = 0; i < arguments.Count; i++)
         {
             string word = arguments[i];
-            string Value() => ++i < arguments.Count ? arguments[i] : throw new ArgumentException($"{word} wants a value. See --help.");
+            string Value() => ++i < arguments.Count ? arguments[i] : throw new ArgumentException(
+                $"{word} needs a value. See --help.");
             switch (word)
             {
                 case "--config": parsed = parsed with { File = Value() }; break;
@@ -31,11 +35,13 @@ internal sealed record HostArguments
                 case "--with-parent": parsed = parsed with { EndsWithParent = true }; break;
                 case "--help" or "-h": parsed = parsed with { WantsHelp = true }; break;
                 case var _ when shorthands?.TryGetValue(word, out string? path) == true: given.Add((path, Value())); break;
-                default: throw new ArgumentException($"unknown argument '{word}'; known are {string.Join(", ", (shorthands?.Keys ?? []).Prepend("--config").Prepend("--kit").Append("--set"))}, --with-parent and --help.");
+                default: throw new ArgumentException($"unknown argument '{word}'; allowed: "
+                    + $"{string.Join(", ", (shorthands?.Keys ?? []).Prepend("--config").Prepend("--kit").Append("--set"))}, "
+                    + "--with-parent and --help.");
             }
         }
 
-        // Several values of such an option make a list. JSON's texts are HOCON's too. What --set says comes last and wins.
+        // Repeated values form a list. JSON strings are valid HOCON. The values of --set come last, so they take precedence.
         return parsed with
         {
             Settings =
@@ -51,5 +57,5 @@ internal sealed record HostArguments
 
     private static string Setting(string text) => text.IndexOf('=') > 0
         ? text
-        : throw new ArgumentException($"--set is '{text}'; path=value is wanted, for example run.rounds=20.");
+        : throw new ArgumentException($"--set is '{text}'; expected path=value, for example run.rounds=20.");
 }

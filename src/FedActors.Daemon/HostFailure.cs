@@ -1,9 +1,11 @@
 namespace FedActors.Daemon;
 
-/// <summary>An error that ends a seed or node, as its operator sees it: one message and an exit code; the stack only with FEDACTORS_DEBUG=1.</summary>
+/// <summary>
+/// Reports a fatal error of a seed node or node as one message and an exit code. FEDACTORS_DEBUG=1 adds the stack trace.
+/// </summary>
 internal static class HostFailure
 {
-    /// <returns>The exit code that goes with it.</returns>
+    /// <returns>The exit code for the error.</returns>
     public static HostExit Report(Exception error)
     {
         Exception cause = error is AggregateException { InnerExceptions.Count: 1 } many ? many.InnerExceptions[0] : error;
@@ -24,26 +26,28 @@ internal static class HostFailure
     public static string MessageOf(Exception cause) => cause switch
     {
         HoconException or MalformedInputException or IOException or UnauthorizedAccessException => cause.Message,
-        // .NET appends the name of the parameter, which is ours and not the operator's.
+        // .NET appends the parameter's name, which means nothing to the operator.
         ArgumentException { ParamName: { } name } => cause.Message.Replace($" (Parameter '{name}')", "", StringComparison.Ordinal),
         ArgumentException => cause.Message,
-        OutOfMemoryException => "the memory does not suffice. A smaller model, or fewer threads, need less.",
-        InvariantBrokenException => $"{cause.Message} This is a bug of the program; FEDACTORS_DEBUG=1 shows where.",
-        _ => $"{cause.Message} ({cause.GetType().Name}; FEDACTORS_DEBUG=1 shows where.)",
+        OutOfMemoryException => "not enough memory. Use a smaller model or fewer threads.",
+        InvariantBrokenException => $"{cause.Message} This is a bug in FedActors; FEDACTORS_DEBUG=1 shows the stack trace.",
+        _ => $"{cause.Message} ({cause.GetType().Name}; FEDACTORS_DEBUG=1 shows the stack trace.)",
     };
 }
 
 internal enum HostExit
 {
-    /// <summary>It was stopped, or its run has ended.</summary>
+    /// <summary>The process was stopped, or its run has ended.</summary>
     Done = 0,
 
-    /// <summary>The run failed, or something of ours broke.</summary>
+    /// <summary>The run failed, or an internal error occurred.</summary>
     Failed = 1,
 
-    /// <summary>The command line or the configuration is wrong.</summary>
+    /// <summary>The command line or the configuration is invalid.</summary>
     Usage = 2,
 
-    /// <summary>The kit, the data or the store are missing, damaged or unusable, or the other side has refused for good.</summary>
+    /// <summary>
+    /// The kit, the data or the store is missing, damaged or unusable, or the peer has refused this process permanently.
+    /// </summary>
     Refused = 3,
 }

@@ -1,37 +1,42 @@
 namespace FedActors.Daemon;
 
-/// <summary>Why a run does not go on at this moment, or how it ended, as operators are told. A new kind has to say what they can do.</summary>
+/// <summary>
+/// Explains to operators why a run is not progressing, or how it ended. Every kind must also state what they can do.
+/// </summary>
 internal abstract record RunNotice
 {
-    private const string WhoIsAway = "`fedactors members` says who is away, and why";
+    private const string WhoIsAway = "`fedactors members` shows which sites are disconnected, and why";
 
-    private const string DifferencingRule = "sums with and without a site disclose its part, so a site that has answered under masks "
-        + "needs changed-sites in node.policy.permissions, or a manual approval";
+    private const string DifferencingRule = "sums with and without a site disclose its contribution, so a site that has "
+        + "answered under secure aggregation needs changed-sites in node.policy.permissions, or a manual approval";
 
-    /// <summary>What to do about sites that have not accepted the run.</summary>
-    public const string AskTheSites = "ask the sites that are named: `fedactors site pending` shows them the request, and `fedactors site log` why they decline it. "
-        + "`fedactors stop` ends the run";
+    /// <summary>The advice for sites that have not accepted the run.</summary>
+    public const string AskTheSites = "contact these sites: `fedactors site pending` shows them the request, and `fedactors "
+        + "site log` shows why they decline it. `fedactors stop` ends the run";
 
     private RunNotice()
     {
     }
 
-    /// <summary>What is the matter, and whom it concerns, as a clause.</summary>
+    /// <summary>A clause that describes the cause and the sites concerned.</summary>
     public abstract string Cause { get; }
 
-    /// <summary>What to do, as a clause.</summary>
+    /// <summary>A clause that describes what the operator can do.</summary>
     public abstract string Next { get; }
 
-    /// <summary>The cause as every site may know it, without names, counts or words of other sites; null where there is nothing to tell.</summary>
+    /// <summary>
+    /// The cause in a form that all sites may see, without other sites' names, counts or messages. Null if there is nothing to
+    /// report.
+    /// </summary>
     public string? CauseForSites => this switch
     {
         NodesMissing or QuorumMissing or MasksNeedMore or ModelRefused or NodesUnfit or TablesMissing or DecisionsPending
             or SitesMissing or TooFewSites or SitesNotCounted or SitesPrepare => "it waits until enough sites can take part",
-        TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators see why",
+        TablesDiffer or ColumnsNotAdded => "the sites have not agreed on their columns; the operators can see the reason",
         WaitsForTurn => "it waits for another run that spends the same privacy budget",
         Validating => "it cross-validates its model first",
-        AggregatorRestarts => "its aggregator starts again",
-        NothingAbove => "it waits for the run above",
+        AggregatorRestarts => "its aggregator is restarting",
+        NothingAbove => "it waits for the parent run",
         AttemptFailed failed => $"round {failed.Round} is tried again",
         Ended { IsFailure: true } => Ended.FailureForSites,
         ColumnsAreAdded or AboveIsBusy or NotCommitted or Paused => Cause,
@@ -41,7 +46,7 @@ internal abstract record RunNotice
     /// <summary>Whether a round or the run has failed.</summary>
     public bool IsFailure => this is AttemptFailed or ColumnsNotAdded or AggregatorRestarts or Ended { End.Reason: RunEndReason.Failed };
 
-    /// <summary>How many sites could take part if the run waits for more; else null.</summary>
+    /// <summary>The number of sites that can take part if the run is waiting for more; otherwise null.</summary>
     public int? SitesPresent => this switch
     {
         NodesMissing missing => missing.Able,
@@ -75,7 +80,7 @@ internal abstract record RunNotice
         public override string Next => $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <param name="Holder">The run that has the turn.</param>
+    /// <param name="Holder">The run that is currently using the privacy budget.</param>
     public sealed record WaitsForTurn(string Holder, string Population) : RunNotice
     {
         public override string Cause => $"it waits for run {Holder}, which spends the same privacy budget (population \"{Population}\")";
@@ -83,37 +88,42 @@ internal abstract record RunNotice
         public override string Next => $"nothing: it begins when {Holder} has ended. `fedactors stop --run {Holder}` ends that run now";
     }
 
-    /// <summary>Nodes are missing, and some that came are set up for another model.</summary>
-    /// <param name="Missing">The cause that says how many are missing.</param>
+    /// <summary>Too few nodes can take part, and some connected nodes are configured for another model.</summary>
+    /// <param name="Missing">The cause that states how many nodes are missing.</param>
     /// <param name="Site">One of the <paramref name="Count"/> sites that refuse; <paramref name="Reason"/> is its reason.</param>
     public sealed record ModelRefused(string Missing, int Count, string Site, string Reason) : RunNotice
     {
-        public override string Cause => $"{Missing}. {(Count == 1 ? "1 node refuses" : $"{Count} nodes refuse")} the run's model; {Site} says: {Reason}";
+        public override string Cause => $"{Missing}. {(Count == 1 ? "1 node refuses" : $"{Count} nodes refuse")} the run's "
+            + $"model; {Site} reports: {Reason}";
 
-        public override string Next => "stop this run (`fedactors stop`) and start one whose `model` and `data` settings are those of the nodes, which ask again every half minute; or give the nodes this run's settings and start them again";
+        public override string Next => "stop this run (`fedactors stop`) and start one whose `model` and `data` settings match "
+            + "those of the nodes, which retry every 30 seconds; or give the nodes this run's settings and restart them";
     }
 
-    /// <summary>Nodes are missing, and some that are here cannot be asked.</summary>
+    /// <summary>Too few nodes can take part, and some connected nodes cannot be selected.</summary>
     /// <inheritdoc cref="ModelRefused"/>
     public sealed record NodesUnfit(string Missing, int Count, string Site, string Reason) : RunNotice
     {
-        public override string Cause => $"{Missing}. {Site}{(Count > 1 ? $" and {Count - 1} more are" : " is")} here and cannot be asked: {Reason}";
+        public override string Cause => $"{Missing}. {Site}{(Count > 1 ? $" and {Count - 1} more are" : " is")} connected but "
+            + $"cannot be selected: {Reason}";
 
-        public override string Next => $"mend that at {Site}, or start further nodes with `fedactors node --kit DIR`; `fedactors members` lists all that are not selected";
+        public override string Next => $"fix that at {Site}, or start further nodes with `fedactors node --kit DIR`; `fedactors "
+            + "members` lists all that are not selected";
     }
 
-    /// <param name="Here">How many have said it.</param>
-    /// <param name="IsQuorum">Whether so many are needed because a round needs their updates.</param>
-    /// <param name="Misfits">What others have that does not go with the run, a sentence each.</param>
+    /// <param name="Here">The number of sites that have described their tables.</param>
+    /// <param name="IsQuorum">Whether the required number comes from <c>run.uploads-min</c>.</param>
+    /// <param name="Misfits">One sentence for each site whose table does not match the run.</param>
     public sealed record TablesMissing(int Here, int Needed, bool IsQuorum, IReadOnlyList<string> Misfits) : RunNotice
     {
-        public override string Cause => $"it waits for nodes to say what their tables are like: {Here} of {Needed} are here"
+        public override string Cause => $"it waits for nodes to describe their tables: {Here} of {Needed} have done so"
             + (IsQuorum ? $", and a round needs the updates of {Needed} (run.uploads-min)" : "") + string.Concat(Misfits.Select(each => $". {each}"));
 
-        public override string Next => Misfits.Count > 0 ? "mend those tables and start their nodes again" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
+        public override string Next => Misfits.Count > 0 ? "fix those tables and restart their "
+            + "nodes" : $"start further nodes with `fedactors node --kit DIR`; {WhoIsAway}";
     }
 
-    /// <summary>The run could begin, and further sites have yet to decide on it.</summary>
+    /// <summary>The run has enough sites to begin, but further sites have not yet decided on it.</summary>
     public sealed record DecisionsPending(int Here) : RunNotice
     {
         public override string Cause => "it waits for sites to decide on it";
@@ -121,9 +131,9 @@ internal abstract record RunNotice
         public override string Next => $"ask them to decide with `fedactors site pending`; `fedactors resume --members-min {Here}` begins without them";
     }
 
-    /// <summary>A run of analyses lacks sites that it needs by name.</summary>
-    /// <param name="All">How many sites it has.</param>
-    /// <param name="IsFixed">Whether its cohort is fixed, so that the others may have answered queries.</param>
+    /// <summary>A run of analyses is missing sites that it requires by name.</summary>
+    /// <param name="All">The total number of sites in the run.</param>
+    /// <param name="IsFixed">Whether the cohort is already fixed, so that the other sites may have answered queries.</param>
     public sealed record SitesMissing(IReadOnlyList<string> Sites, int All, bool IsFixed) : RunNotice
     {
         public override string Cause => $"it waits for {string.Join(", ", Sites)}, because each of its sites must answer every query";
@@ -135,7 +145,7 @@ internal abstract record RunNotice
                 + $"with the others{(IsFixed ? $"; {DifferencingRule}" : "")}");
     }
 
-    /// <summary>A run of analyses has fewer sites than it needs by number.</summary>
+    /// <summary>A run of analyses has fewer sites than its required number.</summary>
     public sealed record TooFewSites(IReadOnlyList<string> Here, int Needed) : RunNotice
     {
         public override string Cause => $"it waits for {Needed} sites; {Ready(Here)}";
@@ -144,10 +154,11 @@ internal abstract record RunNotice
             + (Here.Count > 0 ? $". `fedactors resume --members-min {Here.Count}` begins with fewer" : "");
     }
 
-    /// <summary>A run of analyses says neither which sites it needs nor how many.</summary>
+    /// <summary>A run of analyses specifies neither which sites it needs nor how many.</summary>
     public sealed record SitesNotCounted(IReadOnlyList<string> Here) : RunNotice
     {
-        public override string Cause => $"its file does not say which sites take part (run.sites) or how many (run.members-min); {Ready(Here)}";
+        public override string Cause => "its run file does not specify which sites take part (run.sites) or how many "
+            + $"(run.members-min); {Ready(Here)}";
 
         public override string Next => "`fedactors resume --members-min N` begins as soon as N sites are ready";
     }
@@ -161,14 +172,15 @@ internal abstract record RunNotice
 
     public sealed record TablesDiffer(string Reason) : RunNotice
     {
-        public override string Cause => $"the sites' tables do not go together: {Reason}";
+        public override string Cause => $"the sites' tables are incompatible: {Reason}";
 
-        public override string Next => "mend the table that is named and start that node again; the others wait. `fedactors data show FILE` shows a table as a node reads it";
+        public override string Next => "fix the named table and restart that node; the others wait. `fedactors data show FILE` "
+            + "shows how a node reads a table";
     }
 
     public sealed record ColumnsAreAdded : RunNotice
     {
-        public override string Cause => "the sites add up their columns";
+        public override string Cause => "the sites are computing their column sums";
 
         public override string Next => "nothing: the first round follows in a moment";
     }
@@ -182,65 +194,74 @@ internal abstract record RunNotice
 
     public sealed record ColumnsNotAdded(string Reason) : RunNotice
     {
-        public override string Cause => $"adding up the sites' columns has failed: {Reason.TrimEnd('.')}";
+        public override string Cause => $"computing the sites' column sums has failed: {Reason.TrimEnd('.')}";
 
-        public override string Next => "fix that at the site; `policy: runs` says that its node.policy.runs lacks this run's name. It is tried again for two minutes. "
-            + "Then the sites agree again if one has refused, and otherwise each scales numbers by its own rows";
+        public override string Next => "fix that at the site; `policy: runs` means that its node.policy.runs lacks this run's "
+            + "name. The step is retried for two minutes. After that, the sites agree again if one has refused; otherwise each "
+            + "scales numbers by its own rows";
     }
 
     public sealed record AggregatorRestarts(string Reason) : RunNotice
     {
         public override string Cause => $"its aggregator has crashed: {Reason.TrimEnd('.')}";
 
-        public override string Next => "it starts again within 30 s and resumes after the last committed round; `fedactors stop --run NAME` ends the run";
+        public override string Next => "it restarts within 30 s and resumes after the last committed round; `fedactors stop "
+            + "--run NAME` ends the run";
     }
 
-    /// <summary>A region whose run above is not led, or not reached.</summary>
+    /// <summary>A region whose parent run has no leader or is unreachable.</summary>
     public sealed record NothingAbove(string Reason) : RunNotice
     {
-        public override string Cause => $"it waits for the run above: {Reason}";
+        public override string Cause => $"it waits for the parent run: {Reason}";
 
-        public override string Next => "nothing, if that run has not begun; else ask its operators. The region joins by itself";
+        public override string Next => "nothing, if the parent run has not begun; otherwise contact its operators. The region "
+            + "joins automatically";
     }
 
-    /// <summary>A region between two rounds of the run above.</summary>
+    /// <summary>A region between two rounds of its parent run.</summary>
     public sealed record AboveIsBusy(int? HandedUp) : RunNotice
     {
-        public override string Cause => HandedUp is { } round ? $"the sum of round {round} is with the run above, whose next model it waits for" : "it waits for the run above to ask for a round";
+        public override string Cause => HandedUp is { } round ? $"it has sent the sum of round {round} to the parent run and "
+            + "waits for the next model" :
+            "it waits for the parent run to request a round";
 
-        public override string Next => "nothing here: the region goes on when the run above does, whose operators see whether it is paused or what it waits for";
+        public override string Next => "nothing here: the region continues when the parent run does. Its operators can see "
+            + "whether it is paused or waiting";
     }
 
     public sealed record AttemptFailed(int Round, int Attempt, string Reason) : RunNotice
     {
         public override string Cause => $"round {Round}, attempt {Attempt} failed: {DeclineAdvice.Explain(Reason).TrimEnd('.')}";
 
-        public override string Next => $"it is tried again, run.attempts-max times in all. {char.ToUpperInvariant(WhoIsAway[0])}{WhoIsAway[1..]}";
+        public override string Next => "it is tried again, up to run.attempts-max attempts. "
+            + $"{char.ToUpperInvariant(WhoIsAway[0])}{WhoIsAway[1..]}";
     }
 
     public sealed record NotCommitted(int Round) : RunNotice
     {
-        public override string Cause => $"round {Round} is not committed yet: the store does not take it";
+        public override string Cause => $"round {Round} is not committed yet: the write to the store is failing";
 
-        public override string Next => "see the alarm on the store; nodes keep what they have trained";
+        public override string Next => "see the store's alarm; nodes keep their finished updates";
     }
 
     public sealed record Paused : RunNotice
     {
         public override string Cause => "an operator has paused it";
 
-        public override string Next => "`fedactors resume` has it go on";
+        public override string Next => "`fedactors resume` continues it";
     }
 
-    /// <param name="IsStarted">Whether an operator has started it, so that no seed's file describes it.</param>
-    /// <param name="IsStudy">Whether it computes analyses.</param>
+    /// <param name="IsStarted">
+    /// Whether the run was submitted by an operator instead of defined in a seed node's configuration.
+    /// </param>
+    /// <param name="IsStudy">Whether the run computes analyses.</param>
     public sealed record Ended(RunEnd End, bool IsStarted = false, bool IsStudy = false) : RunNotice
     {
-        /// <summary>What to do about a run of analyses that has failed.</summary>
+        /// <summary>The advice for a run of analyses that has failed.</summary>
         public const string StudyAgain = "Correct the cause and start the run under a new name.";
 
-        /// <summary>The reason of a failure quotes a site, and is not for the others.</summary>
-        public const string FailureForSites = "it has failed; the operators see why";
+        /// <summary>The failure text for sites. It omits the reason, which may quote another site.</summary>
+        public const string FailureForSites = "it has failed; the operators can see the reason";
 
         public override string Cause => $"it has {(IsFailure ? "failed" : "ended")}: {End.Detail.TrimEnd('.')}";
 
@@ -250,20 +271,22 @@ internal abstract record RunNotice
             : IsStudy ? $"{(End.Reason == RunEndReason.TargetReached ? "`fedactors results` shows them, " : "")}`fedactors start FILE.conf` begins the next run"
             : $"`fedactors model export` fetches its model, `fedactors start FILE.conf` begins the next run.{(GoOn(End, IsStarted) is { } more ? $" {more}" : "")}".TrimEnd('.');
 
-        /// <summary>What has an ended run go on, as a sentence; null where nothing does.</summary>
+        /// <summary>Returns a sentence on how to continue an ended run, or null if it cannot be continued.</summary>
         public static string? GoOn(RunEnd end, bool isStarted) => end.Reason switch
         {
-            RunEndReason.Failed => $"Mend what made it fail and restart the leading seed: the run goes on with round {end.CommittedRounds + 1}.",
+            RunEndReason.Failed => $"Fix the cause and restart the leader: the run resumes with round {end.CommittedRounds + 1}.",
             RunEndReason.RoundsDone or RunEndReason.TargetReached or RunEndReason.NoImprovement or RunEndReason.TimeSpent when isStarted =>
                 "To train its model further, export it and start a run with that file as model.from.",
             RunEndReason.RoundsDone => Raise("raise run.rounds"),
-            RunEndReason.TargetReached => Raise("move run.target-accuracy or run.target-loss"),
+            RunEndReason.TargetReached => Raise("change run.target-accuracy or run.target-loss"),
             RunEndReason.NoImprovement => Raise("raise run.patience"),
             RunEndReason.TimeSpent => Raise("raise run.time-budget"),
-            RunEndReason.BudgetSpent => "What was learned from these centres cannot be unlearned; a greater privacy.epsilon is a decision about their data, and makes another run.",
+            RunEndReason.BudgetSpent => "The privacy budget that these sites have spent cannot be restored. Raising "
+                + "privacy.epsilon is a decision about their data, and requires a new run.",
             _ => null,
         };
 
-        private static string Raise(string how) => $"To go on with it, {how} in every seed's configuration and restart the leading seed.";
+        private static string Raise(string how) => $"To continue it, {how} in every seed node's configuration and restart the "
+            + "leader.";
     }
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Daemon;
 
 /// <summary>
-/// Why and when a process is to stop: Ctrl-C, SIGTERM, the end of its parent, or its own decision. The first asks; a second signal ends
-/// the process at once, and so does a stop that takes longer than it may.
+/// A request to stop the process, caused by Ctrl-C, SIGTERM, its parent's exit or the process itself. The first signal starts a
+/// graceful stop. A second signal or a timeout ends the process immediately.
 /// </summary>
 internal sealed class StopRequest : IDisposable
 {
@@ -14,19 +14,21 @@ internal sealed class StopRequest : IDisposable
     private Timer? _guard;
     private int _count;
 
-    /// <summary>Of a program that has this process for itself only in part: it listens for no signals and ends no process.</summary>
+    /// <summary>
+    /// Creates a request for a member hosted in another program. It handles no signals and never ends the process.
+    /// </summary>
     public StopRequest()
     {
     }
 
-    /// <param name="patience">How long a stop may take before the process ends without it.</param>
-    /// <param name="forced">Its exit code then; that of a failure unless given.</param>
+    /// <param name="patience">The time allowed for a graceful stop before the process is ended.</param>
+    /// <param name="forced">The exit code after a forced stop. Defaults to the failure code.</param>
     public StopRequest(TimeSpan patience, int? forced = null)
     {
         (_patience, _forced) = (patience, forced);
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGINT, context => OnSignal(context, "Ctrl-C")));
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGTERM, context => OnSignal(context, "SIGTERM")));
-        // Whoever started this process from a terminal that is gone wants it gone, too; nohup ignores the signal and so does the runtime then.
+        // Stop when the terminal closes. Under nohup the signal is ignored, and the runtime respects that.
         _signals.Add(PosixSignalRegistration.Create(PosixSignal.SIGHUP, context => OnSignal(context, "SIGHUP")));
     }
 
@@ -34,13 +36,13 @@ internal sealed class StopRequest : IDisposable
 
     public Task Requested => _requested.Task;
 
-    /// <summary>Cancelled when a stop has been asked for.</summary>
+    /// <summary>Cancelled when a stop is requested.</summary>
     public CancellationToken Token => _source.Token;
 
-    /// <summary>Says where things stand before the process ends without waiting further; called on a thread of its own.</summary>
+    /// <summary>Prints the current state before a forced exit. Called on a timer thread.</summary>
     public Action? SayGoodbye { get; set; }
 
-    /// <summary>Asks for the stop; only the first reason counts.</summary>
+    /// <summary>Requests the stop. Only the first reason is kept.</summary>
     public void Ask(string reason, HostExit exit)
     {
         if (!_requested.TrySetResult((reason, exit)))
@@ -48,7 +50,7 @@ internal sealed class StopRequest : IDisposable
             return;
         }
 
-        // Callbacks of the token may take their time: not on the signal's thread.
+        // The token's callbacks may be slow, so they must not run on the signal thread.
         _source.CancelAsync();
         if (_patience is { } patience)
         {
@@ -65,7 +67,7 @@ internal sealed class StopRequest : IDisposable
             continue;
         }
 
-        Ask("whoever started this process is gone", HostExit.Done);
+        Ask("the parent process has exited", HostExit.Done);
     })
     {
         IsBackground = true,
@@ -78,7 +80,7 @@ internal sealed class StopRequest : IDisposable
         return _requested.Task.Result;
     }
 
-    /// <returns>Whether it came.</returns>
+    /// <returns>Whether a stop was requested within that time.</returns>
     public bool Wait(TimeSpan most) => ((IAsyncResult)_requested.Task).AsyncWaitHandle.WaitOne(most);
 
     public void Dispose()

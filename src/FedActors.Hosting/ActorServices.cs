@@ -5,7 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Hosting;
 
-/// <summary>What <c>services.AddAkka</c> would register for one actor system; everything else comes from the program's own services, so that its actors can have them.</summary>
+/// <summary>
+/// The services that <c>services.AddAkka</c> would register for one actor system. All other services come from the host
+/// program, so that its actors can use them.
+/// </summary>
 internal sealed class ActorServices : IServiceProvider
 {
     /// <summary>The internal method that <see cref="StartAsync"/> calls.</summary>
@@ -15,7 +18,7 @@ internal sealed class ActorServices : IServiceProvider
     private readonly Dictionary<Type, object> _made = [];
     private readonly IServiceProvider _program;
 
-    /// <summary>Services for an actor system that is yet to be made.</summary>
+    /// <summary>Creates the services for an actor system that does not exist yet.</summary>
     public ActorServices(IServiceProvider program, string system, Action<AkkaConfigurationBuilder, IServiceProvider> configure)
     {
         AkkaInternals.Require(StartMethod);
@@ -25,7 +28,7 @@ internal sealed class ActorServices : IServiceProvider
         _factories = akka.Where(service => service.ImplementationFactory is not null).ToDictionary(service => service.ServiceType, service => service.ImplementationFactory!);
     }
 
-    /// <summary>The actor system; made when it is first asked for.</summary>
+    /// <summary>The actor system, created on first use.</summary>
     public ActorSystem System => this.GetRequiredService<ActorSystem>();
 
     public ActorRegistry Registry => this.GetRequiredService<ActorRegistry>();
@@ -44,7 +47,8 @@ internal sealed class ActorServices : IServiceProvider
     }
 
     /// <summary>
-    /// Starts the actors, as Akka.Hosting does when a host starts. Its own service would also take the host for failed (exit code -1) whenever the member leaves the cluster.
+    /// Starts the actors as Akka.Hosting does. Akka.Hosting's hosted service is not used, because it would fail the host with
+    /// exit code -1 whenever the member leaves the cluster.
     /// </summary>
     public Task StartAsync() => Start(this.GetRequiredService<AkkaConfigurationBuilder>(), System);
 

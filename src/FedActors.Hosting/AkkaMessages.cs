@@ -3,15 +3,15 @@ using FedActors.Cluster.Messages;
 
 namespace FedActors.Hosting;
 
-/// <summary>Registers messages of one's own.</summary>
+/// <summary>Registers application message types.</summary>
 public static class AkkaMessages
 {
     /// <summary>
-    /// Lets messages of these types travel between members, as JSON. Register the same types on both sides; what is not registered is neither sent nor made
-    /// into an object.
+    /// Allows messages of these types to be sent between cluster members as JSON. Register the same types on both sides:
+    /// unregistered types are neither sent nor deserialised.
     /// </summary>
     /// <param name="akka">The actor system.</param>
-    /// <param name="types">Records whose properties JSON can hold, each with a name of its own.</param>
+    /// <param name="types">JSON-serialisable records with distinct type names.</param>
     public static AkkaConfigurationBuilder WithMessages(this AkkaConfigurationBuilder akka, params Type[] types)
     {
         MessageTypes? before = akka.Setups.OfType<MessageTypes>().FirstOrDefault();

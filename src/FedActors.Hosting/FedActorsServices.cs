@@ -12,13 +12,15 @@ namespace FedActors.Hosting;
 public static class FedActorsServices
 {
     /// <summary>
-    /// Runs a data centre's node in this host: it takes part in training, and in the cluster with the actors that <see cref="FedActorsOptions.AddAkka(Action{AkkaConfigurationBuilder})"/> adds.
-    /// <c>IRequiredActor</c> and <c>IReadOnlyActorRegistry</c> find them, also after a new start; where the program has an actor system of its own, the keyed service
-    /// <c>fedactors</c> does. An <see cref="ITrainer"/> among the services trains in the place of FedActors' own. The health check <c>fedactors</c> says how the node stands.
-    /// A data set with <c>sql.driver = host</c> queries the <c>DbDataSource</c> among the services, or the one with the key that <c>sql.service</c> names.
+    /// Runs a site's node in this host. The node takes part in training, and joins the cluster with the actors added by
+    /// <see cref="FedActorsOptions.AddAkka(Action{AkkaConfigurationBuilder})"/>. <c>IRequiredActor</c> and
+    /// <c>IReadOnlyActorRegistry</c> resolve those actors, even after a restart; if the program has its own actor system, use
+    /// the keyed service <c>fedactors</c>. A registered <see cref="ITrainer"/> replaces the built-in trainer. The health check
+    /// <c>fedactors</c> reports the node's state. A data set with <c>sql.driver = host</c> queries the registered
+    /// <c>DbDataSource</c>, or the one with the key given in <c>sql.service</c>.
     /// </summary>
     /// <param name="services">The host's services.</param>
-    /// <param name="configure">Names the kit, and adds actors.</param>
+    /// <param name="configure">Sets the kit and adds actors.</param>
     public static IServiceCollection AddFedActorsNode(this IServiceCollection services, Action<FedActorsOptions>? configure = null) =>
         Add(services, configure, "node.conf", (file, settings, program) =>
         {
@@ -32,7 +34,10 @@ public static class FedActorsServices
             };
         });
 
-    /// <summary>Runs a seed in this host. Actors that are added reach those in all data centres. The health check <c>fedactors</c> says how the seed stands.</summary>
+    /// <summary>
+    /// Runs a seed node in this host. Actors added here can reach the actors at all sites. The health check <c>fedactors</c>
+    /// reports the seed node's state.
+    /// </summary>
     /// <inheritdoc cref="AddFedActorsNode"/>
     public static IServiceCollection AddFedActorsSeed(this IServiceCollection services, Action<FedActorsOptions>? configure = null) =>
         Add(services, configure, "seed.conf", (file, settings, program) =>
@@ -46,7 +51,8 @@ public static class FedActorsServices
     {
         if (services.Any(service => service.ServiceType == typeof(OwnActors)))
         {
-            throw new InvalidOperationException("This host is a member of a federation already. Give each node and seed a host of its own; one process can have several.");
+            throw new InvalidOperationException("This host is already a member of a federation. Use a separate host for each "
+                + "node or seed node; one process can have several hosts.");
         }
 
         var options = new FedActorsOptions();

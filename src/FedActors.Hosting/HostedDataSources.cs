@@ -5,7 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Hosting;
 
-/// <summary>Gives data sets with <c>sql.driver = host</c> the data sources among the program's services.</summary>
+/// <summary>Connects data sets that have <c>sql.driver = host</c> to the data sources in the program's services.</summary>
 internal static class HostedDataSources
 {
     public static NodeOptions AddTo(NodeOptions options, IServiceProvider program)

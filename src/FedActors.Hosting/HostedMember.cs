@@ -9,7 +9,7 @@ using Microsoft.Extensions.Logging;
 
 namespace FedActors.Hosting;
 
-/// <summary>A node or seed as a part of a program: it starts and stops with its host, and logs where it does.</summary>
+/// <summary>A node or seed node hosted in a program. It starts and stops with the host and uses the host's logging.</summary>
 internal sealed class HostedMember(
     FedActorsOptions options, string file, MemberReader read, OwnActors actors, MemberStanding standing, MemberPage page, IServiceProvider services, ILoggerFactory logs, IHostApplicationLifetime host)
     : MemberService(host), IDisposable
@@ -17,10 +17,10 @@ internal sealed class HostedMember(
     private readonly StopRequest _stop = new();
     private readonly WaitHandle[] _startedOrStopping = [host.ApplicationStarted.WaitHandle, host.ApplicationStopping.WaitHandle];
 
-    // A trainer may be scoped, as the database context that it reads is; it lasts as long as the member.
+    // A trainer may be a scoped service, for example to use a database context. The scope lasts as long as the member.
     private readonly AsyncServiceScope _scope = services.CreateAsyncScope();
 
-    // Why the member does not begin, where it has no terms.
+    // The reason why the member cannot start, if <see cref="_terms"/> is null.
     private (string Reason, HostExit Exit) _refusal;
     private MemberTerms? _terms;
 
@@ -32,7 +32,8 @@ internal sealed class HostedMember(
         try
         {
             _terms = File.Exists(path) ? read(path, [.. settings.Select(setting => setting.Assignment), .. options.Settings], _scope.ServiceProvider) : null;
-            _refusal = ($"there is no kit at {Path.GetDirectoryName(Path.GetFullPath(path))} ({file} is not found); make one with fedactors provision issue, or name its directory in FedActors:Kit.", HostExit.Refused);
+            _refusal = ($"there is no kit at {Path.GetDirectoryName(Path.GetFullPath(path))} ({file} is not found); create one "
+                + "with fedactors provision issue, or set FedActors:Kit to its directory.", HostExit.Refused);
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {
@@ -41,7 +42,7 @@ internal sealed class HostedMember(
         }
 
         (page.Terms, standing.Contact) = (_terms, _terms?.Contact);
-        actors.Failed = error => _stop.Ask($"the program's actors do not start: {error.Message}", HostExit.Failed);
+        actors.Failed = error => _stop.Ask($"the program's actors failed to start: {error.Message}", HostExit.Failed);
         return base.StartAsync(cancellationToken);
     }
 
@@ -51,17 +52,17 @@ internal sealed class HostedMember(
         _scope.DisposeAsync().AsTask().GetAwaiter().GetResult();
     }
 
-    protected override void AskToStop() => _stop.Ask("the program stops", HostExit.Done);
+    protected override void AskToStop() => _stop.Ask("the program is stopping", HostExit.Done);
 
     protected override void Run()
     {
         var log = new ProgramLog(logs);
         HostExit exit = _terms is null ? Refuse(log) : TakePart(_terms, log);
 
-        // A run that has ended, a refusal or a failure: as a process of its own it would end, too.
+        // Use the exit code that a standalone process would have.
         Environment.ExitCode = exit == HostExit.Done ? Environment.ExitCode : (int)exit;
 
-        // A web server that is stopped while it starts throws, which aborts the program.
+        // Stopping a web server during its startup throws and aborts the program, so wait until it has started.
         WaitHandle.WaitAny(_startedOrStopping);
     }
 
@@ -86,7 +87,7 @@ internal sealed class HostedMember(
         }
         catch (Exception error)
         {
-            // The message about a damaged kit or table names the fix, and a stack would bury it.
+            // The message about a damaged kit or table includes the fix, and a stack trace would obscure it.
             End(log, error.Message, error is MalformedInputException ? null : error);
             return HostExit.Failed;
         }

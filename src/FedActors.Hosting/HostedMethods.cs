@@ -4,7 +4,9 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace FedActors.Hosting;
 
-/// <summary>Installs the analysis methods among a program's services, beside those that its member's file names.</summary>
+/// <summary>
+/// Installs the analysis methods registered in a program's services, in addition to those named in the member's configuration.
+/// </summary>
 internal static class HostedMethods
 {
     /// <exception cref="MalformedInputException">Two methods have the same kind.</exception>

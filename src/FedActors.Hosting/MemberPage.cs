@@ -9,7 +9,10 @@ using Microsoft.AspNetCore.Http.Features;
 
 namespace FedActors.Hosting;
 
-/// <summary>The seeds' page in a program's own web application, as the member's certificate shows it: a node sees its own site. To look at only.</summary>
+/// <summary>
+/// Serves the dashboard, read-only, in a host program's web application. The member's certificate determines the content: a
+/// node sees only its own site.
+/// </summary>
 internal sealed class MemberPage(MemberStanding standing) : IDisposable
 {
     private readonly Lock _gate = new();
@@ -17,10 +20,12 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
     private SeedPage? _seeds;
     private SitePage? _site;
 
-    /// <summary>The member, once the host has started.</summary>
+    /// <summary>The member's settings, or null until the host has started.</summary>
     public MemberTerms? Terms { get; set; }
 
-    /// <summary>The page itself, at an address that ends in a slash: it asks for its data below that.</summary>
+    /// <summary>
+    /// Serves the dashboard's HTML. The address must end in a slash, because the page loads its data from relative addresses.
+    /// </summary>
     public Task ShowAsync(HttpContext context)
     {
         string path = $"{context.Request.PathBase}{context.Request.Path}";
@@ -35,10 +40,10 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
 
     public Task TellAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageData}{context.Request.QueryString}");
 
-    /// <summary>The seed refuses this to a node's certificate.</summary>
+    /// <summary>Serves the report. The seed node refuses this request for a node's certificate.</summary>
     public Task ReportAsync(HttpContext context) => AnswerAsync(context, $"{AdminPaths.PageReport}{context.Request.QueryString}");
 
-    /// <summary>The site's own page, its CSV file or its version; a seed has none.</summary>
+    /// <summary>Serves the site's page, its CSV export or its version. A seed node has none of these.</summary>
     public async Task ShowSiteAsync(HttpContext context, string path)
     {
         if (await AdmitAsync(context) is null)
@@ -49,7 +54,7 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         if (_site is null)
         {
             context.Response.StatusCode = StatusCodes.Status404NotFound;
-            await context.Response.WriteAsync("This program is a seed. Only a node has a site's page.");
+            await context.Response.WriteAsync("This program is a seed node. Only a site's node has a site page.");
         }
         else if (context.Request.Path.Value!.EndsWith('/'))
         {
@@ -64,7 +69,10 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
 
     public void Dispose() => _transport?.Dispose();
 
-    /// <summary>Answers the request itself if the user may not see the page, or the member has not started.</summary>
+    /// <summary>
+    /// Returns the dashboard's source. If the user is not authorised or the member has not started, writes an error response
+    /// and returns null.
+    /// </summary>
     private async Task<SeedPage?> AdmitAsync(HttpContext context)
     {
         context.Response.Headers.CacheControl = "no-store";
@@ -72,7 +80,8 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         if (rules?.GetMetadata<IAuthorizeData>() is null && rules?.GetMetadata<IAllowAnonymous>() is null && rules?.GetMetadata<AuthorizationPolicy>() is null && context.User.Identity is not { IsAuthenticated: true })
         {
             context.Response.StatusCode = StatusCodes.Status403Forbidden;
-            await context.Response.WriteAsync("Nobody has said who may see this page. Add .RequireAuthorization() to MapFedActorsPage, or .AllowAnonymous() for everybody who reaches this program.");
+            await context.Response.WriteAsync("No access rule is set for this page. Add .RequireAuthorization() to "
+                + "MapFedActorsPage, or .AllowAnonymous() to admit everyone who can reach this program.");
             return null;
         }
 
@@ -104,7 +113,9 @@ internal sealed class MemberPage(MemberStanding standing) : IDisposable
         await context.Response.Body.WriteAsync(body, context.RequestAborted);
     }
 
-    /// <summary>Who looks at the program's page is no operator of the federation, also where the program is a seed.</summary>
+    /// <summary>
+    /// Disables the run controls. A viewer of the hosted dashboard is not an operator, even if the program is a seed node.
+    /// </summary>
     private static byte[] WithoutWishes(byte[] body)
     {
         JsonNode data = JsonNode.Parse(body)!;

@@ -3,16 +3,16 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace FedActors.Hosting;
 
-/// <summary>How the member stands: the health check <c>fedactors</c>. Safe for many threads.</summary>
+/// <summary>The health check <c>fedactors</c>, which reports the member's state. Thread-safe.</summary>
 internal sealed class MemberStanding : IHealthCheck
 {
-    private volatile Work _work = new("it has not been in a round yet");
-    private volatile string? _seedTrouble = "it neither leads nor follows yet", _end;
+    private volatile Work _work = new("it has not taken part in a round yet");
+    private volatile string? _seedTrouble = "it is neither leader nor standby yet", _end;
 
-    /// <summary>Where a seed is dialled; null before it serves, and for a node.</summary>
+    /// <summary>The seed node's address. Null for a node, and before the seed node is serving.</summary>
     public string? Address { get; private set; }
 
-    /// <summary>A node's; null for a seed, which says in its log whether it has a store and a leader.</summary>
+    /// <summary>A node's connection state. Null for a seed node, whose state is derived from its log events.</summary>
     public SeedContact? Contact { get; set; }
 
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
@@ -29,7 +29,7 @@ internal sealed class MemberStanding : IHealthCheck
         return Task.FromResult(new HealthCheckResult(status, trouble ?? work.Sentence, data: data));
     }
 
-    /// <summary>Takes what the member says; one call at a time matters.</summary>
+    /// <summary>Updates the state from one of the member's log events. Calls must not overlap.</summary>
     public void Hear(string happened, string text, IReadOnlyList<KeyValuePair<string, object?>> fields)
     {
         switch (happened)

@@ -6,17 +6,17 @@ using FedActors.Sites.Records;
 
 namespace FedActors.Hosting;
 
-/// <summary>A member as its settings describe it.</summary>
-/// <param name="Kit">The directory with its certificate.</param>
-/// <param name="Seeds">Where seeds are dialled.</param>
-/// <param name="Proxy">How, as <c>node.proxy</c> says it.</param>
-/// <param name="Run">Runs it until it is asked to stop.</param>
-/// <param name="Contact">Whether a seed answers the node; null for a seed.</param>
+/// <summary>The settings and entry point of a hosted member.</summary>
+/// <param name="Kit">The directory with the member's certificate.</param>
+/// <param name="Seeds">The addresses of the seed nodes.</param>
+/// <param name="Proxy">The proxy setting, in the format of <c>node.proxy</c>.</param>
+/// <param name="Run">Runs the member until a stop is requested.</param>
+/// <param name="Contact">The node's connection state, or null for a seed node.</param>
 internal sealed record MemberTerms(string Kit, IReadOnlyList<string> Seeds, string Proxy, Func<HostLog, StopRequest, IOwnActors?, HostExit> Run, SeedContact? Contact = null)
 {
-    /// <summary>The requests and the log of a node's site; null for a seed.</summary>
+    /// <summary>The requests and the log of a node's site, or null for a seed node.</summary>
     public SiteRecords? Site { get; init; }
 }
 
-/// <summary>Reads a member's configuration file with changes to it.</summary>
+/// <summary>Reads a member's configuration file and applies overrides.</summary>
 internal delegate MemberTerms MemberReader(string file, IReadOnlyList<string> settings, IServiceProvider services);

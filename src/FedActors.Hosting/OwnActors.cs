@@ -11,8 +11,8 @@ using Microsoft.Extensions.Logging;
 namespace FedActors.Hosting;
 
 /// <summary>
-/// The actors that a program adds by Akka.Hosting, and where its services find them. Akka.Hosting knows one actor system for a host; here each new start of the
-/// member has services of its own, and the registry is that of the present one.
+/// The actors that a program adds through Akka.Hosting, and their registry. Akka.Hosting assumes one actor system for a host's
+/// lifetime. Here each restart of the member gets new services, and the registry refers to the current actor system.
 /// </summary>
 internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvider>? configure, IServiceProvider program) : IOwnActors, IReadOnlyActorRegistry
 {
@@ -20,7 +20,7 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
 
     private volatile ActorServices? _services;
 
-    /// <summary>What actors log goes to the program's log; Akka says much about itself at that level.</summary>
+    /// <summary>Sends the actors' log to the program's log, and turns off Akka's own verbose messages at INFO level.</summary>
     public string Settings => """
         akka {
           loggers = ["Akka.Hosting.Logging.LoggerFactoryLogger, Akka.Hosting"]
@@ -34,7 +34,7 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
 
     public bool Any => configure is not null;
 
-    /// <summary>Told where they do not start.</summary>
+    /// <summary>Called if the actors fail to start.</summary>
     public Action<Exception> Failed { get; set; } = _ => { };
 
     private ActorRegistry? Registry => _services?.Registry;
@@ -77,7 +77,9 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
         if (await Task.WhenAny(starting, Task.Delay(StartUsual)) != starting)
         {
             program.GetRequiredService<ILogger<OwnActors>>().LogWarning(
-                "The actors of AddAkka have not started after {Seconds} s, and this member joins the cluster only then: code in WithActors must not wait for the cluster. Start an actor that waits.", StartUsual.TotalSeconds);
+                $"The actors of AddAkka have not started after {Seconds} s, and this member cannot join the cluster until they "
+                + "have. Code in WithActors must not wait for the cluster; start an actor that waits "
+                + "instead.", StartUsual.TotalSeconds);
         }
 
         await starting;
@@ -100,10 +102,11 @@ internal sealed class OwnActors(Action<AkkaConfigurationBuilder, IServiceProvide
     {
         if (!Any)
         {
-            throw new MissingActorRegistryEntryException($"No actor is registered for {key}, and none will be: this host's member has no actors. Add them by AddAkka; for {nameof(AggregatorProxy)} alone, AddAkka(_ => {{ }}) does.");
+            throw new MissingActorRegistryEntryException($"No actor is registered for {key}, because this host's member has no "
+                + $"actors. Add them with AddAkka; if you need only {nameof(AggregatorProxy)}, call AddAkka(_ => {{ }}).");
         }
 
-        // Akka.Hosting's own waiting can miss an actor that is registered at the same moment, and then waits for ever.
+        // Poll, because Akka.Hosting's GetAsync can miss an actor that is registered concurrently and then never completes.
         for (TimeSpan wait = LookMin; ; wait = wait * 2 < LookMax ? wait * 2 : LookMax)
         {
             if (TryGet(key, out IActorRef actor))

@@ -3,7 +3,10 @@ using Akka.Hosting;
 
 namespace FedActors.Hosting;
 
-/// <summary>An actor by the type that it is registered under. Akka.Hosting's own keeps the first one, which is gone once the actor system has started anew.</summary>
+/// <summary>
+/// Resolves an actor by its registry key on every use. Akka.Hosting's implementation caches the first reference, which is dead
+/// after the actor system restarts.
+/// </summary>
 internal sealed class PresentActor<TActor>(IReadOnlyActorRegistry registry) : IRequiredActor<TActor>
 {
     public IActorRef ActorRef => registry.Get<TActor>();

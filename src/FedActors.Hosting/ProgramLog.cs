@@ -3,14 +3,14 @@ using Microsoft.Extensions.Logging;
 
 namespace FedActors.Hosting;
 
-/// <summary>Writes a member's entries to the program's log, each in the category of its subject.</summary>
+/// <summary>Writes a member's log entries to the program's log, with a category chosen by event name.</summary>
 internal sealed class ProgramLog(ILoggerFactory logs)
 {
     private readonly ILogger
         _training = logs.CreateLogger("FedActors.Training"), _cluster = logs.CreateLogger("FedActors.Cluster"),
         _network = logs.CreateLogger("FedActors.Network"), _store = logs.CreateLogger("FedActors.Store");
 
-    /// <summary>For what has no category of its own.</summary>
+    /// <summary>The logger for events without a specific category.</summary>
     public ILogger Other { get; } = logs.CreateLogger("FedActors");
 
     public void Write(LogEntry entry) => LogOf(entry.Name).Event(entry);

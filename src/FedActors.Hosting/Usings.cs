@@ -1,2 +1,2 @@
-// These need no using here and in projects that refer to this one.
+// Global usings for this project and the projects that reference it.
 global using FedActors.Hosting;

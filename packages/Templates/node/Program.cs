@@ -1,9 +1,9 @@
 using FedActors.Hosting;
 
 var builder = WebApplication.CreateBuilder(args);
-builder.Services.AddFedActorsNode();             // the kit that appsettings.json names
+builder.Services.AddFedActorsNode();             // uses the kit named in appsettings.json
 
 var app = builder.Build();
-app.MapFedActorsPage("/").AllowAnonymous();      // RequireAuthorization() where others reach this program
+app.MapFedActorsPage("/").AllowAnonymous();      // use RequireAuthorization() if other machines can reach this program
 app.MapHealthChecks("/healthz");
 app.Run();

@@ -4,12 +4,15 @@ internal static class ConfigurationFile
 {
     private const string OwnDirectory = "hocon/", ScenarioDirectory = "hocon/scenarios";
 
-    /// <exception cref="UsageException">No file is there; the message names the nearest of that directory.</exception>
+    /// <exception cref="UsageException">
+    /// The file does not exist. The message suggests the most similar name in its directory.
+    /// </exception>
     public static string Require(string path)
     {
         if (File.Exists(path))
         {
-            // A write that failed leaves such a file. A pipe, which the shell gives as a link, has no length either, but may have settings.
+            // A failed write can leave an empty file. A pipe from the shell is a link and also has length 0, but it may contain
+            // settings.
             if (new FileInfo(path) is { Length: 0, LinkTarget: null })
             {
                 Console.Error.WriteLine($"fedactors: warning: {path} is empty, so every setting has its default.");
@@ -18,7 +21,7 @@ internal static class ConfigurationFile
             return path;
         }
 
-        // As the documentation names them, from whatever directory.
+        // The bundled files can be named as in the documentation, whatever the current directory is.
         if (path.StartsWith(OwnDirectory, StringComparison.Ordinal) && Locate(path, File.Exists) is { } own)
         {
             return own;
@@ -26,7 +29,7 @@ internal static class ConfigurationFile
 
         if (Directory.Exists(path))
         {
-            throw new UsageException($"{path} is a directory; a HOCON file is wanted{List(path)}.");
+            throw new UsageException($"{path} is a directory; expected a HOCON file{List(path)}.");
         }
 
         string directory = Path.GetDirectoryName(path) is { Length: > 0 } given ? given : ".";
@@ -48,7 +51,7 @@ internal static class ConfigurationFile
                 string candidate = Path.Combine(directory.FullName, relative);
                 if (isThere(candidate))
                 {
-                    // As one would type it, where that is shorter.
+                    // Prefer the relative path if the file is below the current directory.
                     string typed = Path.GetRelativePath(Environment.CurrentDirectory, candidate);
                     return typed.StartsWith("..", StringComparison.Ordinal) ? candidate : typed;
                 }
@@ -60,7 +63,7 @@ internal static class ConfigurationFile
 
     private static string Suggest(string directory, string name) => $". Did you mean {Path.Combine(directory, name)}?";
 
-    /// <summary>The scenarios that come with the program, where they are there; the one that was meant, where one is near.</summary>
+    /// <summary>Returns a hint that names the most similar bundled scenario, or lists all of them if none is similar.</summary>
     private static string Scenarios(string path)
     {
         if (Locate(ScenarioDirectory, Directory.Exists) is not { } scenarios)

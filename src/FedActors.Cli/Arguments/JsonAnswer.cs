@@ -4,12 +4,12 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace FedActors.Cli.Arguments;
 
-/// <summary>What <c>--json</c> prints where an object is made for one command alone.</summary>
+/// <summary>Builds and prints the <c>--json</c> output of commands that have no result type.</summary>
 internal static class JsonAnswer
 {
     private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    /// <summary>Answers with one JSON object where that is wanted, and with lines for people elsewhere.</summary>
+    /// <summary>Prints one JSON object if <c>--json</c> is given, and the text lines otherwise.</summary>
     public static void Print(ParseResult parsed, Func<JsonObject> answer, params IEnumerable<string> lines)
     {
         foreach (string line in parsed.WantsJson ? [answer().ToJsonString(Indented)] : lines)
@@ -22,7 +22,7 @@ internal static class JsonAnswer
 
     public static string Word(PeerRole role) => role.ToString().ToLowerInvariant();
 
-    /// <summary>Adds a member where there is something to say.</summary>
+    /// <summary>Adds the property unless its value is null.</summary>
     public static JsonObject And(this JsonObject json, string name, JsonNode? value)
     {
         if (value is not null)

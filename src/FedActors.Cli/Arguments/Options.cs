@@ -3,21 +3,25 @@ using Token = System.CommandLine.Parsing.Token;
 
 namespace FedActors.Cli.Arguments;
 
-/// <summary>Options that several commands have, and how others are made, each with its own message for a value that does not fit.</summary>
+/// <summary>Options shared by several commands, and factories for options that validate their value.</summary>
 internal static class Options
 {
     public static readonly Option<bool> Json = Flag("--json", "Print exactly one JSON object on stdout.");
 
     public static readonly Option<string[]> Set = SettingChanges();
 
-    public static readonly Option<string?> Run = Text("--run", "NAME", "The run; the present one of the queue unless given.");
+    public static readonly Option<string?> Run = Text("--run", "NAME", "The name of the run. Default: the current run of the "
+        + "queue.");
 
-    public static readonly Option<string?> Report = Text("--report", "DIR", "Write a report there: one page with charts, and tables of rounds.");
+    public static readonly Option<string?> Report = Text("--report", "DIR", "Write a report to this directory: an HTML page "
+        + "with charts, and tables of the rounds.");
 
-    public static readonly Option<string?> TensorBoard = Text("--tensorboard", "DIR", "Write event files there, a folder for each run, which tensorboard --logdir DIR shows; the same as the setting export.tensorboard.");
+    public static readonly Option<string?> TensorBoard = Text("--tensorboard", "DIR", "Write TensorBoard event files to this "
+        + "directory, one folder for each run. Same as the setting export.tensorboard.");
 
     public static readonly Option<bool> Contributions = Flag("--contributions",
-        "Say what each centre's updates were worth: each round's model against the one without the update. One more evaluation for each update, and memory for all of a round.");
+        "Measure each site's contribution by comparing every round's model with and without the site's update. Costs one "
+        + "evaluation for each update, and memory for all updates of a round.");
 
     extension(ParseResult parsed)
     {
@@ -35,24 +39,26 @@ internal static class Options
     public static Option<double?> Positive(string name, string description) => Checked<double?>(name, "X", description, "a positive number, for example 0.5 or 1e-5",
         text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && number > 0 && double.IsFinite(number) ? number : null);
 
-    public static Option<double?> Rate(string name, string description) => Checked<double?>(name, "X", description, "a share from 0 to below 1, for example 0.2",
+    public static Option<double?> Rate(string name, string description) => Checked<double?>(name, "X", description,
+        "a fraction that is at least 0 and less than 1, for example 0.2",
         text => double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out double number) && number is >= 0 and < 1 ? number : null);
 
     public static Option<string?> Text(string name, string place, string description) => new(name) { Description = description, HelpName = place };
 
     public static Option<string> Required(string name, string place, string description) => new(name) { Description = description, HelpName = place, Required = true };
 
-    /// <summary>An option that can be given several times.</summary>
+    /// <summary>Creates an option that can be repeated.</summary>
     public static Option<string[]> Several(string name, string place, string description) => new(name)
     {
-        Description = $"{description} Can be given several times.", HelpName = place, AllowMultipleArgumentsPerToken = false, Arity = ArgumentArity.OneOrMore, DefaultValueFactory = _ => [],
+        Description = $"{description} Can be repeated.", HelpName = place, AllowMultipleArgumentsPerToken = false, Arity = ArgumentArity.OneOrMore, DefaultValueFactory = _ => [],
     };
 
     public static Option<bool> Flag(string name, string description) => new(name) { Description = description };
 
-    public static Argument<string> ConfigurationFile(string name) => new(name) { Description = "A HOCON file; see hocon/ for every setting and hocon/scenarios/ for examples." };
+    public static Argument<string> ConfigurationFile(string name) => new(name) { Description =
+        "A HOCON file. See hocon/ for all settings and hocon/scenarios/ for examples." };
 
-    /// <summary>What --store says. A wrong one is the operator's mistake here, and not that of a file.</summary>
+    /// <summary>Parses the value of --store. An invalid address is reported as a usage error, not as bad input.</summary>
     public static StoreAddress Store(string text)
     {
         try
@@ -67,12 +73,13 @@ internal static class Options
 
     private static Option<string[]> SettingChanges()
     {
-        Option<string[]> option = Several("--set", "path=value", "Change a setting of the file, for example --set run.cohort=20; later ones win.");
+        Option<string[]> option = Several("--set", "path=value", "Override a setting of the file, for example --set "
+            + "run.cohort=20. The last value for a setting wins.");
         option.Validators.Add(result =>
         {
             foreach (Token token in result.Tokens.Where(token => token.Value.IndexOf('=') < 1))
             {
-                result.AddError($"--set is '{token.Value}'; path=value is wanted, for example run.cohort=20.");
+                result.AddError($"--set is '{token.Value}'; expected path=value, for example run.cohort=20.");
             }
         });
         return option;

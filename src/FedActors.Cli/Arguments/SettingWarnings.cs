@@ -1,15 +1,15 @@
 namespace FedActors.Cli.Arguments;
 
-/// <summary>Warns on standard error of settings that have no effect where a command reads them.</summary>
+/// <summary>Prints a warning on standard error for each setting that has no effect in the current command.</summary>
 internal static class SettingWarnings
 {
     public static void Print(IEnumerable<IneffectiveSetting> settings) => ErrorLine.Warn(settings.Select(setting => $"{setting}"));
 
-    /// <param name="place">Where several simulated runs are trained, and none is validated.</param>
+    /// <param name="place">The name of a mode that simulates several runs and does not cross-validate them.</param>
     public static void OfValidation(FederationOptions options, string place) => ErrorLine.Warn(options is { Validation: not null, Study: null }
         ? [$"validation.folds has no effect in {place}. Simulate a single run to cross-validate it."] : []);
 
-    /// <summary>Reads a run's file for that place, and warns.</summary>
+    /// <summary>Reads a run file and warns about settings that have no effect in that command.</summary>
     public static FederationOptions Read(SettingPlace place, ConfigSection root)
     {
         FederationOptions options = FederationReader.ReadAlone(root);

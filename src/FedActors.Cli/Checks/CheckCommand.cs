@@ -1,26 +1,27 @@
 namespace FedActors.Cli.Checks;
 
-/// <summary><c>fedactors check</c>: one short task at one site, without a cluster.</summary>
+/// <summary><c>fedactors check</c>: runs one short task at one site, without a cluster.</summary>
 internal static class CheckCommand
 {
     private const double SecondsDefault = 10;
 
     public static Command Build()
     {
-        var file = new Argument<string>("FILE.conf") { Description = "A run's file with data, or a node's node.conf." };
+        var file = new Argument<string>("FILE.conf") { Description = "A run file that includes data, or a node's node.conf." };
         Option<string?> run = Options.Text(
-            "--run", "FILE", "With a node's file: the run's file, which has the model, the training settings and the deadline, "
-                + "or the analyses.");
-        Option<string?> dataSet = Options.Text("--data-set", "NAME", "With a node's file: one of node.data-sets.");
+            "--run", "FILE", "With a node.conf: the run file, which defines the model, training settings and deadline, or the "
+                + "analyses.");
+        Option<string?> dataSet = Options.Text("--data-set", "NAME", "With a node.conf: the entry of node.data-sets to check.");
         Option<int?> centre = new("--centre")
         {
-            Description = "The part of divided data to try, from 0; node.centre or the largest unless given.", HelpName = "N",
+            Description = "The part of partitioned data to check, counted from 0. Default: node.centre, or the largest "
+                + "part.", HelpName = "N",
         };
         Option<double?> seconds = Options.Positive(
-            "--seconds", $"Stop training after so many seconds and estimate the rest; {SecondsDefault} unless given.");
-        Option<string?> data = Options.Text("--data", "DIR", "The data set's directory instead of the file's.");
+            "--seconds", $"Stop training after this many seconds and estimate the rest. Default: {SecondsDefault}.");
+        Option<string?> data = Options.Text("--data", "DIR", "Override the data set's directory.");
         return new DocumentedCommand(
-            "check", "Try a site's data and script for one short task, and report what will travel and how long a round takes.",
+            "check", "Test a site's data and script on one short task. Reports what would be sent and how long a round takes.",
             "fedactors check run.conf", "fedactors check kits/berlin/node.conf --run run.conf --json")
         {
             file, run, dataSet, centre, seconds, data, Options.Set, Options.Json,
@@ -32,7 +33,8 @@ internal static class CheckCommand
             {
                 Option[] ofTraining = [centre, seconds, data];
                 return ofTraining.FirstOrDefault(each => parsed.GetResult(each) is not null) is { } unused
-                    ? throw new UsageException($"{unused.Name} is for runs that train, and this one has analyses. Leave it out.")
+                    ? throw new UsageException($"{unused.Name} applies only to training runs, and this run has analyses. Remove "
+                        + "the option.")
                     : StudyCheck.Run(study.Node, study.Run, parsed);
             }
 

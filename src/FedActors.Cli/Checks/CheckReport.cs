@@ -1,14 +1,16 @@
 namespace FedActors.Cli.Checks;
 
-/// <summary>What <c>fedactors check</c> has found; also its JSON. Figures that a failed task did not yield are null.</summary>
+/// <summary>
+/// The result of <c>fedactors check</c>, also serialised as its JSON. A figure is null if the task failed before producing it.
+/// </summary>
 internal sealed record CheckReport
 {
-    /// <summary>The part of divided data that was tried, and the number of parts.</summary>
+    /// <summary>The index of the data partition that was checked. <see cref="Centres"/> is the number of partitions.</summary>
     public required int Centre { get; init; }
 
     public required int Centres { get; init; }
 
-    /// <summary>What was read, and what trains.</summary>
+    /// <summary>Descriptions of the data that were read and of the trainer.</summary>
     public required IReadOnlyList<string> Notes { get; init; }
 
     public long? Examples { get; init; }
@@ -17,14 +19,14 @@ internal sealed record CheckReport
 
     public required IReadOnlyList<CheckedTensor> Tensors { get; init; }
 
-    /// <summary>The bytes of one round at this site, without headers.</summary>
+    /// <summary>The bytes that this site downloads in one round, excluding headers.</summary>
     public required long DownloadBytes { get; init; }
 
     public long? UploadBytes { get; init; }
 
     public IReadOnlyList<CheckedMetric> Metrics { get; init; } = [];
 
-    /// <summary>The time of a whole task here, without the network.</summary>
+    /// <summary>The duration of a complete task on this machine, excluding network time.</summary>
     public double? RoundSeconds { get; init; }
 
     /// <summary>Whether the task was stopped early, so that its time is extrapolated.</summary>
@@ -32,17 +34,17 @@ internal sealed record CheckReport
 
     public required double DeadlineSeconds { get; init; }
 
-    /// <summary>What looks wrong, but would not stop a run.</summary>
+    /// <summary>Findings that are suspicious but would not stop a run.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>Why the site's update would not count.</summary>
+    /// <summary>The reasons why the site's update would not be counted.</summary>
     public IReadOnlyList<string> Problems { get; init; } = [];
 }
 
 internal sealed record CheckedTensor(string Name, string Role, IReadOnlyList<int> Shape, long Values, bool Travels);
 
-/// <param name="Of">training or test.</param>
-/// <param name="Leaves">clear, masked or no.</param>
+/// <param name="Of">The examples that the metric is measured on: "training" or "test".</param>
+/// <param name="Leaves">How the metric is disclosed: "clear", "masked" or "no".</param>
 internal sealed record CheckedMetric(string Name, string Of, double? Value, string Leaves);
 
 [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase, Converters = [typeof(FiniteNumberConverter)])]

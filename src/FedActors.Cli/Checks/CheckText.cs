@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Checks;
 
-/// <summary>A <see cref="CheckReport"/> for people.</summary>
+/// <summary>Formats a <see cref="CheckReport"/> as text.</summary>
 internal static class CheckText
 {
     private const int NamesMax = 4;
@@ -31,7 +31,7 @@ internal static class CheckText
     private static IEnumerable<string> Section(string heading, IEnumerable<string> lines) =>
         lines.Select((line, index) => $"{(index == 0 ? heading : ""),-9}{line}");
 
-    private static string Examples(CheckReport report) => (report.Centres > 1 ? $"centre {report.Centre} of {report.Centres}: " : "")
+    private static string Examples(CheckReport report) => (report.Centres > 1 ? $"site {report.Centre} of {report.Centres}: " : "")
         + $"{(report.Examples is { } count ? $"{count}" : "an unknown number of")} training examples"
         + (report.TestExamples is { } tests ? $", {tests} test examples" : "");
 

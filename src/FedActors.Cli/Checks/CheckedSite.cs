@@ -1,12 +1,12 @@
 namespace FedActors.Cli.Checks;
 
-/// <summary>The site that <c>fedactors check</c> tries: its data and script, with the settings of the run.</summary>
+/// <summary>The site that <c>fedactors check</c> tests: its data and script, combined with the run's settings.</summary>
 internal sealed record CheckedSite(FederationOptions Options) : IDisposable
 {
-    /// <summary>The node with the chosen data set; null for a run's file.</summary>
+    /// <summary>The node's options with the chosen data set, or null if a run file is checked.</summary>
     public NodeOptions? Node { get; private init; }
 
-    /// <summary>The run's file that was named beside a node's; else null.</summary>
+    /// <summary>The run file given with <c>--run</c>, or null.</summary>
     public FederationOptions? Run { get; private init; }
 
     private SiteRows? Rows { get; init; }
@@ -25,7 +25,8 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
 
         if (runFile is not null || dataSet is not null)
         {
-            throw new UsageException($"--run and --data-set go with a node's file, and {file} has no section node. Leave them out.");
+            throw new UsageException($"--run and --data-set require a node's configuration, and {file} has no node section. "
+                + "Remove these options.");
         }
 
         FederationOptions options = SettingWarnings.Read(SettingPlace.AnyFile, root);
@@ -35,23 +36,24 @@ internal sealed record CheckedSite(FederationOptions Options) : IDisposable
             : new CheckedSite(options with { Threads = 1 });
     }
 
-    /// <summary>The part of the data to try. The largest part takes longest.</summary>
+    /// <summary>Chooses the data partition to check. The default is the largest, because it takes longest.</summary>
     public ClientId Choose(int? given, FederatedTask task)
     {
         if (Options.Site is { Centre: var own } && given is not null && given != own)
         {
-            throw new UsageException($"this node has part {own} of the data. Leave --centre out, or change node.centre with --set.");
+            throw new UsageException($"this node has part {own} of the data. Remove --centre, or change node.centre with --set.");
         }
 
         int part = given ?? Node?.Centre
             ?? Enumerable.Range(0, Math.Min(task.Centres, CentresSummary.RowsMax)).MaxBy(each => task.ExamplesOf(new ClientId(each)));
         return part >= 0 && part < task.Centres ? new ClientId(part)
-            : throw new UsageException($"there is no centre {part}: data.centres is {task.Centres}, and they count from 0.");
+            : throw new UsageException($"there is no site {part}: data.centres is {task.Centres}, and sites are numbered from "
+                + "0.");
     }
 
     public void Dispose() => Rows?.Dispose();
 
-    /// <summary>Combines the two files as a node combines its own with the run that it is told of.</summary>
+    /// <summary>Combines the two files in the same way that a node combines its configuration with a run description.</summary>
     private static CheckedSite Of(NodeOptions all, FederationOptions? run, string? dataSet)
     {
         NodeOptions node = all.WithDataSet(dataSet) ?? throw new UsageException(

@@ -2,7 +2,7 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Cli.Checks;
 
-/// <summary>Which of a site's tensors and metrics leave it.</summary>
+/// <summary>Determines which tensors and metrics a site would disclose.</summary>
 internal static class Disclosures
 {
     public static IEnumerable<CheckedTensor> Tensors(FederatedTask task)
@@ -19,11 +19,11 @@ internal static class Disclosures
         return [.. sent, .. kept];
     }
 
-    /// <param name="note">The result of training; null if it has failed.</param>
-    /// <param name="tested">The first model on the test examples; null if there are none.</param>
+    /// <param name="note">The result of training, or null if training failed.</param>
+    /// <param name="tested">The initial model's scores on the test examples, or null if there are no test examples.</param>
     public static IEnumerable<CheckedMetric> Metrics(UpdateNote? note, Evaluation? tested, RunOptions run, MetricsPolicy policy)
     {
-        // Private runs send no metrics, because these get no noise.
+        // Runs with differential privacy send no metrics, because no noise is added to metrics.
         string way = run.Privacy is not null || run.Local.ExamplePrivacy is not null ? "no" : run.Encryption is null ? "clear" : "masked";
         List<CheckedMetric> metrics = [];
         if (note is not null && !run.IsEvaluation)

@@ -1,9 +1,10 @@
 namespace FedActors.Cli.Checks;
 
-/// <summary>Does the first task of a run as a node would, and keeps and sends nothing.</summary>
+/// <summary>Executes the first task of a run as a node would, without storing or sending anything.</summary>
 internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId centre)
 {
-    // A loop that does not use task.batches() cannot be stopped early, so it gets more time before it is ended.
+    // A training loop that does not use task.batches() cannot stop early, so it is given this many times the limit before it is
+    // cancelled.
     private const int PatienceFactor = 6;
 
     private readonly RunOptions _run = site.Options.Run;
@@ -12,7 +13,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     private readonly ConcurrentQueue<string> _warnings = [];
     private readonly List<string> _problems = [];
 
-    /// <param name="limit">When training is asked to stop.</param>
+    /// <param name="limit">The time after which training is asked to stop.</param>
     public CheckReport Run(TimeSpan limit)
     {
         task.Processes?.Output.Heard = Hear;
@@ -20,7 +21,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         long began = TimeProvider.System.GetTimestamp();
         Evaluation? tested = Evaluate();
 
-        // Sites evaluate within a round only if its task asks for metrics.
+        // Evaluation counts towards a round's time only if the task requests metrics.
         began = _run.Local is { WantsMetrics: false, Measure: null } ? TimeProvider.System.GetTimestamp() : began;
         var trainer = new TimedTraining(task.TrainerOf(centre), task.Processes, SharedLayout.ModelOf(task.Shape));
         LocalUpdate.Ready? update = Train(trainer, limit);
@@ -38,7 +39,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
             Centre = centre.Value,
             Centres = task.Centres,
             Notes = site.Node is null || site.Run is not null ? task.DataLines
-                : [.. task.DataLines, "without --run FILE, training settings and run.deadline are those of this file, or defaults"],
+                : [.. task.DataLines, "without --run FILE, the training settings and run.deadline come from this file or from "
+                    + "the defaults"],
             Examples = task.Processes?.ExamplesMax is null ? trainer.Examples
                 : trainer.SecondsLeft == 0 && !_run.IsEvaluation ? update?.Note.Examples : null,
             TestExamples = tested is { Metrics: not [] } ? tested.Examples : null,
@@ -54,7 +56,9 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         };
     }
 
-    /// <summary>The package marks its own warnings. What the script prints is shown as it comes.</summary>
+    /// <summary>
+    /// Collects the Python package's warnings, which have a prefix, and prints all other script output immediately.
+    /// </summary>
     private void Hear(string line)
     {
         const string Mark = "fedactors: ";
@@ -79,7 +83,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
 
         if (task.ExamplesPerClassOf(centre) is { } counts && counts.Count(count => count > 0) == 1)
         {
-            _warnings.Enqueue("all training examples of this site have the same class. Check the label, or how the data are divided.");
+            _warnings.Enqueue("all training examples of this site have the same class. Check the label and the partitioning.");
         }
     }
 
@@ -92,7 +96,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         if (_tests is null)
         {
             Note(isProblem: _run.IsEvaluation, site.Options.Model.IsAdapted
-                ? "the client has no evaluation apart from its training, so the final model is not evaluated at this site."
+                ? "the client has no separate evaluation step, so the final model is not evaluated at this site."
                 : "the site has no test examples, so it cannot evaluate models. Set data.test-share, "
                     + "or pass test= or evaluate= to fedactors.tasks.");
             return null;
@@ -170,7 +174,7 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
     {
         if (note.HasMetricProblem && tested?.Problem is null)
         {
-            _warnings.Enqueue("a metric of task.report is left out. The script's output above says why.");
+            _warnings.Enqueue("a metric passed to task.report was dropped. The script's output above gives the reason.");
         }
 
         if (note.TrainLoss > 10 * tested?.MeasuredLoss && note.TrainLoss > 10)
@@ -191,7 +195,8 @@ internal sealed class SiteCheck(CheckedSite site, FederatedTask task, ClientId c
         }
         else if (seconds is null)
         {
-            _warnings.Enqueue($"{found}; the data have no length to estimate the rest from. Allow a whole task with --seconds.");
+            _warnings.Enqueue($"{found}; the remaining time cannot be estimated because the data have no length. Raise "
+                + "--seconds to run a whole task.");
         }
         else if (least > deadline / 2 && !_run.TaskSizing.Enabled)
         {

@@ -6,12 +6,12 @@ using programs::FedActors.Node.Admission;
 namespace FedActors.Cli.Checks;
 
 /// <summary>
-/// <c>fedactors check</c> for a run of analyses: examines it as the node would, and says what it would read and disclose. It
-/// writes nothing into the node's state and sends nothing.
+/// <c>fedactors check</c> for a run of analyses. Reviews the run as the node would and reports what it would read and disclose.
+/// It neither changes the node's state nor sends anything.
 /// </summary>
 internal static class StudyCheck
 {
-    /// <summary>The node and the run if that is a run of analyses; else null.</summary>
+    /// <summary>Returns the node and the run, or null if the run is not a run of analyses.</summary>
     public static (NodeOptions Node, FederationOptions Run)? Read(
         string file, string[] settings, string? runFile, string? dataSet)
     {
@@ -19,7 +19,7 @@ internal static class StudyCheck
         if (!root.HasValue("node"))
         {
             return runFile is not null || FederationReader.ReadAlone(root).Study is null ? null : throw new UsageException(
-                $"{file} describes analyses, and check says what they would do at a site: "
+                $"{file} describes analyses, which are checked against a site: "
                 + $"{CommandText.Of("check", "node.conf", "--run", file)}. To compute them here, use "
                 + $"{CommandText.Of("run", file)}.");
         }
@@ -36,7 +36,7 @@ internal static class StudyCheck
         List<string> warnings = [];
         using var log = new HostLog(entry => warnings.Add(entry.Text));
 
-        // Without a person's approval the review would stop before the rule on differencing.
+        // With manual approval, the review would stop before it checks the differencing rule.
         static DataSetRules Automatic(DataSetRules rules) => rules with { Approval = ApprovalMode.Automatic };
         NodeOptions unattended = node with
         {
@@ -72,7 +72,9 @@ internal static class StudyCheck
         return problems.Length == 0 ? ExitCode.Done : ExitCode.Failed;
     }
 
-    /// <summary>The seed knows how many sites there are; a file may not say it.</summary>
+    /// <summary>
+    /// Describes the run as the seed node would. The number of sites is assumed if the run file does not state it.
+    /// </summary>
     private static RunDescription Describe(FederationOptions run, List<string> warnings)
     {
         int least = Math.Max(run.Run.MembersMin, run.Run.UploadsMin);
@@ -80,7 +82,7 @@ internal static class StudyCheck
         int sites = stated ?? SecAggSetting.CohortMin;
         if (stated is null)
         {
-            warnings.Add($"the run's file does not say how many sites take part, so this check assumes {sites}");
+            warnings.Add($"the run file does not state how many sites take part, so this check assumes {sites}");
         }
 
         return RunDescription.Of((run with { Run = run.Run with { CohortSize = sites, UploadsMin = sites } }).ForStudyOf(sites));

@@ -2,15 +2,18 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Cli.Checks;
 
-/// <summary>A trainer that notes the first update before it is clipped or compressed, and the time that an early stop saved.</summary>
+/// <summary>
+/// Wraps a trainer to record the first update before clipping and compression, and to estimate the time saved by stopping
+/// early.
+/// </summary>
 internal sealed class TimedTraining(ITrainer trainer, TrainerProcesses? processes, ModelShape shape) : ITrainer
 {
     public long Examples => trainer.Examples;
 
-    /// <summary>The estimated time of the steps that were left out; null if a script's data have no length.</summary>
+    /// <summary>The estimated duration of the skipped steps, or null if a script's data have no length.</summary>
     public double? SecondsLeft { get; private set; } = 0;
 
-    /// <summary>Null until something is trained.</summary>
+    /// <summary>The L2 norm of the first update, or null before training.</summary>
     public double? Norm { get; private set; }
 
     public IReadOnlyList<TensorShape> Unchanged { get; private set; } = [];
@@ -28,7 +31,7 @@ internal sealed class TimedTraining(ITrainer trainer, TrainerProcesses? processe
 
         if (task.Enough.IsCancellationRequested && !task.Local.GradientOnly)
         {
-            // Only a script knows the size of its batches, and whether it has stopped at all.
+            // Prefer a script's own estimate: only the script knows its batch size and whether it stopped early.
             double share = (double)Math.Max(1, trained.Steps) / task.Local.StepsOn(Examples);
             SecondsLeft += processes?.LastTrained is { Stopped: { } stopped } script ? stopped ? script.SecondsLeft : 0
                 : TimeProvider.System.GetElapsedTime(began).TotalSeconds * Math.Max(0, (1 / share) - 1);

@@ -4,36 +4,40 @@ internal sealed class ClusterConnection : IDisposable
 {
     private const string Variable = "FEDACTORS_KIT";
 
-    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", $"The kit of an operator, or of a seed; ${Variable} unless given.");
-    private static readonly Option<string?> Config = Options.Text("--config", "FILE", "The operator.conf or seed.conf instead of a kit's.");
-    private static readonly Option<string[]> Seeds = Options.Several("--seed", "URL", "The https address of a seed, instead of the configuration's.");
+    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "The kit of an operator or a seed node. "
+        + $"Default: ${Variable}.");
+    private static readonly Option<string?> Config = Options.Text("--config", "FILE", "An operator.conf or seed.conf to use "
+        + "instead of a kit.");
+    private static readonly Option<string[]> Seeds = Options.Several("--seed", "URL", "The https address of a seed node, "
+        + "overriding the configuration.");
 
     private readonly PeerTransport _transport;
     private readonly IReadOnlyList<string> _seeds;
 
     private ClusterConnection(PeerTransport transport, IReadOnlyList<string> seeds) => (_transport, _seeds) = (transport, seeds);
 
-    /// <summary>Who asks.</summary>
+    /// <summary>The identity in the kit's certificate.</summary>
     public required PeerIdentity Identity { get; init; }
 
-    /// <summary>The records of the site, if the configuration is a node's; otherwise null.</summary>
+    /// <summary>The site's records if the configuration belongs to a node; otherwise null.</summary>
     public SiteRecords? Site { get; private init; }
 
-    /// <summary>The options by which a command line says whom to ask, and as whom.</summary>
+    /// <summary>The options that select the cluster and the kit.</summary>
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Config, Seeds];
 
     public static bool NamesSeeds(ParseResult parsed) => parsed.GetValue(Seeds) is { Length: > 0 };
 
-    /// <summary>Opens the kit; nothing is dialled yet.</summary>
-    /// <param name="isForNodes">Whether a node's kit will do, too.</param>
+    /// <summary>Opens the kit without connecting.</summary>
+    /// <param name="isForNodes">Whether a node's kit is also accepted.</param>
     public static ClusterConnection Open(ParseResult parsed, bool isForNodes = false) => Open(
         parsed.GetValue(Config) ?? InKit(parsed.GetValue(Kit) ?? Environment.GetEnvironmentVariable(Variable)
-            ?? throw new UsageException($"a cluster answers only its members: name an operator's kit with --kit DIR, --config FILE or ${Variable}. fedactors provision issue --role operator makes one."), isForNodes),
+            ?? throw new UsageException($"this command needs an operator's kit: give --kit DIR, --config FILE or ${Variable}. "
+                + "To create one, use fedactors provision issue --role operator."), isForNodes),
         parsed.GetValue(Seeds) ?? [], isForNodes ? parsed.Settings : null);
 
     public static ClusterConnection Open(string kit) => Open(InKit(kit, isForNodes: false), []);
 
-    /// <param name="changes">What <c>--set</c> says, for a command that takes a node's kit; null for other commands.</param>
+    /// <param name="changes">The values of <c>--set</c> if the command accepts a node's kit; otherwise null.</param>
     private static ClusterConnection Open(string file, string[] given, string[]? changes = null)
     {
         file = ConfigurationFile.Require(file);
@@ -42,7 +46,8 @@ internal sealed class ClusterConnection : IDisposable
         IReadOnlyList<string> seeds = given.Length > 0 ? [.. given.Select(KitSettings.RequireSeed)] : settings.Seeds;
         if (seeds.Count == 0)
         {
-            throw new UsageException($"{file} names no seed. Say --seed https://HOST:PORT, or set operator.seeds there.");
+            throw new UsageException($"{file} names no seed node. Give --seed https://HOST:PORT, or set operator.seeds in that "
+                + "file.");
         }
 
         SiteKit kit = SiteKit.Load(settings.Kit);
@@ -56,10 +61,10 @@ internal sealed class ClusterConnection : IDisposable
 
     public SeedPage Page() => new(_transport, _seeds);
 
-    /// <summary>How the first seed that answers stands.</summary>
+    /// <summary>Returns the status of the first seed node that answers.</summary>
     public SeedStatus Status() => Wait(new SeedClient(_transport, _seeds).StatusAsync());
 
-    /// <summary>Asks, at the leader first, for it knows more than the others.</summary>
+    /// <summary>Sends a request, trying the leader first because it has the most complete state.</summary>
     public TAnswer Ask<TAnswer>(Func<SeedClient, Task<TAnswer>> question)
     {
         SeedStatus status = Status();
@@ -67,10 +72,12 @@ internal sealed class ClusterConnection : IDisposable
         return Wait(question(new SeedClient(_transport, [.. leader.Concat(_seeds).Distinct(StringComparer.OrdinalIgnoreCase)])));
     }
 
-    /// <summary>The leader's status, or that of the first seed that answers if it knows no leader.</summary>
+    /// <summary>
+    /// Returns the leader's status, or the status of the first seed node that answers if that node knows of no leader.
+    /// </summary>
     public SeedStatus LeaderStatus() => Status() is var first && first is { Run: null, LeaderAddress: not null } ? Ask(client => client.StatusAsync()) : first;
 
-    /// <summary>The run that is meant: the named one, or the present one of the queue, or the newest of the queue.</summary>
+    /// <summary>Returns the run named by <c>--run</c>, else the queue's current run, else the queue's newest run.</summary>
     public string RunOf(ParseResult parsed)
     {
         if (parsed.GetValue(Options.Run) is { } named)
@@ -85,10 +92,10 @@ internal sealed class ClusterConnection : IDisposable
         }
 
         return status.Run?.RunId ?? Ask(client => client.RunsAsync()).LastOrDefault(run => !run.IsConcurrent)?.RunId
-            ?? throw new UsageException("the cluster has no run yet. fedactors status says what it waits for.");
+            ?? throw new UsageException("the cluster has no run yet. fedactors status shows what it is waiting for.");
     }
 
-    /// <summary>Has the cluster lead a run when those before it have ended, or at once beside them.</summary>
+    /// <summary>Submits a run, either to the queue or to start immediately as a concurrent run.</summary>
     public RunRow Start(FederationOptions run, bool isConcurrent = false)
     {
         if (run.Data.Sql.Query is not null)
@@ -100,13 +107,13 @@ internal sealed class ClusterConnection : IDisposable
         {
             throw new MalformedInputException(
                 "--now",
-                $"seed {earlier.Seed} is of an earlier release ({earlier.Software}), which leads one run at a time. "
-                + "Upgrade the seeds, or leave out --now to queue the run.");
+                $"seed node {earlier.Seed} runs an earlier release ({earlier.Software}), which leads one run at a time. Upgrade "
+                + "the seed nodes, or remove --now to queue the run.");
         }
 
         if (run.Model.From is { Digest: { } first } from)
         {
-            // Seeds have no file of this machine.
+            // Upload the initial model, because seed nodes cannot read this machine's files.
             Ask(client => client.KeepAsync(first, from.Open().Stored));
         }
 
@@ -126,7 +133,8 @@ internal sealed class ClusterConnection : IDisposable
             }
         }
 
-        throw new UsageException($"{directory} is no kit of an operator or a seed: there is no operator.conf and no seed.conf. fedactors provision issue --role operator makes one.");
+        throw new UsageException($"{directory} is not the kit of an operator or a seed node: it has neither operator.conf nor "
+            + "seed.conf. To create one, use fedactors provision issue --role operator.");
     }
 
     private static TAnswer Wait<TAnswer>(Task<TAnswer> answer) => answer.GetAwaiter().GetResult();

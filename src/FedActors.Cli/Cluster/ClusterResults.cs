@@ -5,15 +5,15 @@ namespace FedActors.Cli.Cluster;
 /// <summary>Fetches the result of a run of analyses.</summary>
 internal static class ClusterResults
 {
-    // A seed's start, or a change of leader, takes less than this.
+    // The longest outage to wait out. A seed node's restart or a failover takes less time.
     private static readonly TimeSpan OutageMax = TimeSpan.FromMinutes(1), OutagePause = TimeSpan.FromMilliseconds(250);
 
-    // What a run waits for is shown only if it lasts.
+    // The waiting state is printed only after this delay.
     private static readonly TimeSpan QuietFor = TimeSpan.FromSeconds(2);
 
-    /// <param name="run">Null for the newest run of analyses.</param>
+    /// <param name="run">The run's name, or null for the newest run of analyses.</param>
     /// <param name="waits">Whether to wait for a run that has not ended.</param>
-    /// <exception cref="ProblemException">The run has no result, or none yet.</exception>
+    /// <exception cref="ProblemException">The run has no result, or has none yet.</exception>
     public static StoredStudy Fetch(ClusterConnection connection, string? run, bool waits)
     {
         long began = Stopwatch.GetTimestamp(), answered = began;

@@ -3,14 +3,16 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Cli.Cluster;
 
-/// <summary>Sends a run's settings to a seed, which may be of an earlier release and refuse the settings that it does not know.</summary>
+/// <summary>
+/// Submits a run's settings to a seed node. A seed node of an earlier release rejects settings that it does not know.
+/// </summary>
 internal static partial class RunSubmission
 {
-    // An earlier seed does without these: it has one way to split, and one set of defaults.
+    // Settings that can be dropped for an earlier release, which has only one split method and one set of defaults.
     private static readonly string[] Dispensable = ["data.split", "data.sent-defaults", "training.table-defaults"];
 
-    /// <summary>Leaves out each setting that the seed does not know and the run does not use.</summary>
-    /// <exception cref="MalformedInputException">The run uses a setting that the seed does not know.</exception>
+    /// <summary>Submits the run, dropping each setting that the seed node does not know and the run does not use.</summary>
+    /// <exception cref="MalformedInputException">The run uses a setting that the seed node does not know.</exception>
     public static RunRow Send(FederationOptions run, Func<string, RunRow> send)
     {
         JsonNode settings = JsonNode.Parse(EffectiveConfiguration.Json(run))!;
@@ -33,7 +35,8 @@ internal static partial class RunSubmission
                 if (!Dispensable.Contains(path) && !JsonNode.DeepEquals(At(settings, names), At(defaults, names)))
                 {
                     throw new MalformedInputException(
-                        path, "the seed is of an earlier release, which does not have this setting. Upgrade the seeds, or remove it.");
+                        path, "the seed node runs an earlier release, which does not have this setting. Upgrade the seed "
+                            + "nodes, or remove the setting.");
                 }
 
                 section.Remove(names[^1]);

@@ -1,24 +1,29 @@
 namespace FedActors.Cli.Cluster;
 
-/// <summary>Sentences about a cluster's runs that several commands share.</summary>
+/// <summary>Messages about a cluster's runs that several commands share.</summary>
 internal static class RunText
 {
-    /// <summary>For a command without <c>--run</c>, if the run that it means has ended and others have not; else null.</summary>
+    /// <summary>
+    /// Returns a warning for a command without <c>--run</c> if the default run has ended while others are active; otherwise
+    /// null.
+    /// </summary>
     public static string? OthersUnderWay(SeedStatus status) =>
         status.Run is { Phase: "ended" } present && status.Concurrent.Where(run => run.Phase != "ended").ToArray() is [_, ..] others
-            ? $"without --run this is about run {present.RunId}, which has ended. "
-                + $"Under way: {string.Join(", ", others.Select(run => run.RunId))}; name one with --run."
+            ? $"without --run this applies to run {present.RunId}, which has ended. Still active: "
+                + $"{string.Join(", ", others.Select(run => run.RunId))}; select one with --run."
             : null;
 
-    /// <summary>Refuses <c>--run</c> for any but the present run at a seed that would ignore it.</summary>
+    /// <summary>
+    /// Rejects <c>--run</c> if it names a run other than the current one and the seed node is too old to support that.
+    /// </summary>
     public static void RequireKnown(SeedStatus status, string run)
     {
         if (status.Runs is null && status.Run?.RunId != run)
         {
             throw new MalformedInputException(
                 "--run",
-                $"seed {status.Seed} is of an earlier release ({status.Software}), which reports only on its present run. "
-                + "Leave out --run, or upgrade the seeds.");
+                $"seed node {status.Seed} runs an earlier release ({status.Software}), which reports only on its current run. "
+                + "Remove --run, or upgrade the seed nodes.");
         }
     }
 }

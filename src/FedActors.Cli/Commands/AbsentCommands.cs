@@ -1,9 +1,9 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>Commands that are not this program's but another's.</summary>
+/// <summary>Commands that another program implements: the seed node, the node, or the launcher script.</summary>
 internal static class AbsentCommands
 {
-    /// <summary>A program that runs until it is stopped, and reads its command line itself; here for the list of commands.</summary>
+    /// <summary>Lists a long-running program in the help. That program parses its own arguments.</summary>
     public static Command BuildForHost(string name, string description) => Build(name, description, $"fedactors {name} --help");
 
     public static int RunHost(string name, string[] arguments)
@@ -18,9 +18,12 @@ internal static class AbsentCommands
         }
     }
 
-    /// <summary>What only the launcher script can do, because it starts other programs or needs the sources.</summary>
+    /// <summary>
+    /// Lists a command that only the launcher script implements, because it builds the sources or starts other programs.
+    /// </summary>
     public static Command BuildForLauncher(string name, string description) => Build(name, description, $"./fedactors {name}")
-        .Does(int (_) => throw new UsageException($"{name} is done by the launcher: run ./fedactors {name} in a clone of the repository."));
+        .Does(int (_) => throw new UsageException($"{name} is a command of the launcher script: run ./fedactors {name} in a "
+            + "clone of the repository."));
 
     private static DocumentedCommand Build(string name, string description, string example)
     {

@@ -3,24 +3,27 @@ using FedActors.Learning.Attacks;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors attack</c>: what models and gradients give away, without protection and with it.</summary>
+/// <summary><c>fedactors attack</c>: demonstrates what models and gradients leak, with and without protection.</summary>
 internal static class AttackCommands
 {
-    // Enough for an interval that tells a found member from a coin, and few enough for a minute.
+    // Enough models for a confidence interval that separates an attack from guessing, and few enough to finish in a minute.
     private const int ModelsEach = 10;
 
     public static Command Build() => new DocumentedCommand(
-        "attack", "Attack models and gradients, without protection and with it.", "fedactors attack membership", "fedactors attack inversion --report runs/attack")
+        "attack", "Demonstrate privacy attacks on models and gradients, with and without "
+            + "protection.", "fedactors attack membership", "fedactors attack inversion --report runs/attack")
     {
-        BuildOne("membership", "Tell from a model which examples, or which centres, it was trained on.", ModelsEach, Membership),
-        BuildOne("inversion", "Compute training pictures from gradients, and from the models of a run.", 1, Inversion),
+        BuildOne("membership", "Infer from a model which examples or sites it was trained on.", ModelsEach, Membership),
+        BuildOne("inversion", "Reconstruct training images from gradients and from the models of a run.", 1, Inversion),
     };
 
     private static DocumentedCommand BuildOne(string name, string description, int sets, Action<AttackImages[], ulong, ParseResult, AttackPage> run)
     {
-        Option<ulong?> seed = Options.Seed("The seed of pictures, models and noise; 1 unless given.");
-        Option<string?> data = Options.Text("--data", "DIR", "Fashion-MNIST's directory; looked for, and else pictures are drawn.");
-        Option<string?> report = Options.Text("--report", "DIR", "Write a page with figures and pictures there.");
+        Option<ulong?> seed = Options.Seed("The random seed for images, models and noise. Default: 1.");
+        Option<string?> data = Options.Text("--data", "DIR", "The directory of Fashion-MNIST. Default: search for it, and "
+            + "generate images if it is not found.");
+        Option<string?> report = Options.Text("--report", "DIR", "Write an HTML page with figures and images to this "
+            + "directory.");
         return new DocumentedCommand(name, description, $"fedactors attack {name} --report runs/attack-{name}") { seed, data, Options.Json, report }.Does(parsed =>
         {
             string? directory = parsed.GetValue(report);
@@ -45,9 +48,9 @@ internal static class AttackCommands
     {
         IReadOnlyList<MembershipRow> examples = new AttackDemonstration(pictures, seed).Membership(), centres = new RunAttackDemonstration(pictures, seed).Membership();
         page.AddCurves("Which examples a model was trained on, by likelihood ratio", examples);
-        page.AddCurves("Which centres took part in a run, by likelihood ratio", centres);
+        page.AddCurves("Which sites took part in a run, by likelihood ratio", centres);
         IReadOnlyList<MembershipRow> rows = [.. examples, .. centres];
-        string[] head = ["model", "epsilon", "accuracy", "AUC by loss", "AUC by ratio", "found at 1 % false", "attack"];
+        string[] head = ["model", "epsilon", "accuracy", "AUC by loss", "AUC by ratio", "TPR at 1 % FPR", "attack"];
         string[][] cells =
         [
             .. rows.Select(row => (string[])
@@ -61,8 +64,10 @@ internal static class AttackCommands
             ["membership"] = JsonAnswer.List(rows, row => new JsonObject { ["setting"] = row.Setting }
                 .And("epsilon", row.Epsilon).And("accuracy", row.Accuracy).Trials("loss", row.ByLoss).Trials("ratio", row.ByLikelihoodRatio).And("attack", Verdict(row.Succeeds))),
         }, head, cells,
-            $"Means over {ModelsEach} models, with 95 % intervals. A coin has an AUC of 0.5 and finds 1 % at 1 % false. An attack succeeds where its whole interval is above "
-            + $"{Figure(MembershipTrials.AucBound, "0.0")}, and fails where those of both are below. Epsilon is at delta 0.001. Of a run, whole centres are looked for.");
+            $"Means over {ModelsEach} models, with 95 % intervals. Guessing has an AUC of 0.5 and a true-positive rate (TPR) of "
+            + "1 % at a false-positive rate (FPR) of 1 %. An attack succeeds if either interval is entirely above "
+            + $"{Figure(MembershipTrials.AucBound, "0.0")}, and fails if both are below. Epsilon is at delta 0.001. Attacks on "
+            + "a run look for whole sites.");
     }
 
     private static JsonObject Trials(this JsonObject json, string attack, MembershipTrials trials) => json
@@ -88,7 +93,8 @@ internal static class AttackCommands
                 ["setting"] = row.Setting, ["protected"] = row.IsProtected, ["correlation"] = row.Likeness.Correlation, ["psnr"] = row.Likeness.PeakSignalToNoise, ["attack"] = Verdict(row.Succeeds),
             }),
         }, ["gradient", "correlation", "PSNR", "attack"], cells,
-            $"A correlation of 1 is the picture itself; the attacker is granted the best candidate. An attack succeeds above {InversionRow.PsnrBound} dB: so near to the truth are photographs that were stored with losses.");
+            "A correlation of 1 is a perfect reconstruction; the attacker's best candidate is scored. An attack succeeds above "
+            + $"{InversionRow.PsnrBound} dB, the typical quality of a photograph after lossy compression.");
     }
 
     private static void Say(ParseResult parsed, AttackPage page, Func<JsonObject> answer, string[] head, string[][] cells, string note)

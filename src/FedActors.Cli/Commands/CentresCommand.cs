@@ -1,9 +1,10 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors centres</c>: whom a cluster's run serves how well, and who took part how often.</summary>
+/// <summary><c>fedactors centres</c>: shows each site's scores and participation in a cluster's run.</summary>
 internal static class CentresCommand
 {
-    public static Command Build() => new DocumentedCommand("centres", "Show who took part in a run how often, and how good its models are for each site, as far as the sites say it.",
+    public static Command Build() => new DocumentedCommand("centres", "Show how often each site took part in a run, and the "
+        + "model's scores at the sites that report them.",
         "fedactors centres --kit kits/olga", "fedactors centres --kit kits/olga --json") { Options.Run }.Asks((connection, parsed) =>
     {
         string name = connection.RunOf(parsed);
@@ -18,7 +19,7 @@ internal static class CentresCommand
         }
     });
 
-    /// <summary>The worst served first; of whom nothing is known, by number.</summary>
+    /// <summary>Sorts by accuracy, lowest first. Sites without a score come last, in order of their numbers.</summary>
     private static void Print(string run, CentresSummary centres)
     {
         if (centres.Rows.Count > 0)
@@ -55,7 +56,8 @@ internal static class CentresCommand
 
         if (centres is { MeasuredOn: null, Metrics: null, NamedMetrics: null })
         {
-            Console.Out.WriteLine("No site has said how good the models are for it: it takes at least node.policy.cell-min test rows, and a policy that lets test-accuracy leave.");
+            Console.Out.WriteLine("No site has reported test scores. A site needs at least node.policy.cell-min test rows and "
+                + "a policy that allows test-accuracy.");
         }
     }
 }

@@ -1,13 +1,14 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>The options by which the commands that train change what a run's file says.</summary>
-internal sealed class ChangeOptions(string seed, string data = "The data set's directory instead of the file's.")
+/// <summary>The options with which the training commands override a run file.</summary>
+internal sealed class ChangeOptions(string seed, string data = "Override the data set's directory.")
 {
     public Option<ulong?> Seed { get; } = Options.Seed(seed);
 
-    public Option<int?> Rounds { get; } = Options.Count("--rounds", "Rounds instead of the file's.");
+    public Option<int?> Rounds { get; } = Options.Count("--rounds", "Override the number of rounds.");
 
-    public Option<int?> Threads { get; } = Options.Count("--threads", "Threads for training and evaluation; all cores unless given. Never changes a result.");
+    public Option<int?> Threads { get; } = Options.Count("--threads", "The number of threads for training and evaluation; does "
+        + "not affect the result. Default: all cores.");
 
     public Option<string?> Data { get; } = Options.Text("--data", "DIR", data);
 

@@ -2,19 +2,25 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors chaos</c>: worlds of random faults, one a seed, each watched by checkers from outside.</summary>
+/// <summary>
+/// <c>fedactors chaos</c>: simulates one world of random faults for each random seed, and checks invariants in each.
+/// </summary>
 internal static class ChaosCommand
 {
     private const int SeedsDefault = 200;
 
     public static Command Build()
     {
-        Option<int?> seeds = Options.Count("--seeds", $"How many worlds; {SeedsDefault} unless given, or 1 where --seed is.");
-        Option<ulong?> seed = Options.Seed("The first world; alone, it replays that world and prints its options and faults.");
+        Option<int?> seeds = Options.Count("--seeds", $"The number of simulated worlds. Default: {SeedsDefault}, or 1 with "
+            + "--seed.");
+        Option<ulong?> seed = Options.Seed("The random seed of the first world. Without --seeds, replays that world and prints "
+            + "its options and faults.");
         Option<int?> runs = Options.Count(
-            "--runs", $"How many runs each world has at once, 1 to {ConcurrentWorlds.RunsMax}; unless given, half of the worlds have more than one.");
+            "--runs", $"The number of concurrent runs in each world, 1 to {ConcurrentWorlds.RunsMax}. Default: half of the "
+                + "worlds have more than one.");
         Option<bool> analyses = Options.Flag(
-            "--analyses", "Every world runs the rounds of an analysis instead of training; without this and --runs, one in eight does.");
+            "--analyses", "Run an analysis instead of training in every world. Without this and --runs, one world in eight "
+                + "runs an analysis.");
         return new DocumentedCommand("chaos", "Run the protocol under random faults and check that its invariants hold.",
             "fedactors chaos --seeds 1000", "fedactors chaos --seed 4711", "fedactors chaos --runs 1")
         {
@@ -25,8 +31,8 @@ internal static class ChaosCommand
             ulong first = parsed.GetValue(seed) ?? 1;
             if (first > (ulong)long.MaxValue - (ulong)(count - 1))
             {
-                throw new UsageException($"--seed {first} with --seeds {count} goes beyond {long.MaxValue}, the last seed there is; " +
-                    "begin earlier or run fewer.");
+                throw new UsageException($"--seed {first} with --seeds {count} exceeds {long.MaxValue}, the largest random "
+                    + "seed; lower --seed or --seeds.");
             }
 
             if (parsed.GetValue(runs) > ConcurrentWorlds.RunsMax)
@@ -50,7 +56,7 @@ internal static class ChaosCommand
         string[] sameRuns = computes ? ["--analyses"] : runs is null ? [] : ["--runs", $"{runs}"];
         string Replay(ulong seed, params string[] more) => CommandText.Of(["chaos", "--seed", $"{seed}", .. more, .. sameRuns]);
         stop.SayGoodbye = () => screen.SayAfterAll(
-            $"stopped; {done} of {count} seeds were run. Go on: {Replay(first + (ulong)done, "--seeds", $"{count - done}")}");
+            $"stopped; {done} of {count} seeds were run. To resume: {Replay(first + (ulong)done, "--seeds", $"{count - done}")}");
         long began = Stopwatch.GetTimestamp();
         double Wall() => Stopwatch.GetElapsedTime(began).TotalSeconds;
         int stride = Math.Max(1, count / 20);
@@ -107,14 +113,14 @@ internal static class ChaosCommand
         string faults = Faults(summary.FaultCounts);
         long spent = summary.FaultCounts.GetValueOrDefault("RunSpent");
         Console.Out.WriteLine($"\n{summary.Seeds} seeds from {summary.FirstSeed}: {summary.Seeds - summary.Failures.Count - spent} held, {summary.Failures.Count} failed; " +
-            (spent == 0 ? "" : $"{spent} stood still, because centres open the sum of a masked round {SeenRun.RevealsMax} times and no more; ") +
+            (spent == 0 ? "" : $"{spent} stalled, because sites unmask the sum of a round at most {SeenRun.RevealsMax} times; ") +
             $"{summary.Repeated} ran twice and gave the same state");
         Console.Out.WriteLine($"{summary.Rounds} rounds, {summary.Events} events, {Figures.Seconds(summary.VirtualSeconds)} virtual in " +
             $"{Figures.Seconds(summary.WallSeconds)} real, {summary.Seeds / Math.Max(summary.WallSeconds, 1e-9):0} seeds/s");
         Console.Out.WriteLine(faults.Length == 0 ? "no faults" : $"faults: {faults}");
     }
 
-    /// <summary>What struck, in words, the most frequent first.</summary>
+    /// <summary>Lists the injected faults with their counts, most frequent first.</summary>
     internal static string Faults(IReadOnlyDictionary<string, long> counts) => string.Join(", ", counts
         .Where(pair => pair.Value > 0 && pair.Key != "RunSpent")
         .OrderByDescending(pair => pair.Value).ThenBy(pair => pair.Key, StringComparer.Ordinal)

@@ -1,11 +1,12 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>The commands that show what a cluster knows as tables: members, runs, rounds.</summary>
+/// <summary>The commands that print a cluster's members, runs and rounds as tables.</summary>
 internal static class ClusterTables
 {
     private const int RoundsDefault = 20;
 
-    public static Command BuildMembers() => new DocumentedCommand("members", "Show every site that has ever joined, and what it does now.", "fedactors members --kit kits/olga",
+    public static Command BuildMembers() => new DocumentedCommand("members", "List every site that has joined, with its "
+        + "current state.", "fedactors members --kit kits/olga",
         "fedactors members --run quick --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
         string? run = parsed.GetValue(Options.Run);
@@ -22,25 +23,27 @@ internal static class ClusterTables
         }
 
         var table = new FittedTable(("number", 0), ("site", 0), ("state", 0), ("cluster", 1), ("works on", 2), ("other runs", 1),
-            ("asked", 3), ("counted", 2), ("examples", 2), ("refused", 2), ("life", 3), ("since", 1), ("first seen", 5), ("software", 4));
+            ("asked", 3), ("counted", 2), ("examples", 2), ("refused", 2), ("incarnation", 3), ("since", 1), ("first seen", 5), ("software", 4));
         foreach (MemberRow member in members)
         {
             table.Add(
-                $"{member.Client}", member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State, member.Cluster ?? (member.State == "away" ? "-" : "guest"), member.Task ?? "-",
+                $"{member.Client}", member.Centres is { } centres ? $"{member.Name} (region of {centres})" : member.Name, member.State, member.Cluster ?? (member.State == "away" ? "-" : "non-member"), member.Task ?? "-",
                 OtherRuns(member, run),
                 Number(member.Asked), Number(member.Counted), Number(member.Examples), $"{member.Refused ?? 0}", $"{member.Incarnation}", Moment(member.Since), Moment(member.FirstSeen), member.Software ?? "-");
         }
 
         table.WriteOr("no site has taken part in a run yet");
         SeedStatus status = connection.Status();
-        IEnumerable<string> refused = members.Where(member => member.RefusedFor is not null).Select(member => $"{member.Name} was refused last: {member.RefusedFor}");
+        IEnumerable<string> refused = members.Where(member => member.RefusedFor is not null).Select(member =>
+            $"last refusal of {member.Name}: {member.RefusedFor}");
         foreach (string words in ((string?[])[.. refused, ClusterText.Newcomers(status, members.Select(member => member.Name)), ClusterText.Seeds(status)]).OfType<string>())
         {
             Console.Out.WriteLine(Screen.Printable(words));
         }
     });
 
-    public static Command BuildRuns() => new DocumentedCommand("runs", "Show the runs in the cluster's store.", "fedactors runs --kit kits/olga").Asks((connection, parsed) =>
+    public static Command BuildRuns() => new DocumentedCommand("runs", "List the runs in the cluster's "
+        + "store.", "fedactors runs --kit kits/olga").Asks((connection, parsed) =>
     {
         IReadOnlyList<RunRow> runs = connection.Ask(client => client.RunsAsync());
         if (parsed.WantsJson)
@@ -49,7 +52,7 @@ internal static class ClusterTables
             return;
         }
 
-        var table = new FittedTable(("run", 0), ("rounds", 0), ("wish", 1), ("state", 0), ("concurrent", 1), ("began", 2), ("configuration", 3));
+        var table = new FittedTable(("run", 0), ("rounds", 0), ("desired", 1), ("state", 0), ("concurrent", 1), ("began", 2), ("configuration", 3));
         foreach (RunRow run in runs)
         {
             table.Add(
@@ -66,8 +69,10 @@ internal static class ClusterTables
 
     public static Command BuildRounds()
     {
-        Option<int?> from = Options.Count("--from", $"The first round wanted; the last {RoundsDefault} are shown unless given."), count = Options.Count("--count", $"How many; {RoundsDefault} unless given, 1000 at most.");
-        return new DocumentedCommand("rounds", "Show committed rounds of a run.", "fedactors rounds --kit kits/olga", "fedactors rounds --kit kits/olga --from 1 --count 100 --json") { Options.Run, from, count }.Asks((connection, parsed) =>
+        Option<int?> from = Options.Count("--from", $"The first round to show. Default: show the last {RoundsDefault} "
+            + "rounds."), count = Options.Count("--count",
+            $"The number of rounds to show, at most 1000. Default: {RoundsDefault}.");
+        return new DocumentedCommand("rounds", "List the committed rounds of a run.", "fedactors rounds --kit kits/olga", "fedactors rounds --kit kits/olga --from 1 --count 100 --json") { Options.Run, from, count }.Asks((connection, parsed) =>
         {
             string name = connection.RunOf(parsed);
             int wanted = Math.Min(1000, parsed.GetValue(count) ?? RoundsDefault);
@@ -84,7 +89,8 @@ internal static class ClusterTables
             foreach (Network.Admin.RoundRow row in rounds)
             {
                 table.Add([$"{row.Round}", Figures.Percent(row.EvaluatedAccuracy), Figures.Loss(row.EvaluatedLoss ?? row.TrainLoss), .. named.Cells(row.NamedMetrics),
-                    $"{row.Asked}", row.Centres is { } centres ? $"{row.Accepted} ({centres} centres)" : $"{row.Accepted}", $"{row.Stragglers}",
+                    $"{row.Asked}", row.Centres is { } centres ? $"{row.Accepted} ({centres} "
+                        + "sites)" : $"{row.Accepted}", $"{row.Stragglers}",
                     $"{row.Dropouts}", Figures.Epsilon(row.Epsilon), $"{(row.ClosedAt - row.StartedAt).TotalSeconds:0.000}", $"{row.Epoch}", row.Model[..Math.Min(12, row.Model.Length)]]);
             }
 
@@ -98,7 +104,9 @@ internal static class ClusterTables
 
     private static void Print<TRows>(string name, TRows rows, System.Text.Json.Serialization.Metadata.JsonTypeInfo<TRows> type) => Console.Out.WriteLine($"{{\"{name}\":{JsonSerializer.Serialize(rows, type)}}}");
 
-    /// <summary>The concurrent runs of a site besides the one that is shown; of many, only how many.</summary>
+    /// <summary>
+    /// Lists a site's concurrent runs other than the one shown. If there are more than two, returns only their number.
+    /// </summary>
     private static string OtherRuns(MemberRow member, string? shown) => member.ConcurrentRuns?.Where(run => run.RunId != shown).ToArray() switch
     {
         null or [] => "-",

@@ -1,13 +1,18 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors data show</c>: how each column of a table is read, what is odd, and the lines for the run's file.</summary>
+/// <summary>
+/// <c>fedactors data show</c>: prints how each column of a table is read, any anomalies, and the settings for the run file.
+/// </summary>
 internal static class DataShowCommand
 {
     public static Command Build()
     {
-        var file = new Argument<string>("FILE") { Description = "A table: text with any delimiter, an Excel workbook, a Parquet file or a folder of Parquet parts; packed with gzip, tar or ZIP, too. Or a folder with pictures by class; or texts, where --set says something of data.text." };
+        var file = new Argument<string>("FILE") { Description = "A table: delimited text, an Excel workbook, a Parquet file or "
+            + "a folder of Parquet parts, optionally in a gzip, tar or ZIP archive. Also a folder of images with one subfolder "
+            + "for each class, or text files if --set names a data.text setting." };
         Option<string?> label = Options.Text("--label", "COLUMN", "The column to predict.");
-        return new DocumentedCommand("show", "Show how a table or pictures are read, what is odd, and the lines for the run's file.",
+        return new DocumentedCommand("show", "Show how a table or a folder of images is read, any anomalies, and the settings "
+            + "for the run file.",
             "fedactors data show patients.csv --label sick", "fedactors data show patients.csv --label sick --set data.csv.decimal=','", "fedactors data show photos --set data.pictures.size=[64,64]", "fedactors data show plays --set data.text.by=speaker")
         {
             file, label, Options.Set,
@@ -33,13 +38,13 @@ internal static class DataShowCommand
         Table table = Table.Open(path, options);
         if (options.Label is not null)
         {
-            // Lines to paste with a misspelt name would fail in the run.
+            // Reject misspelt column names here; otherwise the printed settings would fail in the run.
             SchemaFit.RequireNamed(table.Profile, options);
         }
 
         if (options is { Label: { } wanted, IsRegression: false } && IsMeasured(table.Profile.Find(wanted)))
         {
-            // Classes of which nearly every one has a row of its own are a number to predict.
+            // A numeric label with a different value in nearly every row is a regression target.
             options = options with { IsRegression = true };
             table = Table.Open(path, options);
         }
@@ -51,7 +56,7 @@ internal static class DataShowCommand
 
         if (options.Label is not null)
         {
-            // Whatever keeps the table from training is an error here as well, with the same words.
+            // Report any error that would prevent training on this table, with the message that a run would give.
             table.Read(SchemaFit.Of(table.Profile, options));
         }
     }
@@ -75,7 +80,7 @@ internal static class DataShowCommand
         string[] lines =
         [
             .. data.Notes, "", .. data.Classes.Select((name, number) => $"  {name}: {data.Train.Labels.Count(number)}{(data.Test is { } test ? $" and {test.Labels.Count(number)} for testing" : "")}"), "",
-            "For the run's file:", "", "data {", "  source = pictures", $"  pictures {{ directory = \"{directory}\", size = [{shape.Height}, {shape.Width}]{(shape.Channels == 1 ? ", grey = true" : "")} }}", "}", "model.kind = cnn",
+            "For the run file:", "", "data {", "  source = pictures", $"  pictures {{ directory = \"{directory}\", size = [{shape.Height}, {shape.Width}]{(shape.Channels == 1 ? ", grey = true" : "")} }}", "}", "model.kind = cnn",
         ];
         foreach (string line in lines)
         {
@@ -83,14 +88,16 @@ internal static class DataShowCommand
         }
     }
 
-    /// <exception cref="UsageException">It says something of other things.</exception>
+    /// <exception cref="UsageException">A setting is outside <c>data.csv</c>.</exception>
     public static TableOptions Read(IReadOnlyList<string> settings) => Data(settings, "csv").Csv.Table;
 
     private static DataOptions Data(IReadOnlyList<string> settings, string section)
     {
         if (settings.FirstOrDefault(setting => !setting.StartsWith($"data.{section}.", StringComparison.Ordinal)) is { } other)
         {
-            throw new UsageException($"--set is '{other}'; {section switch { "csv" => "a table is", "text" => "texts are", _ => "pictures are" }} read by the settings data.{section}.NAME.");
+            throw new UsageException($"--set is '{other}'; "
+                + $"{section switch { "csv" => "a table is", "text" => "texts are", _ => "images are" }} read by the settings "
+                + $"data.{section}.NAME.");
         }
 
         HoconObject root = HoconDocument.ParseText("", "(command line)", new HoconParseOptions { Overrides = settings });

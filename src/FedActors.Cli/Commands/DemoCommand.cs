@@ -3,15 +3,18 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors demo</c>: a real cluster on this machine, one seed and five nodes as processes, in half a minute.</summary>
+/// <summary>
+/// <c>fedactors demo</c>: runs a real cluster of one seed node and five nodes on this machine for about half a minute.
+/// </summary>
 internal static class DemoCommand
 {
     public static Command Build()
     {
-        Option<string?> output = Options.Text("--out", "DIR", "Where the model and the logs of the processes go; runs/demo unless given. An earlier demo's are replaced.");
+        Option<string?> output = Options.Text("--out", "DIR", "The directory for the model and the process logs; an earlier "
+            + "demo's files are replaced. Default: runs/demo.");
         return new DocumentedCommand("demo",
-            "Run a real cluster with two runs on this machine: one seed and four nodes over mutual TLS, a fifth that joins, one that is killed, "
-            + "then the seed. Half a minute.", "fedactors demo") { output, Options.Json }
+            "Watch a real cluster on this machine for half a minute: two runs continue while a node joins, another is killed, "
+            + "and the seed node is killed.", "fedactors demo") { output, Options.Json }
             .Does(parsed => Run(parsed.GetValue(output) ?? Path.Combine("runs", "demo"), parsed.WantsJson));
     }
 
@@ -20,7 +23,7 @@ internal static class DemoCommand
         OutputPlace.RequireDirectory("--out", output);
         Prepare(output);
         Screen screen = Screen.For(wantsJson);
-        stop.SayGoodbye = () => screen.SayAfterAll("stopped; the demo's processes end with it.");
+        stop.SayGoodbye = () => screen.SayAfterAll("stopped; the demo's processes are stopped too.");
         long began = Stopwatch.GetTimestamp();
         var board = new DemoBoard(() => Stopwatch.GetElapsedTime(began).TotalSeconds);
         using var demo = new DemoRun(output, board);
@@ -30,14 +33,15 @@ internal static class DemoCommand
         return ExitCode.Done;
     });
 
-    /// <summary>Removes what an earlier demo left, and nothing else.</summary>
+    /// <summary>Deletes the files of an earlier demo. Fails if the directory contains anything else.</summary>
     private static void Prepare(string output)
     {
         Directory.CreateDirectory(output);
         string[] entries = [.. Directory.EnumerateFileSystemEntries(output).Order(StringComparer.Ordinal)];
         if (entries.FirstOrDefault(entry => Directory.Exists(entry) || !(entry.EndsWith(".log", StringComparison.Ordinal) || Path.GetFileName(entry) == DemoRun.ModelFile)) is { } foreign)
         {
-            throw new UsageException($"--out is {output}, which holds {Path.GetFileName(foreign)}, and a demo replaces only what a demo has left. Name a new or empty directory.");
+            throw new UsageException($"--out is {output}, which contains {Path.GetFileName(foreign)}, and the demo replaces "
+                + "only its own files. Name a new or empty directory.");
         }
 
         foreach (string entry in entries)
@@ -76,16 +80,17 @@ internal static class DemoCommand
         foreach (string line in (string[])
             [
                 "",
-                $"demo: {board.Studies.Sum(study => study.Round)} rounds are committed in two runs, and the deaths of a node and of the leading seed cost none of them; "
-                    + $"it took {Figures.Seconds(took.TotalSeconds)}",
-                .. board.Studies.Select(study => $"run {study.Name}: {study.Round} rounds, {study.RoundsAfterKill} of them after both deaths; "
-                    + $"accuracy {Figures.Percent(study.Accuracy)}, loss {Figures.Loss(study.Loss)}"),
-                .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates counted{(site.State == "killed" ? ", killed on the way" : "")}"),
+                $"demo: {board.Studies.Sum(study => study.Round)} rounds are committed in two runs, and none was lost when a "
+                + $"node and the leader were killed; it took {Figures.Seconds(took.TotalSeconds)}",
+                .. board.Studies.Select(study => $"run {study.Name}: {study.Round} rounds, {study.RoundsAfterKill} of them "
+                    + $"after both kills; accuracy {Figures.Percent(study.Accuracy)}, loss {Figures.Loss(study.Loss)}"),
+                .. board.Sites.Select(site => $"  {site.Name}: {site.Examples} examples, {site.Counted} updates "
+                    + $"counted{(site.State == "killed" ? ", killed during the run" : "")}"),
                 $"model file {model}",
                 "",
                 "Next:",
-                $"  {CommandText.Of("model", "show", model)}   opens it",
-                $"  {CommandText.Of("run", "hocon/scenarios/quickstart.conf")}   the same in one process, with thirty centres",
+                $"  {CommandText.Of("model", "show", model)}   inspect the model",
+                $"  {CommandText.Of("run", "hocon/scenarios/quickstart.conf")}   train with thirty sites in one process",
                 "  README.md, \"Start a real cluster\": the same by hand, on several machines",
             ])
         {

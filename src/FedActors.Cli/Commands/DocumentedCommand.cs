@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Commands;
 
-/// <param name="examples">Command lines that work as they stand.</param>
+/// <param name="examples">Complete command lines to show in the help.</param>
 internal sealed class DocumentedCommand(string name, string description, params string[] examples) : Command(name, description)
 {
     public IReadOnlyList<string> Examples { get; } = examples;
@@ -19,7 +19,7 @@ internal sealed class DocumentedCommand(string name, string description, params 
         return this;
     }
 
-    /// <summary>The same where it has exit codes of its own.</summary>
+    /// <summary>Sets an action that returns an exit code.</summary>
     public DocumentedCommand Does(Func<ParseResult, int> action)
     {
         SetAction(action);

@@ -2,28 +2,37 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary>The commands of <c>fedactors provision</c> that concern members: issue, request, renew, revoke.</summary>
+/// <summary>The <c>fedactors provision</c> commands that manage members: issue, request, renew and revoke.</summary>
 internal static class KitCommands
 {
-    // A request is some hundred bytes; whoever names a disk image is told before it is read.
+    // A signing request has a few hundred bytes. The limit avoids reading a huge file that was named by mistake.
     private const long RequestBytesMax = 1 << 20;
 
-    private static readonly Option<int?> Days = Options.Count("--days", "How long the certificate is good; 30 unless given.");
+    private static readonly Option<int?> Days = Options.Count("--days", "The certificate's lifetime in days. Default: 30.");
 
     public static Command BuildIssue()
     {
         Option<string> role = Options.Required("--role", "ROLE", "node, seed or operator.");
         Option<string> name = Options.Required("--name", "NAME", "The member's name: a-z, 0-9 and hyphen, at most 63 characters.");
-        Option<string> to = Options.Required("--to", "DIR", "Where the kit goes: a new directory, or the one where the request was made.");
-        Option<string[]> hosts = Options.Several("--host", "HOST", "A name or address under which nodes dial a seed."), seeds = Options.Several("--seed", "URL", "The https address of a seed, for the kit's settings.");
-        Option<int?> number = new("--number") { Description = "A node's number; the lowest free one unless given.", HelpName = "N" };
-        Option<string?> csr = Options.Text("--csr", "FILE", "The site's request: its key never leaves it. Otherwise a key is made here.");
-        Option<string?> run = Options.Text("--run", "FILE", "The file that describes the run; the kit's settings include it. For trials on one machine.");
+        Option<string> to = Options.Required("--to", "DIR", "The kit's directory: a new one, or the one in which the request "
+            + "was created.");
+        Option<string[]> hosts = Options.Several("--host", "HOST", "A host name or address at which nodes reach the seed "
+            + "node."), seeds = Options.Several("--seed", "URL",
+            "The https address of a seed node, for the kit's settings.");
+        Option<int?> number = new("--number") { Description = "The node's number. Default: the lowest unused "
+            + "number.", HelpName = "N" };
+        Option<string?> csr = Options.Text("--csr", "FILE", "The site's signing request, so that its key never leaves the "
+            + "site. Default: generate a key here.");
+        Option<string?> run = Options.Text("--run", "FILE", "A run file for the kit's settings to include. For trials on one "
+            + "machine.");
         Option<string?> partition = Options.Text("--partition", "I/N", "For trials: the node trains on part I of N of the run's data, for example 2/5.");
-        Option<string?> store = Options.Text("--store", "STORE", "Where a seed keeps the run: sqlite:DIRECTORY, or postgres://USER@HOST:PORT/DATABASE for several seeds. A SQLite store in the kit unless given.");
-        Option<string?> listen = Options.Text("--listen", "ADDRESS", "The address and port that a seed listens on; 0.0.0.0:7443 unless given.");
-        Option<string?> advertise = Options.Text("--advertise", "URL", "The https address at which a seed is dialled; its first --host and its port unless given.");
-        return new DocumentedCommand("issue", "Issue a certificate and write the kit that makes a machine that member.",
+        Option<string?> store = Options.Text("--store", "STORE", "The seed node's store: sqlite:DIRECTORY, or "
+            + "postgres://USER@HOST:PORT/DATABASE for several seed nodes. Default: a SQLite store in the kit.");
+        Option<string?> listen = Options.Text("--listen", "ADDRESS", "The address and port that the seed node listens on. "
+            + "Default: 0.0.0.0:7443.");
+        Option<string?> advertise = Options.Text("--advertise", "URL", "The https address at which the seed node is reached. "
+            + "Default: its first --host and its port.");
+        return new DocumentedCommand("issue", "Issue a certificate and write the kit for a node, seed node or operator.",
             "fedactors provision issue --ca ca --role seed --name seed-1 --host seed-1.example.org --host 10.0.0.5 --to kits/seed-1",
             "fedactors provision issue --ca ca --role seed --name seed-2 --host seed-2.example.org --store postgres://fed@db.example.org/fed --listen [::]:7443 --to kits/seed-2",
             "fedactors provision issue --ca ca --role node --name hospital-a --seed https://seed-1.example.org:7443 --to kits/hospital-a",
@@ -61,17 +70,18 @@ internal static class KitCommands
     public static Command BuildRequest()
     {
         Option<string> name = Options.Required("--name", "NAME", "The site's name, as agreed with the operator.");
-        Option<string> to = Options.Required("--to", "DIR", "Where the key and the request go.");
-        return new DocumentedCommand("request", "At the site: make a key, which stays there, and a request that the operator turns into a certificate.",
+        Option<string> to = Options.Required("--to", "DIR", "The directory for the key and the request.");
+        return new DocumentedCommand("request", "At a site: generate a private key and a signing request for the operator. The "
+            + "key stays at the site.",
             "fedactors provision request --name hospital-a --to kits/hospital-a") { name, to }.Does(parsed =>
         {
             string place = parsed.GetValue(to)!;
             OutputPlace.RequireDirectory("--to", place);
             SigningRequest.Make(place, parsed.GetValue(name)!);
             Console.Out.WriteLine($"""
-                {Path.Combine(place, SiteKit.KeyFile)} is the key: it is secret and stays here.
-                Send {Path.Combine(place, SigningRequest.FileName)} to the operator, who says: fedactors provision issue --csr {SigningRequest.FileName}
-                Put the files that come back into {place}.
+                {Path.Combine(place, SiteKit.KeyFile)} is the private key. Keep it secret and on this machine.
+                Send {Path.Combine(place, SigningRequest.FileName)} to the operator, who runs: fedactors provision issue --csr {SigningRequest.FileName}
+                Put the files that the operator returns into {place}.
                 """);
         });
     }
@@ -79,10 +89,13 @@ internal static class KitCommands
     public static Command BuildRenew()
     {
         Option<string> name = Options.Required("--name", "NAME", "The member's name.");
-        Option<string> to = Options.Required("--to", "DIR", "The kit, renewed where it lies; or a new directory for the renewed files, to be copied over the kit.");
-        Option<string?> csr = Options.Text("--csr", "FILE", "A new request of the site, for a new key. Otherwise the key stays what it is.");
-        Option<bool> newKey = Options.Flag("--new-key", "Make a new key here and put it into the kit.");
-        return new DocumentedCommand("renew", "Issue a member's next certificate: same name and number. A running process uses it without a restart.",
+        Option<string> to = Options.Required("--to", "DIR", "The kit to renew in place, or a new directory for the renewed "
+            + "files, which you then copy over the kit.");
+        Option<string?> csr = Options.Text("--csr", "FILE", "A new signing request from the site, for a new key. Default: keep "
+            + "the key.");
+        Option<bool> newKey = Options.Flag("--new-key", "Generate a new key here and put it into the kit.");
+        return new DocumentedCommand("renew", "Renew a member's certificate with the same name and number. A running process "
+            + "picks it up without a restart.",
             "fedactors provision renew --ca ca --name hospital-a --to kits/hospital-a")
         {
             ProvisionCommand.Authority, name, to, csr, newKey, Days, Options.Json,
@@ -95,7 +108,8 @@ internal static class KitCommands
             };
             if (order.WantsNewKey && order.SigningRequest is not null)
             {
-                throw new UsageException("--new-key and --csr are both given: the key is made either here or at the site.");
+                throw new UsageException("--new-key generates the key here and --csr uses a key generated at the site. Give "
+                    + "only one of them.");
             }
 
             Renew(parsed, parsed.GetValue(to)!, order);
@@ -104,9 +118,12 @@ internal static class KitCommands
 
     public static Command BuildRevoke()
     {
-        Option<string> name = Options.Required("--name", "NAME", "Whose certificates; or the serial number of one.");
-        Option<string?> reason = Options.Text("--reason", "TEXT", "Why, for the index.");
-        return new DocumentedCommand("revoke", "Withdraw a member's certificates and write the new revocation list for the seeds.", "fedactors provision revoke --ca ca --name hospital-a")
+        Option<string> name = Options.Required("--name", "NAME", "The member whose certificates are revoked, or the serial "
+            + "number of one certificate.");
+        Option<string?> reason = Options.Text("--reason", "TEXT", "The reason, which is recorded in the certificate "
+            + "authority's index.");
+        return new DocumentedCommand("revoke", "Revoke a member's certificates and write a new revocation list for the seed "
+            + "nodes.", "fedactors provision revoke --ca ca --name hospital-a")
         {
             ProvisionCommand.Authority, name, reason, Options.Json,
         }.Does(parsed =>
@@ -116,8 +133,10 @@ internal static class KitCommands
             string list = Path.Combine(authority.Directory, TrustAnchors.RevocationsFile);
             JsonAnswer.Print(parsed, () => new JsonObject { ["list"] = list, ["revoked"] = JsonAnswer.List(revoked, certificate => new JsonObject().Certificate(certificate)) },
             [
-                .. revoked.Select(certificate => $"Revoked: {Who(certificate)}, serial {certificate.Serial}, good until {certificate.NotAfter:u}."),
-                $"Copy {list} into the kit of every seed: it is in force there within a second, also for open sessions. Until then the seeds let it in.",
+                .. revoked.Select(certificate => $"Revoked: {Who(certificate)}, serial {certificate.Serial}, valid until "
+                    + $"{certificate.NotAfter:u}."),
+                $"Copy {list} into the kit of every seed node. It takes effect within a second, also for open sessions. Until "
+                + "then the certificate is still accepted.",
             ]);
         });
     }
@@ -129,22 +148,25 @@ internal static class KitCommands
         IssuedKit kit = ProvisionCommand.Open(parsed).Issue(order);
         Write(() => KitDirectory.Create(to, kit, settings), to, kit);
         string file = KitDirectory.ConfigurationFile(kit.Entry.Role);
-        string[] needs = [.. new[] { kit.Key is null ? $"{SiteKit.KeyFile} lies in it" : null, settings.RunFile is null ? $"{file} says what it needs" : null }.OfType<string>()];
+        string[] needs = [.. new[] { kit.Key is null ? $"it contains {SiteKit.KeyFile}" : null, settings.RunFile is null ?
+            $"you have completed {file}" : null }.OfType<string>()];
         Print(parsed, to, kit,
         [
-            $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, good until {kit.Entry.NotAfter:u}.",
-            kit.Key is null ? $"The key stays where the request was made: put the files of {to} beside it." : $"{SiteKit.KeyFile} in it is secret: carry the directory to its machine, and keep no copy.",
+            $"{Who(kit.Entry)} of '{kit.Federation}': kit in {to}, valid until {kit.Entry.NotAfter:u}.",
+            kit.Key is null ? $"The key stays where the request was created: copy the files of {to} next to it." :
+                $"{SiteKit.KeyFile} in the kit is secret: move the directory to its machine, and keep no copy.",
             .. order.Role == PeerRole.Operator ? Array.Empty<string>()
                 : [$"Start there{(needs.Length == 0 ? "" : $", once {string.Join(" and ", needs)}")}: {CommandText.Of(JsonAnswer.Word(kit.Entry.Role), "--kit", to)}"],
         ]);
         if (!parsed.WantsJson && order.Role != PeerRole.Seed && settings.Seeds.Count == 0)
         {
-            ErrorLine.Warn([$"no --seed is given: write the seeds' addresses into {file} before the start."]);
+            ErrorLine.Warn([$"no --seed is given: add the seed nodes' addresses to {file} before you use the kit."]);
         }
 
         if (!parsed.WantsJson && settings is { RunFile: { } run, CopiesRun: false })
         {
-            ErrorLine.Warn([$"{run} names other files, so the kit includes it where it lies and does not have a copy: carry both together, or write the kit's own."]);
+            ErrorLine.Warn([$"{run} refers to other files, so the kit includes it by path and has no copy. Move both together, "
+                + "or write the settings into the kit."]);
         }
     }
 
@@ -161,12 +183,12 @@ internal static class KitCommands
         IssuedKit kit = authority.Renew(order);
         Write(() => KitDirectory.Renew(to, kit), to, kit);
         Print(parsed, to, kit,
-            $"{Who(kit.Entry)} of '{kit.Federation}': renewed in {to}, good until {kit.Entry.NotAfter:u}.",
-            kit.Key is null ? "The key is the old one and not in these files unless it was there: copy them over the kit at the site; no restart is needed."
+            $"{Who(kit.Entry)} of '{kit.Federation}': renewed in {to}, valid until {kit.Entry.NotAfter:u}.",
+            kit.Key is null ? "The key is unchanged. Copy these files over the kit at the site; no restart is needed."
                 : $"{SiteKit.KeyFile} is new and secret: copy the files over the kit at the site; no restart is needed.");
     }
 
-    /// <summary>Writes the kit; a certificate that could not be put down is named, so that it can be withdrawn.</summary>
+    /// <summary>Writes the kit. If that fails, the error names the issued certificate so that it can be revoked.</summary>
     private static void Write(Action write, string to, IssuedKit kit)
     {
         try
@@ -175,7 +197,8 @@ internal static class KitCommands
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"the certificate was issued (serial {kit.Entry.Serial}), but the kit cannot be written to {to}: {error.Message} Say `fedactors provision renew` with another --to.", error);
+            throw new IOException($"the certificate was issued (serial {kit.Entry.Serial}), but the kit cannot be written to "
+                + $"{to}: {error.Message} Run `fedactors provision renew` with another --to.", error);
         }
     }
 
@@ -186,7 +209,9 @@ internal static class KitCommands
         $"{JsonAnswer.Word(certificate.Role)} {certificate.Name}{(certificate.Number is { } number ? $" (number {number})" : "")}";
 
     private static string? Request(string? path) => path is null ? null
-        : !File.Exists(path) ? throw new UsageException($"--csr is {path}, and there is no such file. The site makes it with `fedactors provision request`.")
-        : new FileInfo(path).Length is > RequestBytesMax and var length ? throw new UsageException($"--csr is {path}, which has {length} bytes: that is no signing request.")
+        : !File.Exists(path) ? throw new UsageException($"--csr is {path}, and there is no such file. The site creates it with "
+            + "`fedactors provision request`.")
+        : new FileInfo(path).Length is > RequestBytesMax and var length ? throw new UsageException(
+            $"--csr is {path}, which has {length} bytes and is too large to be a signing request.")
         : File.ReadAllText(path);
 }

@@ -2,17 +2,20 @@ using FedActors.Analyses.Models;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors model show</c>: what is in a model file.</summary>
+/// <summary><c>fedactors model show</c>: prints the contents of a model file.</summary>
 internal static class ModelCommand
 {
-    private const string Fix = "Name a .safetensors file, for example the model.safetensors that `fedactors demo` or `fedactors run` leaves in its --out directory.";
+    private const string Fix = "Name a .safetensors file, for example the model.safetensors that `fedactors demo` or "
+        + "`fedactors run` writes to its --out directory.";
 
     public static Command Build()
     {
-        var file = new Argument<string>("FILE.safetensors") { Description = "A safetensors file, ours or another's." };
+        var file = new Argument<string>("FILE.safetensors") { Description = "A safetensors file, written by FedActors or "
+            + "another program." };
         DocumentedCommand show = new DocumentedCommand("show", "Show a model file's tensors, its columns, and the coefficients of a regression.",
             "fedactors model show runs/demo/model.safetensors") { file }.Does(parsed => Show(parsed.GetValue(file)!));
-        return new DocumentedCommand("model", "Look at model files, and fetch them from a cluster.", "fedactors model show runs/demo/model.safetensors") { show, ModelFirstCommand.Build(), ModelExportCommand.Build() };
+        return new DocumentedCommand("model", "Inspect model files, or export them from a "
+            + "cluster.", "fedactors model show runs/demo/model.safetensors") { show, ModelFirstCommand.Build(), ModelExportCommand.Build() };
     }
 
     private static void Show(string path)
@@ -29,7 +32,7 @@ internal static class ModelCommand
         }
         catch (MalformedInputException error)
         {
-            throw new MalformedInputException(path, $"this is no model that can be shown: {Reason(error, path)} {Fix}");
+            throw new MalformedInputException(path, $"this is not a readable model file: {Reason(error, path)} {Fix}");
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
@@ -54,7 +57,8 @@ internal static class ModelCommand
         if (model is null)
         {
             IEnumerable<string> others = tensors.Where(tensor => !tensor.IsParameter).Select(tensor => $"{tensor.Name} ({tensor.Type})");
-            Console.Out.WriteLine(Screen.Printable($"Shown only, because parameters are F32, F16, BF16 or F64: {string.Join(", ", others)}. For a run, save the model without them."));
+            Console.Out.WriteLine(Screen.Printable("These tensors cannot be parameters, which must be F32, F16, BF16 or F64: "
+                + $"{string.Join(", ", others)}. For a run, save the model without them."));
         }
 
         ModelCard card = ModelCard.Read(notes, path);
@@ -81,7 +85,7 @@ internal static class ModelCommand
         }
     }
 
-    // The reader names the file too; once is enough.
+    // Removes the file name from the reader's message, so that it is not printed twice.
     private static string Reason(MalformedInputException error, string path) =>
         error.Message.StartsWith($"{path}: ", StringComparison.Ordinal) ? error.Message[(path.Length + 2)..] : error.Message;
 
@@ -93,14 +97,19 @@ internal static class ModelCommand
     }
 }
 
-/// <summary><c>fedactors model first</c>: the model that a run begins with, as a file for seeds, which run nobody's script.</summary>
+/// <summary>
+/// <c>fedactors model first</c>: writes a run's initial model to a file. Seed nodes need the file because they do not run
+/// scripts.
+/// </summary>
 internal static class ModelFirstCommand
 {
     public static Command Build()
     {
         Argument<string> configuration = Options.ConfigurationFile("FILE.conf");
-        Option<string> to = Options.Required("--to", "FILE", "Where the file goes; name it in model.from of the seeds' configuration.");
-        return new DocumentedCommand("first", "Write the first model of a run whose models a script of yours trains: seeds take it from this file.",
+        Option<string> to = Options.Required("--to", "FILE", "The file to write. Name it in model.from in the seed nodes' "
+            + "configuration.");
+        return new DocumentedCommand("first", "Write the initial model of a run that your script trains. Seed nodes load the "
+            + "model from this file.",
             "fedactors model first node.conf --to first.safetensors")
         {
             configuration, to, Options.Set,
@@ -118,7 +127,7 @@ internal static class ModelFirstCommand
         FederationOptions options = root.HasValue("node") ? NodeReader.Read(root).Federation : SettingWarnings.Read(SettingPlace.AnyFile, root);
         if (options.Model.From is { Digest: null } from)
         {
-            // A node's configuration may name the very file that is being written, or one that only the seeds have.
+            // A node's model.from may name the file that is being written, or a file that only the seed nodes have.
             bool isOther = from.Path != Path.GetFullPath(file) && File.Exists(from.Path);
             options = options with { Model = options.Model with { From = isOther ? from.Identified(out _) : null } };
         }
@@ -133,12 +142,14 @@ internal static class ModelFirstCommand
             Console.Out.WriteLine($"{file}: {shape.Dimension} parameters, {Screen.Printable(ShownText.Shorten($"{shape}", 2000, " ..."))}");
             if (whole.Tensors.Count > shape.Tensors.Count)
             {
-                Console.Out.WriteLine($"It also holds {Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that will not travel.");
+                Console.Out.WriteLine($"It also holds {Figures.Count(whole.Tensors.Count - shape.Tensors.Count, "tensor")} that "
+                    + "will not be sent.");
             }
 
             if (TensorRoles.Read(whole.Notes, file) is { OmitsBase: true })
             {
-                Console.Out.WriteLine("The frozen base is not in it: each site's script loads the base, and nodes compare it by its digest.");
+                Console.Out.WriteLine("The file does not contain the frozen base: each site's script loads the base, and nodes "
+                    + "compare its digest.");
             }
         }
     }

@@ -3,18 +3,21 @@ using FedActors.Learning.Onnx;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors model export</c>: a committed model of a running cluster, or one in a file, for use elsewhere.</summary>
+/// <summary><c>fedactors model export</c>: exports a model from a running cluster or from a file.</summary>
 internal static class ModelExportCommand
 {
     private const string Safetensors = "safetensors", Onnx = "onnx", Peft = "peft";
 
     public static Command Build()
     {
-        Option<int?> round = new("--round") { Description = "The round that made it; the last one unless given, or the best one where the run keeps it (run.best-by); 0 for the first model. Models of long past rounds are not kept.", HelpName = "N" };
-        Option<string> to = Options.Required("--to", "FILE", "Where the file goes; any safetensors reader, or ONNX Runtime, opens it. With --format peft it is a folder.");
-        Option<string?> format = Options.Text("--format", "FORMAT", "safetensors; onnx for one file that takes the columns of a table as they are; or peft for the adapter of a peft model; what the file's name says unless given.");
+        Option<int?> round = new("--round") { Description = "The round whose model to export; 0 is the initial model. Only "
+            + "recent models are kept. Default: the best round with run.best-by, otherwise the last.", HelpName = "N" };
+        Option<string> to = Options.Required("--to", "FILE", "The file to write, or the folder with --format peft.");
+        Option<string?> format = Options.Text("--format", "FORMAT", "safetensors; onnx, which takes a table's raw columns as "
+            + "inputs; or peft, for the adapter of a peft model. Default: from the file extension.");
         format.AcceptOnlyFromAmong(Safetensors, Onnx, Peft);
-        return new DocumentedCommand("export", "Fetch a committed model from a running cluster, or take one from a file; a fetch that was cut off goes on.",
+        return new DocumentedCommand("export", "Export a committed model from a running cluster, or convert a model file. An "
+            + "interrupted download resumes.",
             "fedactors model export --kit kits/olga --to model.safetensors",
             "fedactors model export --model model.safetensors --to model.onnx",
             "fedactors model export --model runs/tuning --format peft --to adapter")
@@ -44,7 +47,7 @@ internal static class ModelExportCommand
 
             if (ModelSource.IsNamed(parsed) && !isOnnx && ModelSource.Look(parsed) is var (path, _) && new WeightsFile(path) is { Roles: not null } own)
             {
-                // A script's model: FedActors does not compute with it.
+                // FedActors cannot evaluate a script's model, so its tensors are copied unchanged.
                 (own.Stored with { Notes = own.Notes }).Save(file);
                 Say(parsed.WantsJson, PlaceOf(own), file, isOnnx);
                 return;
@@ -93,7 +96,7 @@ internal static class ModelExportCommand
         Say(wantsJson, new ModelPlace(wantsJson ? model.Card.RunId ?? "" : "", 0, digest, ""), file, isOnnx);
     }
 
-    /// <summary>The only model of a cluster's run of analyses.</summary>
+    /// <summary>Fetches the fitted model of a cluster's run of analyses. Fails unless there is exactly one.</summary>
     private static FittedModel FetchFitted(ParseResult parsed)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
@@ -107,7 +110,7 @@ internal static class ModelExportCommand
         };
     }
 
-    /// <summary>Fetches the tensors that a run has trained, and completes them with the others of its first model.</summary>
+    /// <summary>Fetches the trained tensors and adds the frozen ones from the run's initial model.</summary>
     private static ModelPlace Fetch(ParseResult parsed, int? round, string file)
     {
         using ClusterConnection connection = ClusterConnection.Open(parsed);
@@ -188,6 +191,7 @@ internal static class ModelExportCommand
             Console.Out.WriteLine($"It is the run's best by {by} ({place.Value:0.####}{(place.IsPooled == true ? " over the sites' test data" : place.IsMedian == true ? " as the median of the sites, on their test rows" : " on the seed's test rows")}) of {Figures.Count(last, "round")}; --round {last} fetches the last one.");
         }
 
-        Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has the five lines for Python" : $"Show it: {CommandText.Of("model", "show", file)}"));
+        Console.Out.WriteLine(next ?? (isOnnx ? "Use it: docs/PREDICTIONS.md has an example in "
+            + "Python" : $"Show it: {CommandText.Of("model", "show", file)}"));
     }
 }

@@ -3,18 +3,18 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors page</c>: opens the page on which a running cluster can be watched.</summary>
+/// <summary><c>fedactors page</c>: opens the dashboard of a running cluster.</summary>
 internal static class PageCommand
 {
-    // A seed that hangs does not keep the link back: the page says what is the matter.
+    // An unresponsive seed node delays the link by at most this time. The dashboard then shows the problem.
     private static readonly TimeSpan PrepareMax = TimeSpan.FromSeconds(2);
 
     public static Command Build()
     {
-        Option<bool> noBrowser = Options.Flag("--no-browser", "Only print the link.");
-        Option<int?> port = Options.Count("--port", "The port on this machine; a free one unless given.");
-        return new DocumentedCommand("page", "Open the page of a running cluster in the browser: rounds, sites, what holds them up. "
-            + "A node's kit opens its site's page: requests to approve, and the log of what left.",
+        Option<bool> noBrowser = Options.Flag("--no-browser", "Print the link without opening a browser.");
+        Option<int?> port = Options.Count("--port", "The dashboard's port on this machine. Default: any free port.");
+        return new DocumentedCommand("page", "Open the dashboard of a running cluster. With a node's kit, open the site's page "
+            + "with its requests and disclosure log.",
             "fedactors page --kit kits/olga", "fedactors page --kit kits/anna --no-browser")
         {
             Options.Run, noBrowser, port, ClusterConnection.Chosen, Options.Set,
@@ -23,14 +23,15 @@ internal static class PageCommand
             int wanted = parsed.GetValue(port) ?? 0;
             if (wanted > ushort.MaxValue)
             {
-                throw new UsageException($"--port is {wanted}; ports go to {ushort.MaxValue}.");
+                throw new UsageException($"--port is {wanted}; the highest port is {ushort.MaxValue}.");
             }
 
             using ClusterConnection connection = ClusterConnection.Open(parsed, isForNodes: true);
             string? run = parsed.GetValue(Options.Run);
             if (run is not null && connection.Site is not null)
             {
-                throw new UsageException("--run needs an operator's kit: a node's kit opens its site's page, which has all runs. Leave --run out.");
+                throw new UsageException("--run needs an operator's kit. A node's kit opens the site's page, which shows all "
+                    + "runs. Remove --run.");
             }
 
             using var stop = new StopRequest(TimeSpan.FromSeconds(1), ExitCode.Interrupted);
@@ -41,10 +42,11 @@ internal static class PageCommand
             using PageRelay relay = PageRelay.Start(page, site, wanted, run);
             if (prepared.Wait(PrepareMax) && prepared.Result is { } trouble)
             {
-                ErrorLine.Warn([$"{trouble} The page shows the run as soon as a seed does."]);
+                ErrorLine.Warn([$"{trouble} The dashboard shows the run as soon as a seed node answers."]);
             }
 
-            Console.Out.WriteLine($"{relay.Link} opens the page, once and within {PageRelay.LinkLife.TotalMinutes:0} minutes. It lasts until Ctrl-C.");
+            Console.Out.WriteLine($"{relay.Link} opens the dashboard. The link works once, within "
+                + $"{PageRelay.LinkLife.TotalMinutes:0} minutes. Ctrl-C closes the dashboard.");
             if (!parsed.GetValue(noBrowser))
             {
                 Open(relay.Link);
@@ -54,7 +56,7 @@ internal static class PageCommand
         });
     }
 
-    /// <summary>Leaves it to the printed link where no browser can be started.</summary>
+    /// <summary>Opens the link in a browser. Does nothing on a machine without a display.</summary>
     private static void Open(string link)
     {
         if (OperatingSystem.IsLinux() && Environment.GetEnvironmentVariable("DISPLAY") is null && Environment.GetEnvironmentVariable("WAYLAND_DISPLAY") is null)

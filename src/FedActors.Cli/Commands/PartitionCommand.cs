@@ -1,15 +1,15 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors partition</c>: who holds what, as text and as a picture.</summary>
+/// <summary><c>fedactors partition</c>: shows how the examples are distributed over the sites, as text and as a chart.</summary>
 internal static class PartitionCommand
 {
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
-        Option<string?> svg = Options.Text("--svg", "FILE", "Write the picture there.");
-        Option<string?> data = Options.Text("--data", "DIR", "The data set's directory instead of the file's.");
-        Option<ulong?> seed = Options.Seed("The run seed instead of the file's.");
-        return new DocumentedCommand("partition", "Show which centre holds how many examples of which label.",
+        Option<string?> svg = Options.Text("--svg", "FILE", "Write the chart to this SVG file.");
+        Option<string?> data = Options.Text("--data", "DIR", "Override the data set's directory.");
+        Option<ulong?> seed = Options.Seed("Override the random seed.");
+        return new DocumentedCommand("partition", "Show how many examples of each label each site holds.",
             "fedactors partition hocon/scenarios/fashion-mnist.conf --svg partition.svg")
         {
             file, svg, data, seed, Options.Set,
@@ -32,7 +32,8 @@ internal static class PartitionCommand
         StudyRun.RequireTraining(root, options);
         if (FederatedTaskFactory.PictureOf(options, data) is not { } picture)
         {
-            Console.Out.WriteLine($"{Screen.Printable(options.Name)} has no data to hold: {(options.Model.IsOfScript ? "its script has its own" : "its centres deliver updates without training")}.");
+            Console.Out.WriteLine($"{Screen.Printable(options.Name)} has no data to partition: "
+                + $"{(options.Model.IsOfScript ? "its script loads the data" : "its sites send updates without training")}.");
             return;
         }
 
@@ -40,7 +41,7 @@ internal static class PartitionCommand
         if (svg is not null)
         {
             Write(svg, picture.ToSvg());
-            Console.Out.WriteLine($"picture {svg}");
+            Console.Out.WriteLine($"chart {svg}");
         }
     }
 
@@ -52,7 +53,8 @@ internal static class PartitionCommand
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            throw new IOException($"the picture could not be written to {file} (--svg); the disk may be full. Name a file elsewhere.", error);
+            throw new IOException($"the chart could not be written to {file} (--svg); the disk may be full. Name a file "
+                + "elsewhere.", error);
         }
     }
 }

@@ -3,17 +3,19 @@ namespace FedActors.Cli.Commands;
 /// <summary>Writes the adapter of a model as the folder that peft's <c>from_pretrained</c> loads.</summary>
 internal static class PeftExport
 {
-    /// <param name="source">Where the model is from, for messages.</param>
-    /// <returns>The file with the adapter's tensors.</returns>
-    /// <exception cref="MalformedInputException">There is no adapter, or the run trained more than it.</exception>
+    /// <param name="source">The model's origin, for error messages.</param>
+    /// <returns>The path of the file with the adapter's tensors.</returns>
+    /// <exception cref="MalformedInputException">
+    /// The model has no adapter, or the run also trained tensors outside the adapter.
+    /// </exception>
     public static string Write(WeightsFile model, string directory, string source)
     {
         if (model.Roles is not { Adapter: { } adapter } roles)
         {
             throw new MalformedInputException(
-                source, "it records no peft adapter. Give fedactors.tasks a peft model with one active "
-                + "adapter, and write a cluster's first model by \"fedactors model first\". For a model that is trained "
-                + "already, or for prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
+                source, "it records no peft adapter. Give fedactors.tasks a peft model with one active adapter, and write a "
+                    + "cluster's initial model with \"fedactors model first\". For a model that is already trained, or for "
+                    + "prompt tuning, call fedactors.load(model, FILE).save_pretrained(FOLDER).");
         }
 
         if (adapter.Lacks.Except(roles.Buffers).ToArray() is [_, ..] trained)

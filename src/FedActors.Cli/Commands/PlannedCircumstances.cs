@@ -5,17 +5,30 @@ internal static class PlannedCircumstances
     private const string Central = "central", Distributed = "distributed", Skellam = "skellam", DpSgd = "dp-sgd";
 
     private static readonly Option<string?> Mechanism = Options.Text("--mechanism", $"{Central}|{Distributed}|{Skellam}|{DpSgd}",
-        "Who adds the noise: the aggregator (the default); each centre, in discrete Gaussian or Skellam numbers, under secure aggregation; each centre in every training step.");
+        "Where noise is added: at the aggregator (central, the default); at each site under secure aggregation, as discrete "
+        + "Gaussian (distributed) or Skellam noise; or in every training step (dp-sgd).");
 
-    private static readonly Option<int?> Rounds = Options.Count("--rounds", "Rounds that release a model."), Cohort = Options.Count("--cohort", "Centres in a round, on average.");
-    private static readonly Option<int?> Population = Options.Count("--population", "Centres in all."), Dimension = Options.Count("--dimension", "Parameters of the model.");
-    private static readonly Option<double?> Delta = Options.Positive("--delta", "The chance of a privacy failure that is put up with, below 1/population (dp-sgd: 1/examples).");
-    private static readonly Option<double?> Clip = Options.Positive("--clip", "The bound on the norm of an update (dp-sgd: of an example's gradient); 1 unless given.");
-    private static readonly Option<string?> Accountant = Options.Text("--accountant", "pld|rdp", "Whose epsilon is kept: pld (tight, the default) or rdp (quick; the only one for skellam and dp-sgd).");
-    private static readonly Option<double?> Dropouts = Options.Rate("--dropout-rate", "The share of centres that may drop out of a round, with distributed and skellam; 0.2 unless given.");
-    private static readonly Option<double?> Colluders = Options.Rate("--corruption-rate", "The share of centres that may tell the aggregator their noise, with distributed and skellam; 0.1 unless given.");
-    private static readonly Option<int?> Examples = Options.Count("--examples", "Examples of a centre, with dp-sgd."), Batch = Options.Count("--batch-size", "Examples in a step, with dp-sgd; 10 unless given.");
-    private static readonly Option<int?> Epochs = Options.Count("--epochs", "Passes over the examples in a round, with dp-sgd; 1 unless given.");
+    private static readonly Option<int?> Rounds = Options.Count("--rounds", "The number of rounds that release a "
+        + "model."), Cohort = Options.Count("--cohort",
+        "The average number of sites in a round.");
+    private static readonly Option<int?> Population = Options.Count("--population", "The total number of "
+        + "sites."), Dimension = Options.Count("--dimension",
+        "The number of model parameters.");
+    private static readonly Option<double?> Delta = Options.Positive("--delta", "The accepted probability that the guarantee "
+        + "fails; less than 1/population (dp-sgd: 1/examples).");
+    private static readonly Option<double?> Clip = Options.Positive("--clip", "The bound on the norm of an update (dp-sgd: of "
+        + "an example's gradient). Default: 1.");
+    private static readonly Option<string?> Accountant = Options.Text("--accountant", "pld|rdp",
+        "The privacy accountant: pld (tight; the default) or rdp (fast; required for skellam and dp-sgd).");
+    private static readonly Option<double?> Dropouts = Options.Rate("--dropout-rate", "The fraction of sites that may drop out "
+        + "of a round, with distributed and skellam. Default: 0.2.");
+    private static readonly Option<double?> Colluders = Options.Rate("--corruption-rate", "The fraction of sites that may "
+        + "reveal their noise to the aggregator, with distributed and skellam. Default: 0.1.");
+    private static readonly Option<int?> Examples = Options.Count("--examples", "The number of examples at a site, with "
+        + "dp-sgd."), Batch = Options.Count("--batch-size",
+        "The number of examples in a step, with dp-sgd. Default: 10.");
+    private static readonly Option<int?> Epochs = Options.Count("--epochs", "The number of epochs in a round, with dp-sgd. "
+        + "Default: 1.");
 
     static PlannedCircumstances()
     {
@@ -23,7 +36,7 @@ internal static class PlannedCircumstances
         Mechanism.AcceptOnlyFromAmong(Central, Distributed, Skellam, DpSgd);
     }
 
-    /// <summary>The options, and the settings of a configuration that say the same.</summary>
+    /// <summary>Each option with its equivalent setting in a run file.</summary>
     public static IReadOnlyList<(Option Option, string Setting)> Settings =>
     [
         (Mechanism, "privacy.mechanism"), (Rounds, "run.rounds"), (Cohort, "run.cohort"), (Population, "privacy.population-size"), (Delta, "privacy.delta"),
@@ -89,7 +102,8 @@ internal static class PlannedCircumstances
         Refuse(parsed, Cohort, Population, Dropouts, Colluders);
         if (parsed.GetValue(Accountant) == "pld")
         {
-            throw new UsageException($"--accountant is pld, but centres keep the account of their examples by rdp; allowed with --mechanism {DpSgd}: rdp.");
+            throw new UsageException("--accountant is pld, but sites use the rdp accountant for their examples; allowed with "
+                + $"--mechanism {DpSgd}: rdp.");
         }
 
         return new LocalTraining
@@ -100,12 +114,13 @@ internal static class PlannedCircumstances
         };
     }
 
-    /// <summary>An option that changes nothing here would be taken for one that does.</summary>
+    /// <summary>Rejects options that have no effect, because the user would assume that they apply.</summary>
     private static void Refuse(ParseResult parsed, params Option[] idle)
     {
         if (idle.FirstOrDefault(option => parsed.GetResult(option) is { Implicit: false }) is { } given)
         {
-            throw new UsageException($"{given.Name} says nothing with --mechanism {MechanismOf(parsed)}; remove it, or choose another mechanism.");
+            throw new UsageException($"{given.Name} has no effect with --mechanism {MechanismOf(parsed)}; remove it, or choose "
+                + "another mechanism.");
         }
     }
 }

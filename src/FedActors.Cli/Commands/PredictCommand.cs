@@ -2,18 +2,24 @@ using FedActors.Analyses.Models;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors predict</c>: what a trained model says of the rows of a table.</summary>
+/// <summary><c>fedactors predict</c>: applies a trained model to the rows of a table.</summary>
 internal static class PredictCommand
 {
     public static Command Build()
     {
-        Option<string> data = Options.Required("--data", "FILE", "The table: text with any delimiter, an Excel workbook, a Parquet file or a folder of Parquet parts. Columns are found by name; the one to predict may be missing. For a model of pictures a folder with these, or one of them.");
-        Option<string?> to = Options.Text("--to", "OUT.csv", "Where the predictions go; standard output for - and unless given.");
-        Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy beside the predictions, such as a patient's number.");
-        Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas, and semicolons between fields, as spreadsheets of many languages expect them.");
-        Option<string?> run = Options.Text("--config", "FILE.conf", "For a model of pictures that a script or module of yours computes: the configuration that trained it.");
-        Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: adds the survival up to this time.");
-        return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each picture, with a trained model.",
+        Option<string> data = Options.Required("--data", "FILE", "The table: delimited text, an Excel workbook, a Parquet file "
+            + "or a folder of Parquet parts. Columns are matched by name, and the label column is optional. For an image "
+            + "model: an image or a folder of images.");
+        Option<string?> to = Options.Text("--to", "OUT.csv", "The file for the predictions; - is standard output. Default: "
+            + "standard output.");
+        Option<string[]> keep = Options.Several("--keep", "COLUMN", "A column to copy into the output, such as a patient ID.");
+        Option<bool> commas = Options.Flag("--decimal-comma", "Write decimal commas and separate fields with semicolons, as "
+            + "spreadsheets expect in many locales.");
+        Option<string?> run = Options.Text("--config", "FILE.conf", "For an image model defined by your script or module: the "
+            + "configuration that it was trained with.");
+        Option<string[]> at = Options.Several("--time", "TIME", "For a Cox model with a common baseline: also output the "
+            + "survival probability at this time.");
+        return new DocumentedCommand("predict", "Predict a class or value for each row of a table, or a class for each image.",
             "fedactors predict --model runs/heart/model.safetensors --data patients.csv --keep id --to predictions.csv", "fedactors predict --model runs/photos/model.safetensors --data photos")
         {
             data, to, keep, at, Options.Set, run, commas, Options.Json, ModelSource.Chosen,
@@ -56,7 +62,8 @@ internal static class PredictCommand
     {
         answers.RequirePlace();
         Schema schema = model.Card.Schema ?? throw new UsageException(
-            "the model's file does not say what its columns mean: it is of an earlier version, of another program, or was not trained on a table. Say it with --schema FILE.json; docs/PREDICTIONS.md shows one.");
+            "the model file has no column schema: it was written by an earlier version or another program, or the model was "
+            + "not trained on a table. Give the schema with --schema FILE.json; docs/PREDICTIONS.md has an example.");
         return answers.Write(new TablePredictor(model, TablePredictor.OpenTable(answers.Data, schema, said), kept), model.Card, kept, "row");
     }
 
@@ -75,6 +82,6 @@ internal static class PredictCommand
         {
             own?.Score(pixels, scores);
             network?.Score(pixels, scores);
-        }), card, ["file"], "picture");
+        }), card, ["file"], "image");
     }
 }

@@ -1,12 +1,13 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors privacy</c>: what differential privacy costs, before anything is run.</summary>
+/// <summary><c>fedactors privacy</c>: computes the cost of differential privacy before a run.</summary>
 internal static class PrivacyCommand
 {
     private const string PlanExample = "fedactors privacy plan --rounds 200 --cohort 100 --population 1000 --epsilon 8 --delta 1e-5 --dimension 199210";
     private const string SpentExample = "fedactors privacy spent --noise 1.1 --rounds 200 --cohort 100 --population 1000 --delta 1e-5";
 
-    public static Command Build() => new DocumentedCommand("privacy", "Plan differential privacy: the noise for a budget, or the budget that a noise spends.", PlanExample)
+    public static Command Build() => new DocumentedCommand("privacy", "Plan differential privacy: the noise for a budget, or "
+        + "the budget that a noise level spends.", PlanExample)
     {
         BuildPlan(), BuildSpent(),
     };
@@ -15,7 +16,8 @@ internal static class PrivacyCommand
     {
         Option<double?> epsilon = Options.Positive("--epsilon", "The privacy budget of the whole run; smaller is more private.");
         return Finish(new DocumentedCommand(
-            "plan", "The noise for a budget, or that of a run's configuration; the way to its epsilon round by round, and what it does to the updates.", PlanExample,
+            "plan", "Compute the noise for a budget or a run file, the epsilon spent after each round, and the effect on the "
+                + "updates.", PlanExample,
             "fedactors privacy plan --mechanism distributed --rounds 50 --cohort 100 --population 100 --epsilon 8 --delta 1e-3 --dimension 7850 --corruption-rate 0.1",
             "fedactors privacy plan --mechanism dp-sgd --rounds 20 --examples 6000 --batch-size 60 --epsilon 3 --delta 1e-5",
             "fedactors privacy plan --config hocon/scenarios/private.conf")
@@ -28,14 +30,16 @@ internal static class PrivacyCommand
 
     private static DocumentedCommand BuildSpent()
     {
-        Option<double?> noise = Options.Positive("--noise", "The noise multiplier: standard deviation of the noise on the sum, over the clip bound.");
+        Option<double?> noise = Options.Positive("--noise", "The noise multiplier: the standard deviation of the noise on the "
+            + "sum, divided by the clipping bound.");
         noise.Required = true;
-        return Finish(new DocumentedCommand("spent", "The epsilon that a noise multiplier spends.", SpentExample) { noise }, parsed => PlannedCircumstances.Of(parsed, parsed.GetValue(noise)!.Value));
+        return Finish(new DocumentedCommand("spent", "Compute the epsilon that a noise multiplier "
+            + "spends.", SpentExample) { noise }, parsed => PlannedCircumstances.Of(parsed, parsed.GetValue(noise)!.Value));
     }
 
     private static DocumentedCommand Finish(DocumentedCommand command, Func<ParseResult, PlanText> plan)
     {
-        Option<string?> report = Options.Text("--report", "DIR", "Write a page with the epsilon curve there.");
+        Option<string?> report = Options.Text("--report", "DIR", "Write an HTML page with the epsilon curve to this directory.");
         command.Add([.. PlannedCircumstances.Settings.Select(each => each.Option), report, Options.Json]);
         return command.Does(parsed =>
         {
@@ -71,11 +75,13 @@ internal static class PrivacyCommand
     }
 }
 
-/// <summary>The privacy of a run as its configuration has it.</summary>
+/// <summary>Plans differential privacy from the settings in a run file.</summary>
 internal static class PlannedFile
 {
-    private static readonly Option<string?> File = Options.Text("--config", "FILE.conf", "Plan for the settings of this run, in the place of options.");
-    private static readonly Option<bool> Examples = Options.Flag("--example-level", "With --config: plan what the run promises single examples, where it promises centres something too.");
+    private static readonly Option<string?> File = Options.Text("--config", "FILE.conf", "Take the parameters from this run "
+        + "file instead of from options.");
+    private static readonly Option<bool> Examples = Options.Flag("--example-level", "With --config: plan the example-level "
+        + "guarantee of a run that also has a client-level guarantee.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [File, Examples, Options.Set];
 
@@ -87,7 +93,7 @@ internal static class PlannedFile
         }
 
         return parsed.GetValue(Examples) || parsed.Settings.Length > 0
-            ? throw new UsageException("--set and --example-level are about the settings of a file; name it by --config FILE.conf.")
+            ? throw new UsageException("--set and --example-level apply to a run file; name it with --config FILE.conf.")
             : false;
     }
 
@@ -95,7 +101,8 @@ internal static class PlannedFile
     {
         if (others.FirstOrDefault(other => parsed.GetResult(other.Option) is { Implicit: false }) is { Option: { } given, Setting: var setting })
         {
-            throw new UsageException($"{given.Name} is given beside --config, where the run's settings hold; change them there, or by --set {setting}=...");
+            throw new UsageException($"{given.Name} cannot be combined with --config. Change the run file, or use --set "
+                + $"{setting}=...");
         }
 
         string file = ConfigurationFile.Require(parsed.GetValue(File)!);
@@ -104,7 +111,8 @@ internal static class PlannedFile
         bool hasExamples = run.Local.ExamplePrivacy is not null;
         if (parsed.GetValue(Examples) ? !hasExamples : run.Privacy is null && !hasExamples)
         {
-            throw new UsageException($"{file} promises no {(parsed.GetValue(Examples) ? "example-level " : "")}privacy; set privacy.mechanism (for centres) or training.example-privacy.noise-multiplier (for examples).");
+            throw new UsageException($"{file} does not enable {(parsed.GetValue(Examples) ? "example-level " : "")}privacy; set "
+                + "privacy.mechanism (for sites) or training.example-privacy.noise-multiplier (for examples).");
         }
 
         if (run.Privacy is not null && !parsed.GetValue(Examples))
@@ -114,7 +122,8 @@ internal static class PlannedFile
 
         if (options.Data.Source == DataSource.Declared)
         {
-            throw new UsageException($"{file} does not say how many examples a centre has (data.source = declared), on which its privacy depends; plan with --mechanism dp-sgd --examples N.");
+            throw new UsageException($"example-level privacy depends on the number of examples at a site, which {file} does not "
+                + "state (data.source = declared); plan with --mechanism dp-sgd --examples N.");
         }
 
         FederatedTask task = FederatedTaskFactory.Create(options);

@@ -2,19 +2,22 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors provision</c>: the certificate authority of a federation; <see cref="KitCommands"/> make machines its members.</summary>
+/// <summary>
+/// <c>fedactors provision</c>: manages a federation's certificate authority. <see cref="KitCommands"/> manages its members.
+/// </summary>
 internal static class ProvisionCommand
 {
-    public static readonly Option<string> Authority = Options.Required("--ca", "DIR", "The authority's directory.");
+    public static readonly Option<string> Authority = Options.Required("--ca", "DIR", "The certificate authority's directory.");
 
-    public static Command Build() => new DocumentedCommand("provision", "Make a federation's certificate authority, and the kits that make machines its members.",
+    public static Command Build() => new DocumentedCommand("provision", "Manage a federation's certificate authority and its "
+        + "members' kits, for deployment on several machines.",
         "fedactors provision init ca --federation hospitals",
         "fedactors provision issue --ca ca --role node --name hospital-a --seed https://seed-1.example.org:7443 --to kits/hospital-a")
     {
         BuildInit(), KitCommands.BuildIssue(), KitCommands.BuildRequest(), KitCommands.BuildRenew(), KitCommands.BuildRevoke(), BuildRotate(), BuildRetireRoot(), BuildList(),
     };
 
-    /// <summary>Opens the authority that the command line names, and says what its operator should hear.</summary>
+    /// <summary>Opens the certificate authority named by <c>--ca</c> and prints its warnings.</summary>
     public static CertificateAuthority Open(ParseResult parsed)
     {
         CertificateAuthority authority = CertificateAuthority.Open(parsed.GetValue(Authority)!, Passphrase());
@@ -24,15 +27,20 @@ internal static class ProvisionCommand
 
     public static TimeSpan Days(int? days, TimeSpan usual) => days is { } number ? TimeSpan.FromDays(number) : usual;
 
-    /// <summary>The passphrase of the authority's keys, from the environment: a command line is seen by every user of the machine.</summary>
+    /// <summary>
+    /// The passphrase of the certificate authority's keys. It comes from the environment, because all users of a machine can
+    /// see a command line.
+    /// </summary>
     private static string? Passphrase() => Environment.GetEnvironmentVariable(CertificateAuthority.PassphraseVariable);
 
     private static DocumentedCommand BuildInit()
     {
-        var directory = new Argument<string>("DIR") { Description = "A new directory for the authority. Keep it on a machine that is no seed, and keep a backup." };
+        var directory = new Argument<string>("DIR") { Description = "A new directory for the certificate authority. Keep it on "
+            + "a machine that is not a seed node, and keep a backup." };
         Option<string> federation = Options.Required("--federation", "NAME", "The federation's name: a-z, 0-9 and hyphen, at most 63 characters.");
-        Option<int?> days = Options.Count("--days", "How long the root is good; 3650 unless given.");
-        return new DocumentedCommand("init", $"Make a federation's authority. {CertificateAuthority.PassphraseVariable} in the environment puts its key under a passphrase.",
+        Option<int?> days = Options.Count("--days", "The root certificate's lifetime in days. Default: 3650.");
+        return new DocumentedCommand("init", "Create a federation's certificate authority. If "
+            + $"{CertificateAuthority.PassphraseVariable} is set, the key is encrypted with that passphrase.",
             "fedactors provision init ca --federation hospitals")
         {
             directory, federation, days, Options.Json,
@@ -43,16 +51,19 @@ internal static class ProvisionCommand
             CertificateAuthority authority = CertificateAuthority.Init(place, parsed.GetValue(federation)!, Days(parsed.GetValue(days), CertificateAuthority.DefaultRootLifetime), Passphrase());
             (string name, IssuedRoot root) = (authority.Read().Federation, authority.Read().Current);
             Answer(parsed, authority,
-                $"The authority of '{name}' is in {place}; its root is good until {root.NotAfter:u}.",
-                $"{root.KeyFile} is the federation's secret{(string.IsNullOrEmpty(Passphrase()) ? "" : ", under the passphrase")}: who has it can make members. Keep a backup of the whole directory.",
-                $"Next, a seed: {CommandText.Of("provision", "issue", "--ca", place, "--role", "seed", "--name", "seed-1", "--host", "localhost", "--to", "kits/seed-1")}");
+                $"The certificate authority of '{name}' is in {place}; its root certificate is valid until {root.NotAfter:u}.",
+                $"{root.KeyFile} is secret{(string.IsNullOrEmpty(Passphrase()) ? "" : " and encrypted with the passphrase")}: "
+                + "anyone who has it can issue certificates. Keep a backup of the whole directory.",
+                "Next, issue a seed node's kit: "
+                + $"{CommandText.Of("provision", "issue", "--ca", place, "--role", "seed", "--name", "seed-1", "--host", "localhost", "--to", "kits/seed-1")}");
         });
     }
 
     private static DocumentedCommand BuildRotate()
     {
-        Option<int?> days = Options.Count("--days", "How long the new root is good; 3650 unless given.");
-        return new DocumentedCommand("rotate", "Begin a roll-over: a new root signs from now on, and the old one stays trusted until retire-root.", "fedactors provision rotate --ca ca")
+        Option<int?> days = Options.Count("--days", "The new root certificate's lifetime in days. Default: 3650.");
+        return new DocumentedCommand("rotate", "Start a root rotation: a new root signs from now on, and the old one stays "
+            + "trusted until retire-root.", "fedactors provision rotate --ca ca")
         {
             Authority, days, Options.Json,
         }.Does(parsed =>
@@ -60,7 +71,7 @@ internal static class ProvisionCommand
             CertificateAuthority authority = Open(parsed);
             IssuedRoot root = authority.Rotate(Days(parsed.GetValue(days), CertificateAuthority.DefaultRootLifetime));
             Answer(parsed, authority,
-                $"Root {root.Number} signs from now on and is good until {root.NotAfter:u}; the old one stays trusted.",
+                $"Root {root.Number} signs from now on and is valid until {root.NotAfter:u}; the old one stays trusted.",
                 $"1. {CopyRoots(authority)}. Do this before anything is renewed.",
                 "2. Renew every kit: fedactors provision renew",
                 $"3. Then: {CommandText.Of("provision", "retire-root", "--ca", authority.Directory)}, and copy both files again.");
@@ -69,27 +80,33 @@ internal static class ProvisionCommand
 
     private static DocumentedCommand BuildRetireRoot()
     {
-        Option<bool> force = Options.Flag("--force", "Even if members still depend on the old root: they are shut out. For a root whose key is stolen.");
-        return new DocumentedCommand("retire-root", "End a roll-over: the old root is trusted no longer, and its key is deleted.", "fedactors provision retire-root --ca ca")
+        Option<bool> force = Options.Flag("--force", "Retire the root even if members still depend on it, which locks them "
+            + "out. Use this if its key was stolen.");
+        return new DocumentedCommand("retire-root", "Finish a root rotation: stop trusting the old root and delete its "
+            + "key.", "fedactors provision retire-root --ca ca")
         {
             Authority, force, Options.Json,
         }.Does(parsed =>
         {
             CertificateAuthority authority = Open(parsed);
             IssuedRoot root = authority.RetireRoot(parsed.GetValue(force));
-            Answer(parsed, authority, $"Root {root.Number} is trusted no longer; its key is deleted.", $"{CopyRoots(authority)}: until then they trust it.");
+            Answer(parsed, authority, $"Root {root.Number} is no longer trusted; its key is deleted.",
+                $"{CopyRoots(authority)}. Until then, members still trust the old root.");
         });
     }
 
     private static DocumentedCommand BuildList()
     {
-        Option<bool> all = Options.Flag("--all", "Every certificate; otherwise the newest of each name.");
-        return new DocumentedCommand("list", "Show who has a certificate, until when, and what was revoked.", "fedactors provision list --ca ca") { Authority, all, Options.Json }.Does(parsed =>
+        Option<bool> all = Options.Flag("--all", "List every certificate. Default: the newest for each name.");
+        return new DocumentedCommand("list", "List the issued certificates with their expiry dates and "
+            + "revocations.", "fedactors provision list --ca ca") { Authority, all, Options.Json }.Does(parsed =>
         {
             CertificateAuthority authority = Open(parsed);
             AuthorityIndex index = authority.Read();
             Answer(parsed, authority, [.. index.Trusted.Select(root =>
-                $"{index.Federation}: root {root.Number} {(root.Number == index.Current.Number ? "signs" : "trusted until it is retired")}, good until {root.NotAfter:u}")]);
+                $"{index.Federation}: root {root.Number} "
+                + $"{(root.Number == index.Current.Number ? "signs" : "trusted until it is retired")}, valid until "
+                + $"{root.NotAfter:u}")]);
             if (!parsed.WantsJson)
             {
                 PrintCertificates(parsed.GetValue(all) ? index.Certificates : index.Certificates.GroupBy(certificate => certificate.Name).Select(group => group.Last()));
@@ -112,7 +129,8 @@ internal static class ProvisionCommand
     }
 
     private static string CopyRoots(CertificateAuthority authority) =>
-        $"Copy {Path.Combine(authority.Directory, TrustAnchors.RootsFile)} into every kit, and {TrustAnchors.RevocationsFile} beside it into the seeds' kits";
+        $"Copy {Path.Combine(authority.Directory, TrustAnchors.RootsFile)} into every kit, and {TrustAnchors.RevocationsFile} "
+        + "from the same directory into the seed nodes' kits";
 
     private static void Answer(ParseResult parsed, CertificateAuthority authority, params string[] lines) => JsonAnswer.Print(parsed, () =>
     {

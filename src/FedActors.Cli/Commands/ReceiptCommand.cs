@@ -2,30 +2,36 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors receipt</c>: checks a receipt that a node has kept, without asking anybody.</summary>
+/// <summary><c>fedactors receipt</c>: verifies a node's receipt offline.</summary>
 internal static class ReceiptCommand
 {
     private const string Example = "fedactors receipt verify kits/berlin/state/receipts/round-000012-0123456789ab.json --kit kits/berlin";
 
-    // A record of the greatest cohort has some ten megabytes.
+    // The record of the largest possible cohort has a few tens of megabytes.
     private const long ReceiptBytesMax = 64 << 20;
 
-    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "A kit of the federation, for its roots."), Roots = Options.Text("--ca", "FILE", "The federation's roots, a kit's ca.pem.");
+    private static readonly Option<string?> Kit = Options.Text("--kit", "DIR", "Any kit of the federation, for its root "
+        + "certificates."), Roots = Options.Text("--ca", "FILE",
+        "The federation's root certificates: a kit's ca.pem.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Kit, Roots];
 
-    public static Command Build() => new DocumentedCommand("receipt", "Check the receipts that a node has kept of its counted updates.", Example) { BuildVerify() };
+    public static Command Build() => new DocumentedCommand("receipt", "Verify the receipts that a node keeps for its counted "
+        + "updates.", Example) { BuildVerify() };
 
     private static DocumentedCommand BuildVerify()
     {
-        var file = new Argument<string>("FILE") { Description = "A receipt, as a node keeps it in its state directory." };
-        Option<string?> record = Options.Text("--record", "FILE", "The round's record, to compare, as its store has it.");
-        return new DocumentedCommand("verify", "Check the site's signature, the proof, the countersignature, and the record where it is given.", Example)
+        var file = new Argument<string>("FILE") { Description = "A receipt file from a node's state directory." };
+        Option<string?> record = Options.Text("--record", "FILE", "The round's record from the store, to compare with the "
+            + "receipt.");
+        return new DocumentedCommand("verify", "Verify the site's signature, the proof, the countersignature and, if given, "
+            + "the record.", Example)
         {
             file, Chosen, record, Options.Json,
         }.Does(parsed =>
         {
-            ReceiptChecks checks = ChecksOf(parsed) ?? throw new UsageException("The signers of receipts are checked against the federation's roots, either --kit DIR or --ca FILE.");
+            ReceiptChecks checks = ChecksOf(parsed) ?? throw new UsageException("Verifying a receipt needs the federation's "
+                + "root certificates: give either --kit DIR or --ca FILE.");
             string path = parsed.GetValue(file)!;
             CountersignedReceipt receipt = ReceiptJson.ReadCountersigned(Read(path), path);
             RoundRecord? given = parsed.GetValue(record) is { } place ? RoundRecordJson.Read(Read(place), place) : null;
@@ -35,13 +41,14 @@ internal static class ReceiptCommand
         });
     }
 
-    /// <summary>What signers are checked against; null where the command line does not name the federation's roots.</summary>
+    /// <summary>Returns the checks for the root certificates named on the command line, or null if none are named.</summary>
     public static ReceiptChecks? ChecksOf(ParseResult parsed) => (parsed.GetValue(Kit), parsed.GetValue(Roots)) switch
     {
         (null, null) => null,
         ({ } directory, null) => ReceiptChecks.Against(Path.Combine(directory, TrustAnchors.RootsFile)),
         (null, { } file) => ReceiptChecks.Against(file),
-        _ => throw new UsageException("The signers of receipts are checked against the federation's roots, either --kit DIR or --ca FILE."),
+        _ => throw new UsageException("Verifying a receipt needs the federation's root certificates: give either --kit DIR or "
+            + "--ca FILE."),
     };
 
     private static byte[] Read(string path)
@@ -49,7 +56,8 @@ internal static class ReceiptCommand
         try
         {
             return new FileInfo(path) is { Exists: true, Length: > ReceiptBytesMax }
-                ? throw new MalformedInputException(path, $"it has more than {ReceiptBytesMax} bytes: neither a receipt nor a record has.")
+                ? throw new MalformedInputException(path, $"it has more than {ReceiptBytesMax} bytes, which is too large for a "
+                    + "receipt or a record.")
                 : File.ReadAllBytes(path);
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)

@@ -2,15 +2,19 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors results</c>: the result of a cluster's run of analyses, as <c>fedactors run</c> prints it.</summary>
+/// <summary>
+/// <c>fedactors results</c>: prints the result of a cluster's run of analyses in the format of <c>fedactors run</c>.
+/// </summary>
 internal static class ResultsCommand
 {
     public static Command Build()
     {
-        Option<string?> run = Options.Text("--run", "NAME", "The run; the newest run of analyses unless given.");
-        Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and say what it waits for meanwhile.");
-        Option<string?> report = Options.Text("--report", "DIR", "Write the report there: one page, and its tables as CSV.");
-        Option<string?> to = Options.Text("--to", "DIR", "Write there what fedactors run leaves: the JSON, the fitted models and the report.");
+        Option<string?> run = Options.Text("--run", "NAME", "The name of the run. Default: the newest run of analyses.");
+        Option<bool> wait = Options.Flag("--wait", "Wait until the run has ended, and print what it is waiting for.");
+        Option<string?> report = Options.Text("--report", "DIR", "Write the report to this directory: an HTML page, and its "
+            + "tables as CSV.");
+        Option<string?> to = Options.Text("--to", "DIR", "Write the JSON result, the fitted models and the report to this "
+            + "directory, as fedactors run does.");
         return new DocumentedCommand(
             "results", "Fetch the result of a run of analyses from a cluster: estimates, tables, the report and the fitted models.",
             "fedactors results --kit kits/olga", "fedactors results --run heart --wait --to results --kit kits/olga")

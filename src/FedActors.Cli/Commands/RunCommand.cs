@@ -1,17 +1,21 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors run</c>: an in-process federation in real time, its rounds and models kept on disk.</summary>
+/// <summary>
+/// <c>fedactors run</c>: runs a federation in one process in real time, and stores its rounds and models on disk.
+/// </summary>
 internal static class RunCommand
 {
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
-        Option<string?> output = Options.Text("--out", "DIR", "Where the rounds and the models go; runs/NAME unless given.");
-        Option<string?> store = Options.Text("--store", "STORE", "sqlite:DIRECTORY to keep the rounds in, instead of --out: runs in one store that name one privacy.population share its budget.");
-        Option<bool> resume = Options.Flag("--resume", "Go on after the last committed round in --out.");
+        Option<string?> output = Options.Text("--out", "DIR", "The directory for the rounds and models. Default: runs/NAME.");
+        Option<string?> store = Options.Text("--store", "STORE", "Keep the rounds in this sqlite:DIRECTORY instead of in "
+            + "--out. Runs in one store with the same privacy.population share a privacy budget.");
+        Option<bool> resume = Options.Flag("--resume", "Resume after the last committed round in --out.");
         Option<string?> progress = Options.Text(
-            "--progress", "FILE", "Write a line of JSON there for each round as it is committed, for programs that follow the run.");
-        var changes = new ChangeOptions("The run seed instead of the file's.");
+            "--progress", "FILE", "Write one line of JSON to this file for each committed round, for programs that follow the "
+                + "run.");
+        var changes = new ChangeOptions("Override the random seed.");
         return new DocumentedCommand("run", "Train a model or compute analyses in real time, with all sites in one process.",
             "fedactors run hocon/scenarios/quickstart.conf --report runs/quickstart-report",
             "fedactors run hocon/scenarios/quickstart.conf --out runs/quickstart --resume")
@@ -26,7 +30,8 @@ internal static class RunCommand
             ConfigSection root = ConfigurationLoader.Load(request.File, request.Settings);
             return !StudySettings.AreIn(root) ? training.Execute(() => FederationJob.Load(request, root))
                 : parsed.GetValue(progress) is null ? new LocalStudySession(parsed).Execute(request, root)
-                : throw new UsageException("--progress follows the scores of a training run, and a run of analyses has none. Use --json.");
+                : throw new UsageException("--progress reports the scores of a training run and does not apply to a run of "
+                    + "analyses. Use --json.");
         });
     }
 }

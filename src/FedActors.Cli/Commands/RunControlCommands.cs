@@ -1,24 +1,28 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary>What an operator may wish of a run: pause, resume, stop.</summary>
+/// <summary>The commands that set a run's desired state: pause, resume and stop.</summary>
 internal static class RunControlCommands
 {
-    private static readonly Option<bool> Yes = Options.Flag("--yes", "Do not ask: stop the run for good.");
+    private static readonly Option<bool> Yes = Options.Flag("--yes", "Stop the run without asking for confirmation.");
 
     private static readonly Option<int?> MembersMin = Options.Count(
-        "--members-min", "Change run.members-min, so that the run continues after sites have left for good.");
+        "--members-min", "Change run.members-min, so that the run continues after sites have left permanently.");
 
     private static readonly Option<int?> UploadsMin = Options.Count(
-        "--uploads-min", "Change run.uploads-min, the fewest updates that make a model. Refused with encryption or privacy.mechanism.");
+        "--uploads-min", "Change run.uploads-min, the minimum number of updates in a round. Not allowed with encryption or "
+            + "privacy.mechanism.");
 
     private static readonly Option<string[]> Without = Options.Several(
         "--without", "SITE", "Stop a run of analyses, and start it again under a new name without that site. The other sites may refuse.");
 
-    public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run: the open round is finished, no other starts until it is resumed.", "is paused once its open round is done");
+    public static Command BuildPause() => Build("pause", RunWish.Pause, "Pause a run. The current round finishes, and no new "
+        + "round starts until the run is resumed.",
+        "will pause after its current round");
 
     public static Command BuildResume()
     {
-        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a concurrent one that has failed, or let a run continue with fewer sites.", "goes on");
+        DocumentedCommand command = Build("resume", RunWish.Run, "Resume a paused run or a concurrent one that has failed, or let a run continue with fewer sites.",
+            "is resumed");
         command.Add(MembersMin);
         command.Add(UploadsMin);
         command.Add(Without);
@@ -27,13 +31,15 @@ internal static class RunControlCommands
 
     public static Command BuildStop()
     {
-        DocumentedCommand command = Build("stop", RunWish.Stop, "Stop a run for good: what is committed stays, the open round is given up. It asks first, or wants --yes.", "stops", " --yes");
+        DocumentedCommand command = Build("stop", RunWish.Stop, "Stop a run permanently. Committed rounds are kept and the "
+            + "current round is abandoned. Asks for confirmation unless --yes is given.", "stops", " --yes");
         command.Add(Yes);
         return command;
     }
 
     internal static string StopQuestion(string run, int committed) =>
-        $"Stop run {run} for good? {(committed == 1 ? "1 round is" : $"{committed} rounds are")} committed and stay; the open round is given up, and the run is never resumed. [y/N] ";
+        $"Stop run {run} permanently? {(committed == 1 ? "1 round is" : $"{committed} rounds are")} committed and will be kept; "
+        + "the current round is abandoned, and the run cannot be resumed. [y/N] ";
 
     internal static bool IsYes(string? answer) => answer?.Trim().ToLowerInvariant() is "y" or "yes";
 
@@ -41,7 +47,8 @@ internal static class RunControlCommands
     {
         if ((parsed.GetValue(MembersMin) ?? parsed.GetValue(UploadsMin)) is not null)
         {
-            throw new UsageException("--without names the sites of the new run, so --members-min and --uploads-min have no effect. Leave them out.");
+            throw new UsageException("--without determines the sites of the new run, so --members-min and --uploads-min have "
+                + "no effect. Remove them.");
         }
 
         StartCommand.Print(parsed, connection.Ask(client => client.RestartAsync(run, new RestartOrder(without))), isStudy: true);
@@ -56,7 +63,9 @@ internal static class RunControlCommands
         if (asks && (Console.IsInputRedirected || Console.IsErrorRedirected))
         {
             throw new UsageException(
-                "stop ends a run for good: what is committed stays, the open round is given up, and it is never resumed. Nobody can be asked here: say --yes to stop it, and --run NAME if it is not the present one. fedactors pause can be taken back.");
+                "stop ends a run permanently: committed rounds are kept, the current round is abandoned, and the run cannot be "
+                + "resumed. There is no terminal to confirm on: add --yes, and --run NAME for a run other than the current "
+                + "one. To suspend a run instead, use fedactors pause.");
         }
 
         using ClusterConnection connection = ClusterConnection.Open(parsed);
@@ -72,7 +81,7 @@ internal static class RunControlCommands
             Console.Error.Write(Screen.Printable(StopQuestion(run, ClusterTables.Committed(connection, run))));
             if (!IsYes(Console.In.ReadLine()))
             {
-                throw new UsageException($"run {run} is not stopped: that needs y, or --yes on the command line.");
+                throw new UsageException($"run {run} was not stopped. To stop it, answer y or add --yes.");
             }
         }
 
@@ -81,7 +90,8 @@ internal static class RunControlCommands
         WishOrder order = connection.Ask(client => client.WishAsync(run, wanted));
         if (order != wanted)
         {
-            throw new UsageException($"run {run} is resumed, but its seeds are of an earlier release and cannot change the quorum. Upgrade them.");
+            throw new UsageException($"run {run} is resumed, but its seed nodes run an earlier release and cannot change the "
+                + "quorum. Upgrade them.");
         }
 
         if (parsed.WantsJson)

@@ -2,18 +2,20 @@ using System.Net;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary>Options of <c>provision issue</c> that only kits of some roles have, checked before anything is issued.</summary>
+/// <summary>Validates the role-specific options of <c>provision issue</c> before a certificate is issued.</summary>
 internal static class SeedSettings
 {
     public static string? Store(string? text, PeerRole role) =>
         Given("--store", text, role) is not { } store ? null
         : Options.Store(store) is not StoreAddress.Postgres { Password: not null } ? store
-        : throw new UsageException("--store has a password, and a kit's settings are no secret. Leave it out; the seed takes it from PGPASSWORD or PGPASSFILE.");
+        : throw new UsageException("--store contains a password, but a kit's settings are not secret. Remove the password; the "
+            + "seed node reads it from PGPASSWORD or PGPASSFILE.");
 
     public static string? Listen(string? text, PeerRole role) =>
         Given("--listen", text, role) is not { } listen ? null
         : IPEndPoint.TryParse(listen, out IPEndPoint? place) && (place.Port > 0 || listen.EndsWith(":0", StringComparison.Ordinal)) ? listen
-        : throw new UsageException($"--listen is '{listen}'; an IP address of the seed's machine and a port is wanted, for example 0.0.0.0:7443, or [::]:7443.");
+        : throw new UsageException($"--listen is '{listen}'; expected an IP address of the seed node's machine and a port, for "
+            + "example 0.0.0.0:7443 or [::]:7443.");
 
     public static string? Advertise(string? text, IssueOrder order)
     {
@@ -24,21 +26,25 @@ internal static class SeedSettings
 
         if (!Uri.TryCreate(url, UriKind.Absolute, out Uri? uri) || uri is not { Scheme: "https", AbsolutePath: "/", Query: "", Fragment: "", UserInfo: "" })
         {
-            throw new UsageException($"--advertise is '{url}'; an https address such as https://seed-1.example.org:7443 is wanted, without a path.");
+            throw new UsageException($"--advertise is '{url}'; expected an https address without a path, such as "
+                + "https://seed-1.example.org:7443.");
         }
 
         string host = uri.IdnHost.Trim('[', ']');
         return order.Hosts.Contains(host, StringComparer.OrdinalIgnoreCase) ? uri.GetLeftPart(UriPartial.Authority)
-            : throw new UsageException($"--advertise is {url}, and {host} is not among --host ({string.Join(", ", order.Hosts)}): nodes would not believe the seed. Say --host {host} too.");
+            : throw new UsageException($"--advertise is {url}, and {host} is not among --host "
+                + $"({string.Join(", ", order.Hosts)}), so nodes would reject the seed node's certificate. Add --host {host}.");
     }
 
     public static (int Part, int Parts)? Partition(string? text, PeerRole role) => text is null ? null
         : role != PeerRole.Node ? throw new UsageException($"--partition is {text}; only nodes train, and --role is {JsonAnswer.Word(role)}.")
         : text.Split('/') is [var first, var second] && int.TryParse(first, out int part) && int.TryParse(second, out int parts) && part >= 1 && part <= parts ? (part, parts)
-        : throw new UsageException($"--partition is '{text}'; I/N with I from 1 to N is wanted, for example 2/5.");
+        : throw new UsageException($"--partition is '{text}'; expected I/N with I from 1 to N, for example 2/5.");
 
-    /// <summary>Whether a run's file says all by itself, so that a copy of it in a kit means the same: it includes nothing and names no data files.</summary>
-    /// <exception cref="HoconException">It describes no run.</exception>
+    /// <summary>
+    /// Whether a run file is self-contained and can be copied into a kit: it has no includes and names no data files.
+    /// </summary>
+    /// <exception cref="HoconException">The file is not a valid run file.</exception>
     public static bool StandsAlone(string file, PeerRole role)
     {
         FederationOptions options = FederationReader.Read(ConfigurationLoader.Load(file, []));
@@ -47,5 +53,6 @@ internal static class SeedSettings
     }
 
     private static string? Given(string option, string? text, PeerRole role) =>
-        text is null || role == PeerRole.Seed ? text : throw new UsageException($"{option} is {text}; only seeds have it, and --role is {JsonAnswer.Word(role)}.");
+        text is null || role == PeerRole.Seed ? text : throw new UsageException($"{option} is {text}; it applies only to seed "
+            + $"nodes, and --role is {JsonAnswer.Word(role)}.");
 }

@@ -7,12 +7,13 @@ internal static class SettingsCommand
 
     public static Command Build()
     {
-        var path = new Argument<string?>("PATH") { Description = "A setting or a section, such as run.cohort or data.csv; all sections unless given.", Arity = ArgumentArity.ZeroOrOne };
-        return new DocumentedCommand("settings", "Explain the settings of a configuration file: what each does, what it may be, and its default.",
+        var path = new Argument<string?>("PATH") { Description = "A setting or a section, such as run.cohort or data.csv. "
+            + "Default: list all sections.", Arity = ArgumentArity.ZeroOrOne };
+        return new DocumentedCommand("settings", "Explain settings: their effect, allowed values and defaults.",
             "fedactors settings run", "fedactors settings data.csv.label") { path }.Does(parsed => Console.Out.WriteLine(string.Join(Environment.NewLine, Explain(parsed.GetValue(path)))));
     }
 
-    /// <exception cref="UsageException">There is none of that name.</exception>
+    /// <exception cref="UsageException">No setting or section has that name.</exception>
     internal static IEnumerable<string> Explain(string? wanted)
     {
         (string Path, SettingEntry Entry)[] top =
@@ -23,7 +24,7 @@ internal static class SettingsCommand
         }
 
         (string Path, SettingEntry Entry)[] all = [.. top.SelectMany(each => WithInner(each.Path, each.Entry))];
-        // A name alone is enough: cohort finds run.cohort.
+        // The last part of a path is enough: "cohort" finds run.cohort.
         (string Path, SettingEntry Entry)[] found = [.. all.Where(each => each.Path == wanted)];
         found = found.Length > 0 ? found : [.. all.Where(each => each.Path.EndsWith($".{wanted}", StringComparison.Ordinal))];
         if (found.Length == 0)

@@ -1,14 +1,17 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors simulate</c>: a whole federated run in virtual time, the same bits for the same seed.</summary>
+/// <summary>
+/// <c>fedactors simulate</c>: simulates a run in virtual time. The same random seed gives a bit-identical result.
+/// </summary>
 internal static class SimulateCommand
 {
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("SCENARIO.conf");
         var changes = new ChangeOptions(
-            "The run seed instead of the file's: one number decides the whole run.", "The data set's directory instead of the file's; any IDX set of the MNIST family fits.");
-        return new DocumentedCommand("simulate", "Simulate a federated run in virtual time, from one seed number.",
+            "Override the random seed, which determines the whole run.", "Override the data set's directory. Any "
+                + "IDX data set in MNIST's format works.");
+        return new DocumentedCommand("simulate", "Simulate a run in virtual time, reproducibly from one random seed.",
             "fedactors simulate hocon/scenarios/stragglers.conf",
             "fedactors simulate hocon/scenarios/quickstart.conf --seed 7 --rounds 50 --report runs/quickstart-report",
             "fedactors simulate hocon/scenarios/concurrent-runs.conf",
@@ -28,7 +31,8 @@ internal static class SimulateCommand
             ScenarioTable? table = ScenarioTable.Find(path, overrides);
             if (table is not null && parsed.GetValue(Options.TensorBoard) is { } directory)
             {
-                throw new UsageException($"--tensorboard is {directory}, and {path} is a table of runs, of which only the ends are kept. Give a single run, or see --report.");
+                throw new UsageException($"--tensorboard is {directory}, but {path} is a table of runs, which keeps only final "
+                    + "results. Simulate a single run, or use --report.");
             }
 
             string repeat = CommandText.Of(["simulate", path, .. CommandText.Changes(overrides)]);
@@ -70,13 +74,14 @@ internal static class SimulateCommand
             RepeatCommand = summary => Repeat(summary?.Seed),
             HowToGoOn = committed => committed == 0
                 ? $"start again: {Repeat(null)}"
-                : $"a simulation is not resumed but repeated, the same rounds bit for bit: {Repeat(null)}",
+                : $"a simulation cannot be resumed, but repeating it gives identical rounds: {Repeat(null)}",
             NextSteps = summary =>
             [
-                $"{Repeat(summary.Seed)}   the same run again, the same bits",
+                $"{Repeat(summary.Seed)}   repeat the run, with identical results",
                 $"{Repeat(summary.Seed, "--report", $"runs/{scenario.Name}-report")}   with charts",
-                // Regions are simulated, or clusters of their own.
-                .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(["run", path, .. CommandText.Changes(overrides)])}   the same configuration on real time and threads"],
+                // The run command does not support regions: they are either simulated or separate clusters.
+                .. scenario.Cluster.Regions > 0 ? Array.Empty<string>() : [$"{CommandText.Of(["run", path, .. CommandText.Changes(overrides)])} "
+                    + "  the same configuration in real time"],
             ],
         };
     }

@@ -1,17 +1,17 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors start</c>: has a cluster lead another run, when the present one has ended or beside it.</summary>
+/// <summary><c>fedactors start</c>: submits another run to a cluster, either queued or concurrent.</summary>
 internal static class StartCommand
 {
     public static Command Build()
     {
         var file = new Argument<string>("FILE.conf") { Description =
-            "The run's configuration, as for a seed; it needs a name of its own." };
-        Option<bool> now = Options.Flag("--now", "Begin at once, beside the runs under way, instead of queueing it.");
+            "The run file. Its name setting must differ from those of the cluster's other runs." };
+        Option<bool> now = Options.Flag("--now", "Start immediately, concurrently with the active runs, instead of queueing.");
         Option<bool> wait = Options.Flag("--wait", "Wait for a run of analyses to end, and print its result as fedactors results does.");
         return new DocumentedCommand(
             "start",
-            "Start another run on a running cluster, without a restart. It is queued behind those before it; with --now it runs beside them.",
+            "Start another run on a running cluster. It is queued behind earlier runs unless --now is given.",
             "fedactors start second.conf --kit kits/olga",
             "fedactors start second.conf --set training.learning-rate=0.01 --kit kits/olga",
             "fedactors start quick.conf --now --kit kits/olga",
@@ -22,7 +22,8 @@ internal static class StartCommand
             if (parsed.GetValue(wait) && run.Study is null)
             {
                 throw new UsageException(
-                    "--wait is for a run of analyses, and this one trains a model. Leave it out, and follow the run with fedactors status.");
+                    "--wait applies only to a run of analyses, and this run trains a model. Remove --wait, and follow the run "
+                    + "with fedactors status.");
             }
 
             RunRow started = connection.Start(run, parsed.GetValue(now));
@@ -53,5 +54,5 @@ internal static class StartCommand
 
     private static string Sentence(RunRow started) =>
         $"run {started.RunId} is started{(started.Sites is { } sites ? $" with {string.Join(", ", sites)}" : "")}"
-        + (started.IsConcurrent ? " beside the others" : "; it begins when those before it have ended");
+        + (started.IsConcurrent ? " as a concurrent run" : "; it begins when the earlier runs have ended");
 }

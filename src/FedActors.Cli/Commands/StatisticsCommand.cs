@@ -1,11 +1,14 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors data statistics</c>: what the rows of all sites of a cluster are like, as far as the sites let it out.</summary>
+/// <summary>
+/// <c>fedactors data statistics</c>: prints the pooled column statistics that a cluster's sites have disclosed.
+/// </summary>
 internal static class StatisticsCommand
 {
     private const int WordsShown = 4;
 
-    public static Command Build() => new DocumentedCommand("statistics", "Show rows, missing values, means, deviations, quantiles and classes over the tables of all sites; only sums leave a site.",
+    public static Command Build() => new DocumentedCommand("statistics", "Show row counts, missing values, means, deviations, "
+        + "quantiles and classes pooled over all sites' tables. Only sums leave a site.",
         "fedactors data statistics --kit kits/olga") { Options.Run }.Asks((connection, parsed) =>
     {
         string name = connection.RunOf(parsed);
@@ -30,8 +33,9 @@ internal static class StatisticsCommand
         {
             throw new ProblemException(error.Problem with
             {
-                Detail = $"run {run} has no statistics. They are there once its sites have agreed on columns, before the first round; \"fedactors status\" says what it waits for. "
-                    + "Runs with a written schema, with privacy or without tables have none.",
+                Detail = $"run {run} has no statistics. They are available once its sites have agreed on columns, before the "
+                    + "first round; \"fedactors status\" shows what the run is waiting for. Runs with a declared schema, with "
+                    + "privacy or without tables have none.",
             });
         }
     }
@@ -48,11 +52,14 @@ internal static class StatisticsCommand
         }
 
         table.Write(Screen.For(wantsJson: false).Out);
-        Console.Out.WriteLine(Screen.Printable($"run {run}: {found.Rows} rows of {(found.Sites is { } sites ? $"{sites} site{(sites == 1 ? "" : "s")}" : "all sites")}; the last column is the one to predict, quantiles are from a histogram"));
+        Console.Out.WriteLine(Screen.Printable($"run {run}: {found.Rows} rows of "
+            + $"{(found.Sites is { } sites ? $"{sites} site{(sites == 1 ? "" : "s")}" : "all sites")}; the last column is the "
+            + "label, and quantiles are estimated from a histogram"));
         if (found.CellMin > 1)
         {
-            Console.Out.WriteLine($"Nothing rests on fewer than {found.CellMin} rows (node.policy.cell-min): withheld rows count as missing, sparse tails are moved inwards, "
-                + "each site leaves out extreme values that would dominate a deviation, and counts that differ by fewer rows from an earlier run's are withheld.");
+            Console.Out.WriteLine($"No figure is based on fewer than {found.CellMin} rows (node.policy.cell-min): withheld rows "
+                + "count as missing, sparse tails are moved inwards, each site omits extreme values that would dominate a "
+                + "deviation, and counts that differ by fewer rows from an earlier run's are withheld.");
         }
     }
 

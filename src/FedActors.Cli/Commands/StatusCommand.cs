@@ -1,9 +1,10 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors status</c>: who leads, how the run stands, what needs an operator.</summary>
+/// <summary><c>fedactors status</c>: shows the leader, the progress of the runs, and alarms.</summary>
 internal static class StatusCommand
 {
-    public static Command Build() => new DocumentedCommand("status", "Show how a running cluster stands: who leads, how far each run is, what needs looking at.",
+    public static Command Build() => new DocumentedCommand("status", "Show a cluster's leader, the progress of each run, and "
+        + "alarms.",
         "fedactors status --kit kits/olga", "fedactors status --run quick --kit kits/olga",
         "fedactors status --kit kits/olga --seed https://seed-2.example:7443 --json") { Options.Run }.Asks((connection, parsed) =>
     {
@@ -37,7 +38,9 @@ internal static class StatusCommand
         NamedMetricsRound = centres?.NamedMetricsRound,
     };
 
-    /// <summary>What the store has of the run's centres; null where it is away, or the seed is of a release that does not tell.</summary>
+    /// <summary>
+    /// Returns the run's per-site summary, or null if the store is unreachable or the seed node's release does not provide one.
+    /// </summary>
     private static CentresSummary? CentresOf(ClusterConnection connection, SeedStatus status)
     {
         try
@@ -46,12 +49,12 @@ internal static class StatusCommand
         }
         catch (ProblemException)
         {
-            // How the seed stands is known without it.
+            // The status is still useful without the summary.
             return null;
         }
     }
 
-    /// <summary>The started runs that wait for their turn; none if the store is away.</summary>
+    /// <summary>Returns the names of the queued runs, or none if the store is unreachable.</summary>
     private static string[] QueuedOf(ClusterConnection connection, SeedStatus status)
     {
         try
@@ -66,12 +69,16 @@ internal static class StatusCommand
         }
     }
 
-    /// <summary>The round of the exported model, if the run has ended and the seed has measured a later one on its own test rows.</summary>
+    /// <summary>
+    /// Returns the exported model's round if the run has ended, the seed node has test rows, and that round is not the last.
+    /// </summary>
     private static RoundRow? BestOf(ClusterConnection connection, RunStatus? run, CentresSummary? centres) =>
         run is { Phase: "ended", MeasuredOn: "test" } && centres?.ExportedRound is { } round && round != run.Committed
             && connection.Ask(client => client.RoundsAsync(run.RunId, round, 1)) is [var found] ? found : null;
 
-    /// <summary>The scripts' metrics: of the exported model, of a later one, and of the last round's training.</summary>
+    /// <summary>
+    /// Formats the scripts' metrics for the exported model, for any later model, and for the last round's training.
+    /// </summary>
     private static IEnumerable<string> NamedLines(RunStatus run, CentresSummary? centres)
     {
         if (MetricText.Named(centres) is { } exported)
@@ -113,7 +120,7 @@ internal static class StatusCommand
 
         if (centres?.MeasuredOn is not null)
         {
-            yield return $"centres: {SiteScoreText.Line(centres)}";
+            yield return $"sites: {SiteScoreText.Line(centres)}";
         }
 
         if (centres?.Leak is { } leak)
@@ -147,14 +154,16 @@ internal static class StatusCommand
         [
             status.Standing switch
             {
-                "leading" => $"seed {status.Seed} leads at {status.LeaderAddress}, epoch {status.Epoch}; up {up}, {status.Software}",
-                "following" => $"seed {status.Seed} stands by; {status.Leader} leads at {status.LeaderAddress}, epoch {status.Epoch}; up {up}",
-                _ => $"seed {status.Seed} knows no leader; up {up}",
+                "leading" => $"seed node {status.Seed} leads at {status.LeaderAddress}, epoch {status.Epoch}; up {up}, "
+                    + $"{status.Software}",
+                "following" => $"seed node {status.Seed} stands by; {status.Leader} leads at {status.LeaderAddress}, epoch "
+                    + $"{status.Epoch}; up {up}",
+                _ => $"seed node {status.Seed} has no leader; up {up}",
             },
         ];
         if (status.RegionOf is { } above)
         {
-            lines.Add($"a region: it is one centre of the run at {above}");
+            lines.Add($"region: takes part as one site in the parent run at {above}");
         }
 
         if (status.Run is { } run)
@@ -169,7 +178,7 @@ internal static class StatusCommand
 
         foreach (RunStatus concurrent in status.Concurrent)
         {
-            // A run that has ended well takes one line; --run shows the rest.
+            // A run that has ended successfully gets one line; --run shows its details.
             List<string> own = [.. RunLines(concurrent, centres: null, best: null)];
             lines.Add(own[0]);
             lines.AddRange(own.Skip(1).Where(_ => concurrent is not { Phase: "ended", IsFailing: false }).Select(line => $"  {line}"));
@@ -185,7 +194,8 @@ internal static class StatusCommand
 
         if (status is { StandingBy: { } others, Store.Kind: not "sqlite" })
         {
-            lines.Add(others.Count > 0 ? $"standing by: {string.Join(", ", others)}" : "no other seed stands by: if this one dies, the run waits for a seed's start");
+            lines.Add(others.Count > 0 ? $"standing by: {string.Join(", ", others)}" : "no standby: if this seed node fails, "
+                + "the run waits until a seed node is started");
         }
 
         lines.Add($"store: {status.Store.Kind}, {(status.Store.IsReachable ? "answers" : $"does not answer since {status.Store.Since:HH:mm:ss}")}");

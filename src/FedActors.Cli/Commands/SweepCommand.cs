@@ -1,21 +1,28 @@
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors sweep</c>: the same run with many settings, and which of them are best.</summary>
+/// <summary><c>fedactors sweep</c>: repeats a run with different settings and ranks the results.</summary>
 internal static class SweepCommand
 {
     public static Command Build()
     {
         Argument<string> file = Options.ConfigurationFile("FILE.conf");
-        Option<string[]> tries = Options.Several("--try", "path=VALUES", "A setting and what to try for it: path=value,value,... or a range path=low..high such as 1..5 or 2s..60s, with :log at its end to draw each power of ten alike.");
+        Option<string[]> tries = Options.Several("--try", "path=VALUES", "A setting and the values to try: "
+            + "path=value,value,... or a range path=low..high, such as 1..5 or 2s..60s. Append :log to sample a range "
+            + "logarithmically.");
         (tries.Required, tries.DefaultValueFactory) = (true, null);
-        Option<string?> search = Options.Text("--search", "HOW", "grid tries every combination; random draws some; halving trains many for few rounds and only the best third of them for longer. grid unless there is a range or --trials.");
+        Option<string?> search = Options.Text("--search", "HOW", "grid tries every combination; random samples combinations; "
+            + "halving trains many trials briefly and the best third for longer. Default: grid, or random with a range or "
+            + "--trials.");
         search.AcceptOnlyFromAmong(SweepPlan.Grid, SweepPlan.Drawn, SweepPlan.Halving);
-        Option<int?> trials = Options.Count("--trials", $"How many combinations random and halving draw; {SweepPlan.TrialsUsual} unless given.");
-        Option<string?> by = Options.Text("--by", "MEASURE", $"What says which is best: {string.Join(", ", ModelMeasures.Names)}. run.best-by of the file unless given, or else accuracy, or the loss where numbers are predicted.");
+        Option<int?> trials = Options.Count("--trials", "The number of combinations that random and halving sample. Default: "
+            + $"{SweepPlan.TrialsUsual}.");
+        Option<string?> by = Options.Text("--by", "MEASURE", "The metric that ranks the trials: "
+            + $"{string.Join(", ", ModelMeasures.Names)}. Default: run.best-by, otherwise accuracy, or loss for regression.");
         by.AcceptOnlyFromAmong([.. ModelMeasures.Names]);
-        var changes = new ChangeOptions("The seed of all runs, and of what is drawn, instead of the file's.");
-        Option<string?> kit = Options.Text("--kit", "DIR", "An operator's kit: the runs are trained by its cluster, one after the other, and not simulated.");
-        return new DocumentedCommand("sweep", "Try settings one after the other, by simulation or on a running cluster, and say which are best.",
+        var changes = new ChangeOptions("Override the random seed of the trials and of the sampling.");
+        Option<string?> kit = Options.Text("--kit", "DIR", "An operator's kit. The trials then run on that cluster, one after "
+            + "another, instead of in simulation.");
+        return new DocumentedCommand("sweep", "Search for the best settings, in simulation or on a running cluster.",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.01,0.1,1 --try training.epochs=1,5",
             "fedactors sweep hocon/scenarios/quickstart.conf --try training.learning-rate=0.001..1:log --search halving --trials 27 --report runs/rates",
             "fedactors sweep second.conf --try training.learning-rate=0.01,0.1 --kit kits/olga")
@@ -30,12 +37,14 @@ internal static class SweepCommand
             string? cluster = parsed.GetValue(kit);
             if (cluster is not null && (overrides.DataDirectory ?? (object?)overrides.Threads) is not null)
             {
-                throw new UsageException("--data and --threads are for simulations: with --kit each node has its own data and threads. Leave them out.");
+                throw new UsageException("--data and --threads apply only to simulations: with --kit, each node has its own "
+                    + "data and threads. Remove them.");
             }
 
             if (cluster is not null && parsed.GetValue(Options.TensorBoard) is not null)
             {
-                throw new UsageException("with --kit the seeds write TensorBoard's files: start them with --tensorboard DIR, and leave it out here.");
+                throw new UsageException("with --kit, the seed nodes write the TensorBoard files. Start them with "
+                    + "--tensorboard DIR, and remove the option here.");
             }
 
             SettingWarnings.Print(IneffectiveSettings.InAll(plan.Sweep.Trials.Select(trial => Scenario.Ineffective(

@@ -2,14 +2,16 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Commands;
 
-/// <summary><c>fedactors verify</c>: reads a store end to end and says what is not as it was committed.</summary>
+/// <summary><c>fedactors verify</c>: reads a whole store and reports anything that differs from what was committed.</summary>
 internal static class VerifyCommand
 {
     public static Command Build()
     {
-        Option<string> store = Options.Required("--store", "STORE", "sqlite:DIRECTORY or postgres://USER@HOST:PORT/DATABASE; also while seeds use it.");
-        Option<string?> run = Options.Text("--run", "NAME", "Only this run.");
-        return new DocumentedCommand("verify", "Check a store: the chain of records, who led when, the models, receipts and privacy charges; and measure again what can be.", "fedactors verify --store sqlite:kits/seed-1/store")
+        Option<string> store = Options.Required("--store", "STORE", "sqlite:DIRECTORY or postgres://USER@HOST:PORT/DATABASE. "
+            + "The store may be in use.");
+        Option<string?> run = Options.Text("--run", "NAME", "Verify only this run.");
+        return new DocumentedCommand("verify", "Verify a store: the chain of records, leadership, models, receipts and privacy "
+            + "charges. Metrics are recomputed if possible.", "fedactors verify --store sqlite:kits/seed-1/store")
         {
             store, run, ReceiptCommand.Chosen, Options.Json,
         }.Does(parsed =>
@@ -44,7 +46,8 @@ internal static class VerifyCommand
             $"{store}: {report.Rounds} committed rounds of {report.Runs} runs, {report.Blobs} models checked, {report.RoundsRecomputed} rounds measured again, {report.Receipts} receipts and {report.Charges} privacy charges checked: {(report.IsSound ? "sound" : "DAMAGED")}"));
         if (report is { Receipts: > 0, HasCheckedSigners: false })
         {
-            Console.Out.WriteLine("Who signed the receipts was not checked against a certificate authority: name the federation's roots with --kit DIR or --ca FILE.");
+            Console.Out.WriteLine("The receipts' signers were not checked against a certificate authority. To check them, give "
+                + "the root certificates with --kit DIR or --ca FILE.");
         }
     }
 
@@ -64,7 +67,10 @@ internal static class VerifyCommand
             .And("round", finding.Round?.Value).And("sentence", finding.Sentence)),
     }.ToJsonString();
 
-    /// <summary>A run's settings as they stand in the store; what this version cannot read has another digest, and is told.</summary>
+    /// <summary>
+    /// Reads a run's stored settings. Settings that this version cannot read get a default digest, which the audit reports as a
+    /// mismatch.
+    /// </summary>
     private static StoredSettings SettingsOf(RegisteredRun run)
     {
         try
@@ -74,7 +80,7 @@ internal static class VerifyCommand
         }
         catch (HoconException)
         {
-            // Not a configuration of this version: the audit says that the digests differ.
+            // This version cannot read the settings, so the audit will report different digests.
             return new StoredSettings(default, null);
         }
     }

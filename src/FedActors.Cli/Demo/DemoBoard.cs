@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Demo;
 
-/// <summary>What the demo's processes have said, put together. Safe for many threads.</summary>
+/// <summary>The demo's state, assembled from the log events of its processes. Thread-safe.</summary>
 internal sealed class DemoBoard
 {
     private const int NewsMax = 200;
@@ -18,15 +18,15 @@ internal sealed class DemoBoard
 
     public Action<string>? Said { get; set; }
 
-    /// <summary>The seed's own run.</summary>
+    /// <summary>The run in the seed node's configuration.</summary>
     public DemoStudy First { get; } = new(DemoFederation.FirstRun);
 
-    /// <summary>The run that is started beside it.</summary>
+    /// <summary>The concurrent run that the demo starts later.</summary>
     public DemoStudy Second { get; } = new(DemoFederation.SecondRun);
 
     public IReadOnlyList<DemoStudy> Studies => [First, Second];
 
-    /// <summary>The part of the first run's time that is over, from 0 to 1.</summary>
+    /// <summary>The elapsed fraction of the first run's training time, from 0 to 1.</summary>
     public double Trained =>
         _trainingSince is { } since ? Math.Min(1, (_seconds() - since) / DemoRun.TrainingMin.TotalSeconds) : 0;
 
@@ -40,7 +40,7 @@ internal sealed class DemoBoard
 
     public void Kill(string site) => Set(site, row => row with { State = "killed" });
 
-    /// <summary>Notes how far each run was when the seed was killed.</summary>
+    /// <summary>Records each run's progress at the moment that the seed node is killed.</summary>
     public void KillSeed()
     {
         lock (_gate)
@@ -87,7 +87,7 @@ internal sealed class DemoBoard
         }
     }
 
-    /// <summary>The story has been told: what processes still say while they stop is no news.</summary>
+    /// <summary>Ignores further events, so that the processes' shutdown messages are not shown.</summary>
     public void Close()
     {
         lock (_gate)
@@ -108,11 +108,11 @@ internal sealed class DemoBoard
                 case "resumed" when Number(line, "round") is { } round:
                     study.Round = (int)round;
                     study.ResumedAfter ??= study.Round;
-                    Say($"seed: run {study.Name} resumes after round {round}");
+                    Say($"seed node: run {study.Name} resumes after round {round}");
                     break;
                 case "joined" or "left" when study == Second: break;
                 case "joined" or "left" or "round-failed" or "stepped-down" or "aggregator-failed" or "store-lost" when !study.Ended.IsCompleted:
-                    Say($"seed: {Text(line, "text")}");
+                    Say($"seed node: {Text(line, "text")}");
                     break;
                 case "run-ended":
                     (study.Round, study.Model) = ((int)(Number(line, "rounds") ?? study.Round), Text(line, "model"));
@@ -124,7 +124,7 @@ internal sealed class DemoBoard
 
     public void HearNode(string site, JsonElement line)
     {
-        // A node's row counts its updates in both runs, and has the state of the first.
+        // A node's row counts its updates in both runs, but shows its state in the first run only.
         switch (Text(line, "event"))
         {
             case "started" or "connected" or "disconnected" when StudyOf(line) == Second: break;
@@ -180,7 +180,7 @@ internal sealed class DemoBoard
         line.TryGetProperty(name, out JsonElement value) && value.ValueKind == JsonValueKind.Number ? value.GetDouble() : null;
 }
 
-/// <summary>A node of the demo as its row shows it.</summary>
+/// <summary>One node's row in the demo's table.</summary>
 internal sealed record DemoSite(string Name)
 {
     public string State { get; init; } = "starting";

@@ -4,7 +4,7 @@ using Table = Spectre.Console.Table;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>Shows the demo: a table that is redrawn on a terminal, lines in a pipe, nothing where JSON is wanted.</summary>
+/// <summary>Displays the demo: a live table on a terminal, plain lines in a pipe, and nothing with <c>--json</c>.</summary>
 internal sealed class DemoDisplay(Screen screen, DemoBoard board)
 {
     private const int NewsShown = 8, BarColumns = 40;
@@ -25,7 +25,7 @@ internal sealed class DemoDisplay(Screen screen, DemoBoard board)
     {
         int filled = (int)(BarColumns * board.Trained);
         Table table = new Table().Border(TableBorder.Simple);
-        foreach (string head in (string[])["node", "examples", "state", "cluster", "counted", "a round takes"])
+        foreach (string head in (string[])["node", "examples", "state", "cluster", "counted", "round time"])
         {
             table.AddColumn(new TableColumn(head).RightAligned().NoWrap());
         }

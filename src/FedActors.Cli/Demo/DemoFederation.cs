@@ -3,15 +3,15 @@ using System.Net.Sockets;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>The demo's own federation in a temporary directory: its certificate authority, its kits, its runs. Gone when it is disposed.</summary>
+/// <summary>The demo's certificate authority, kits and run files, in a temporary directory that is deleted on disposal.</summary>
 internal sealed class DemoFederation : IDisposable
 {
     public const string FirstRun = "demo", SecondRun = "beside";
 
-    /// <summary>Five centres of different size, each with its own classifier: the unequal kind of federation.</summary>
+    /// <summary>Five sites of different sizes with non-IID data.</summary>
     private static readonly string s_run = $$"""
         name = {{FirstRun}}
-        description = "One seed and five unequal nodes, as processes on this machine."
+        description = "One seed node and five unequal nodes, as processes on this machine."
         seed = 8
         run { rounds = 100000, cohort = 5, uploads-min = 2, members-min = 4, deadline = 10 s }
         clients.heartbeat = 1 s
@@ -35,7 +35,7 @@ internal sealed class DemoFederation : IDisposable
         OperatorKit = Issue(new IssueOrder { Role = PeerRole.Operator, Name = "olga" });
     }
 
-    /// <summary>The same sites and model with FedProx in place of FedAvg.</summary>
+    /// <summary>The same sites and model, with FedProx instead of FedAvg.</summary>
     public static string SecondSettings { get; } = $"""
         {s_run}
         name = {SecondRun}

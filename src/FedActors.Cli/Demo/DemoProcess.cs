@@ -2,7 +2,7 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>A seed or node of the demo: a process, and what it says, line by line.</summary>
+/// <summary>A child process that runs a seed node or a node, with its log.</summary>
 internal sealed class DemoProcess : IDisposable
 {
     private const int LastLinesMax = 8;
@@ -27,19 +27,19 @@ internal sealed class DemoProcess : IDisposable
 
     public bool IsRunning => !_process.HasExited;
 
-    /// <summary>How it ended, with the last that it said: for a process that should not have.</summary>
+    /// <summary>Describes an unexpected exit, with the last lines of the process's output.</summary>
     public string Obituary(string recordFile)
     {
-        // What it said before it ended may still be on its way through the pipes.
+        // Wait until the remaining output has been read from the pipes.
         _process.WaitForExit();
         lock (_record)
         {
-            string said = _lastLines.Count == 0 ? " It said nothing." : $" Its last lines:\n{string.Join('\n', _lastLines.Select(line => $"  {line}"))}";
-            return $"{Name} has ended with code {_process.ExitCode}, which ends the demo; {recordFile} has all that it said.{said}";
+            string said = _lastLines.Count == 0 ? " It printed nothing." : $" Its last lines:\n{string.Join('\n', _lastLines.Select(line => $"  {line}"))}";
+            return $"{Name} exited with code {_process.ExitCode}; its full log is {recordFile}.{said}";
         }
     }
 
-    /// <summary>SIGKILL: it has no time to say anything.</summary>
+    /// <summary>Sends SIGKILL, so the process cannot shut down cleanly.</summary>
     public void Kill()
     {
         try
@@ -48,12 +48,12 @@ internal sealed class DemoProcess : IDisposable
         }
         catch (InvalidOperationException)
         {
-            // It has ended by itself a moment ago.
-            Record("was gone already");
+            // The process has already exited.
+            Record("(the process had already exited)");
         }
     }
 
-    /// <summary>Waits until a process that ends has been heard to its last line.</summary>
+    /// <summary>Waits until the process has exited and all its output has been read.</summary>
     public void WaitForLastLine() => _process.WaitForExit();
 
     public void AskToStop() => _process.StandardInput.Close();
@@ -97,8 +97,8 @@ internal sealed class DemoProcess : IDisposable
         }
         catch (JsonException)
         {
-            // A process that is killed may have said half a line; it is in the record and means nothing.
-            Record($"({Name} said no more of this line)");
+            // A killed process may leave an incomplete line. The log file keeps it.
+            Record($"(the line above from {Name} is incomplete)");
         }
     }
 

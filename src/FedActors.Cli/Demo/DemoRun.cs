@@ -3,8 +3,8 @@ using System.Diagnostics;
 namespace FedActors.Cli.Demo;
 
 /// <summary>
-/// The demo's story: four nodes begin a run, a second run is started beside it, a fifth node joins, one is killed, then the seed
-/// that leads, and both runs continue. Leaves no process behind.
+/// The demo's script: four nodes begin a run, a concurrent run starts, a fifth node joins, a node and then the leader are
+/// killed, and both runs continue. Disposal stops all processes.
 /// </summary>
 internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 {
@@ -13,12 +13,13 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private const string Seed = "seed-1", Fifth = "node-e", Victim = "node-c";
     private static readonly string[] First = ["node-a", "node-b", Victim, "node-d"];
 
-    // However slow the machine is, the story goes on.
+    // Timeouts that keep the demo moving on a slow machine.
     private static readonly TimeSpan JoiningMax = TimeSpan.FromSeconds(6), MissingMax = TimeSpan.FromSeconds(5),
         Look = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(30), StopMax = TimeSpan.FromSeconds(3);
 
-    // The runs have no time limit of their own: on a slow machine it could pass before the seed is back.
+    // The demo stops the runs itself. A time budget in their settings could expire on a slow machine before the seed node has
+    // restarted.
     public static readonly TimeSpan TrainingMin = TimeSpan.FromSeconds(18);
     private static readonly TimeSpan ContinuingMax = TimeSpan.FromSeconds(90);
 
@@ -30,7 +31,8 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
 
     public string Execute(CancellationToken stop)
     {
-        board.Say($"a private certificate authority, one seed at {_federation.Address}, four nodes of different size: {First.Length + 1} processes over mutual TLS");
+        board.Say($"a private certificate authority, one seed node at {_federation.Address}, four nodes of different sizes: "
+            + $"{First.Length + 1} processes over mutual TLS");
         StartSeed();
         foreach ((int number, string name) in First.Index())
         {
@@ -45,9 +47,9 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         {
             Until(() => board.First.Round > 0 || board.First.Ended.IsCompleted, TimeSpan.MaxValue, stop);
             long began = Stopwatch.GetTimestamp();
-            board.Say($"demo: run {board.Second.Name} is started beside run {board.First.Name}, as by fedactors start --now");
+            board.Say($"demo: run {board.Second.Name} is started beside run {board.First.Name}, as with fedactors start --now");
             Ask(() => seeds.StartNowAsync(DemoFederation.SecondSettings, stop), stop);
-            board.Say($"demo: {Fifth} is started while the run goes on");
+            board.Say($"demo: {Fifth} is started while the runs continue");
             StartNode(Fifth, First.Length);
             Until(() => Site(Fifth) is { Counted: > 0, Cluster: "up" } && board.Second.Round > 0, JoiningMax, stop);
 
@@ -142,7 +144,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         _processes[name].Kill();
     }
 
-    /// <summary>Waits for something to happen; no process may end meanwhile that the demo has not killed itself.</summary>
+    /// <summary>Waits for a condition or a timeout. Fails if a process exits that the demo has not killed.</summary>
     private void Until(Func<bool> happened, TimeSpan most, CancellationToken stop)
     {
         for (TimeSpan waited = TimeSpan.Zero; waited < most && !happened(); waited += Look)
@@ -164,11 +166,11 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
         if (study.WhyNotSurvived(stored is [var found] ? found.Model : null) is { } reason)
         {
             throw new DemoFailedException(
-                $"run {study.Name} has not survived the killed node and seed: {reason}. The logs are in {output}.");
+                $"run {study.Name} has not survived the killed node and seed node: {reason}. The logs are in {output}.");
         }
     }
 
-    /// <summary>Asks until the seed answers; it may still be starting.</summary>
+    /// <summary>Retries a request until the seed node answers, because it may still be starting.</summary>
     private static TAnswer Ask<TAnswer>(Func<Task<TAnswer>> question, CancellationToken stop)
     {
         for (TimeSpan waited = TimeSpan.Zero; ; waited += Look)
@@ -187,7 +189,7 @@ internal sealed class DemoRun(string output, DemoBoard board) : IDisposable
     private string RecordOf(string name) => Path.Combine(output, $"{name}.log");
 }
 
-/// <summary>Asks the demo's seed again and again who is in the Akka.NET cluster, as <c>fedactors status</c> does.</summary>
+/// <summary>Polls the demo's seed node for the members of the Akka.NET cluster, as <c>fedactors status</c> does.</summary>
 internal sealed class ClusterWatch : IDisposable
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(300);
@@ -205,7 +207,7 @@ internal sealed class ClusterWatch : IDisposable
             }
             catch (Exception error) when (error is ProblemException or NoSeedException || _over.IsCancellationRequested)
             {
-                // The seed starts, or was killed by the demo; the others are members nevertheless.
+                // The seed node is starting or was killed. Keep the last known members.
             }
 
             await Task.Delay(Pause, _over.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

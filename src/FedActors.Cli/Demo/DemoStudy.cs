@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Demo;
 
 /// <summary>
-/// One of the demo's two runs, as the seed's log describes it. Changed under the lock of <see cref="DemoBoard"/>.
+/// The state of one of the demo's two runs, from the seed node's log. Modified only under the lock of <see cref="DemoBoard"/>.
 /// </summary>
 internal sealed class DemoStudy(string name)
 {
@@ -18,19 +18,19 @@ internal sealed class DemoStudy(string name)
     /// <summary>The digest of the model after <see cref="Round"/>.</summary>
     public string? Model { get; set; }
 
-    /// <summary>When its last round was shown, in seconds since the demo began.</summary>
+    /// <summary>The time at which a round of this run was last shown, in seconds since the demo began.</summary>
     public double ShownAt { get; set; } = double.MinValue;
 
-    /// <summary>The last round that the killed seed reported, with its model; null before the seed is killed.</summary>
+    /// <summary>The last round and model that the seed node reported before it was killed, or null until then.</summary>
     public (int Round, string? Model)? BeforeKill { get; set; }
 
-    /// <summary>The round that the restarted seed found in the store; null until it has found the run.</summary>
+    /// <summary>The last round that the restarted seed node found in the store, or null until it has resumed the run.</summary>
     public int? ResumedAfter { get; set; }
 
-    /// <summary>How many rounds the restarted seed has committed, without the killed node.</summary>
+    /// <summary>The number of rounds committed since the seed node restarted.</summary>
     public int RoundsAfterKill => BeforeKill is null ? 0 : Round - (ResumedAfter ?? Round);
 
-    /// <summary>Completes with the reason when it ends.</summary>
+    /// <summary>Completes with the reason when the run ends.</summary>
     public Task<string> Ended => _ended.Task;
 
     public bool HasFailed { get; private set; }
@@ -41,13 +41,14 @@ internal sealed class DemoStudy(string name)
         _ended.TrySetResult(detail);
     }
 
-    /// <summary>Why it has not survived the killed node and seed, as a clause; null if it has.</summary>
-    /// <param name="storedModel">The model that the store has for the round of <see cref="BeforeKill"/>; null if it lacks that
-    /// round.</param>
+    /// <summary>Returns a clause that explains why the run did not survive the kills, or null if it survived.</summary>
+    /// <param name="storedModel">
+    /// The model that the store has for the round of <see cref="BeforeKill"/>, or null if that round is missing.
+    /// </param>
     public string? WhyNotSurvived(string? storedModel) =>
         HasFailed ? $"it has failed: {Ended.Result}"
         : BeforeKill is { Round: > 0 } before && before.Model != storedModel
         ? $"round {before.Round} was committed, and is lost or changed"
-        : RoundsAfterKill == 0 ? "it has committed no round since the seed was started again"
+        : RoundsAfterKill == 0 ? "it has committed no round since the seed node was restarted"
         : null;
 }

@@ -3,13 +3,18 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Demo;
 
-/// <summary>The programs of seeds and nodes: beside this one, or in the build's output next to it.</summary>
+/// <summary>
+/// Finds and starts the seed node and node programs, which are next to this program or in sibling build directories.
+/// </summary>
 internal static partial class HostProgram
 {
     private static string Dotnet => Path.GetFullPath(Path.Combine(RuntimeEnvironment.GetRuntimeDirectory(), "..", "..", "..", OperatingSystem.IsWindows() ? "dotnet.exe" : "dotnet"));
 
-    /// <summary>Runs a seed or node in the place of this process, so that the process id is its own; where systems cannot do that, as a child.</summary>
-    /// <returns>Its exit code, where it was a child.</returns>
+    /// <summary>
+    /// Replaces this process with a seed node or node, which keeps the process id. On Windows, runs it as a child process
+    /// instead.
+    /// </summary>
+    /// <returns>The exit code of the child process on Windows.</returns>
     public static int Become(string name, params IEnumerable<string> arguments)
     {
         string[] words = [Find(name), .. arguments];
@@ -17,7 +22,7 @@ internal static partial class HostProgram
         {
             string[] environment = [.. Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(variable => $"{variable.Key}={variable.Value}")];
             int failed = Execute(Dotnet, [Dotnet, .. words, null], [.. environment, null]);
-            throw new IOException($"{Dotnet} does not start (error {Marshal.GetLastPInvokeError()}, {failed}).");
+            throw new IOException($"{Dotnet} could not be started (error {Marshal.GetLastPInvokeError()}, {failed}).");
         }
 
         using Process child = Process.Start(Dotnet, words);
@@ -25,7 +30,9 @@ internal static partial class HostProgram
         return child.ExitCode;
     }
 
-    /// <summary>A process that can be started; it ends when its standard input does, and so with this process.</summary>
+    /// <summary>
+    /// Returns the start settings for a child that exits when its standard input closes, and therefore when this process exits.
+    /// </summary>
     public static ProcessStartInfo Start(string name, params IEnumerable<string> arguments)
     {
         var start = new ProcessStartInfo(Dotnet)
@@ -51,9 +58,10 @@ internal static partial class HostProgram
     {
         string[] places = [Path.Combine(AppContext.BaseDirectory, $"{name}.dll"), Path.Combine(AppContext.BaseDirectory, "..", "..", name, "release", $"{name}.dll")];
 
-        // Of a program that is only referenced the file alone may lie beside this one: what it needs to run is in its own output.
+        // A project reference may copy only the assembly next to this program. A runnable copy also has a runtimeconfig.json.
         return places.FirstOrDefault(place => File.Exists(place) && File.Exists(Path.ChangeExtension(place, "runtimeconfig.json"))) is { } found
             ? Path.GetFullPath(found)
-            : throw new UsageException($"{name}.dll is neither beside this program nor in the build's output. Start the demo with ./fedactors demo in a clone of the repository.");
+            : throw new UsageException($"{name}.dll was not found next to this program or in the build output. Reinstall the "
+                + "tool, or use ./fedactors in a clone of the repository.");
     }
 }

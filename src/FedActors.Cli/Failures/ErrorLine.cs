@@ -1,9 +1,9 @@
 namespace FedActors.Cli.Failures;
 
-/// <summary>An error as the operator sees it: one message on stderr and an exit code; the stack only where FEDACTORS_DEBUG=1 asks for it.</summary>
+/// <summary>Reports an error as one message on standard error and an exit code. FEDACTORS_DEBUG=1 adds the stack trace.</summary>
 internal static class ErrorLine
 {
-    /// <returns>The exit code that goes with it.</returns>
+    /// <returns>The exit code for the error.</returns>
     public static int Report(Exception error)
     {
         Exception cause = CauseOf(error);
@@ -37,9 +37,9 @@ internal static class ErrorLine
     private static string MessageOf(Exception cause) => cause switch
     {
         UsageException or NoSeedException or DemoFailedException => cause.Message,
-        ProblemException problem => $"the seed refused ({problem.Problem.Reason}): {problem.Problem.Detail}",
+        ProblemException problem => $"the seed node refused ({problem.Problem.Reason}): {problem.Problem.Detail}",
         OperationCanceledException => "stopped before anything was committed.",
-        OutOfMemoryException => "the memory does not suffice. Fewer threads (--threads) or a smaller model need less.",
+        OutOfMemoryException => "not enough memory. Use fewer threads (--threads) or a smaller model.",
         _ => HostFailure.MessageOf(cause),
     };
 
@@ -54,20 +54,20 @@ internal static class ErrorLine
 
 internal static class ExitCode
 {
-    /// <summary>Done, a stop at a target or a budget included.</summary>
+    /// <summary>Success, including a run that stopped at a target or a budget.</summary>
     public const int Done = 0;
 
-    /// <summary>The run failed, or an invariant was found broken.</summary>
+    /// <summary>The run failed, or an invariant was violated.</summary>
     public const int Failed = 1;
 
-    /// <summary>The command line or a configuration is wrong.</summary>
+    /// <summary>The command line or a configuration is invalid.</summary>
     public const int Usage = 2;
 
-    /// <summary>Data from outside are missing, damaged or unusable.</summary>
+    /// <summary>Input data are missing, damaged or unusable.</summary>
     public const int BadInput = 3;
 
     public const int Interrupted = 130;
 }
 
-/// <summary>The command line asks for something that cannot be done; the message says what is allowed.</summary>
+/// <summary>The command line is invalid. The message explains what is allowed.</summary>
 internal sealed class UsageException(string message) : Exception(message);

@@ -1,19 +1,20 @@
 namespace FedActors.Cli.Failures;
 
-/// <summary>Looks at the places that options name for output before any work is done, so that no result is lost for want of a place.</summary>
+/// <summary>Validates output paths before any work is done, so that no result is lost because it cannot be written.</summary>
 internal static class OutputPlace
 {
-    /// <summary>Makes sure that a report can be written to the directory; leaves nothing there.</summary>
+    /// <summary>Checks that a report can be written to the directory, without creating anything.</summary>
     public static void RequireReport(string option, string directory)
     {
         RequireDirectory(option, directory);
         if (ReportWriter.ObstacleAt(directory) is { } obstacle)
         {
-            throw new UsageException($"{option} is {directory}, and {obstacle}. A report replaces only a report: name a new or empty directory.");
+            throw new UsageException($"{option} is {directory}, and {obstacle}. A report can replace only another report: name "
+                + "a new or empty directory.");
         }
     }
 
-    /// <summary>Makes sure that files can be made in the directory, or that it can be made; leaves nothing there.</summary>
+    /// <summary>Checks that the directory is writable or can be created, without creating anything.</summary>
     public static void RequireDirectory(string option, string directory)
     {
         RequireName(option, directory, "a directory");
@@ -25,7 +26,7 @@ internal static class OutputPlace
         RequireWritable(option, directory, NearestThere(directory));
     }
 
-    /// <summary>Makes sure that the file can be written; leaves nothing there.</summary>
+    /// <summary>Checks that the file can be written, without creating it.</summary>
     public static void RequireFile(string option, string file)
     {
         RequireName(option, file, "a file");
@@ -37,20 +38,23 @@ internal static class OutputPlace
         string directory = Path.GetDirectoryName(Path.GetFullPath(file))!;
         if (!Directory.Exists(directory))
         {
-            throw new UsageException($"{option} is {file}, but there is no directory {Path.GetDirectoryName(file)}; make it or name a file elsewhere.");
+            throw new UsageException($"{option} is {file}, but there is no directory {Path.GetDirectoryName(file)}; create it "
+                + "or name a file elsewhere.");
         }
 
         RequireWritable(option, file, directory);
     }
 
-    /// <summary>Refuses two places of which one is the other or lies in it: what one replaces, the other has to keep.</summary>
+    /// <summary>
+    /// Rejects two directories that are the same or nested, because replacing one would delete files of the other.
+    /// </summary>
     public static void RequireApart(string option, string directory, string otherOption, string other)
     {
         string ours = WithSeparator(directory), theirs = WithSeparator(other);
         if (ours.StartsWith(theirs, StringComparison.Ordinal) || theirs.StartsWith(ours, StringComparison.Ordinal))
         {
             string place = ours == theirs ? "the same directory as" : ours.Length > theirs.Length ? "inside" : "around";
-            throw new UsageException($"{option} is {directory}, {place} {otherOption} ({other}); name a directory beside it.");
+            throw new UsageException($"{option} is {directory}, {place} {otherOption} ({other}); name a separate directory.");
         }
     }
 
@@ -61,7 +65,7 @@ internal static class OutputPlace
     {
         if (string.IsNullOrWhiteSpace(path) || path.Contains('\0'))
         {
-            throw new UsageException($"{option} is '{path}'; the name of {wanted} is wanted.");
+            throw new UsageException($"{option} is '{path}'; expected the name of {wanted}.");
         }
     }
 
@@ -83,19 +87,19 @@ internal static class OutputPlace
         {
             if (reason is null)
             {
-                // Only trying tells: rights, read-only disks and special file systems all answer here.
+                // Creating a file is the only test that covers permissions, read-only disks and special file systems.
                 string probe = Path.Combine(place, $".fedactors-{Guid.NewGuid():N}");
                 using var file = new FileStream(probe, FileMode.CreateNew, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);
             }
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            reason = $"no file can be made in {place}";
+            reason = $"no file can be created in {place}";
         }
 
         if (reason is not null)
         {
-            throw new UsageException($"{option} is {asked}, but {reason}. Name a place where you may write.");
+            throw new UsageException($"{option} is {asked}, but {reason}. Name a writable location.");
         }
     }
 }

@@ -8,8 +8,9 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 namespace FedActors.Cli.Page;
 
 /// <summary>
-/// The seed's page on this machine: a browser knows neither the federation's certificate authority nor the operator's key, and this process has both. Only the
-/// browser that opens the link first sees the page. With a node's kit, the link leads to the site's own page, which needs no seed.
+/// Serves the seed node's dashboard on loopback. A browser has neither the federation's root certificates nor the operator's
+/// key, so this process makes the requests for it. Only the first browser to open the link gets access. With a node's kit, the
+/// link opens the site's page, which works without a seed node.
 /// </summary>
 internal sealed class PageRelay : IDisposable
 {
@@ -42,7 +43,7 @@ internal sealed class PageRelay : IDisposable
     private string FirstPage => _site is not null ? SitePage.Path : _run is null ? AdminPaths.Page : $"{AdminPaths.Page}?run={Uri.EscapeDataString(_run)}";
 
     /// <exception cref="MalformedInputException">The port is in use.</exception>
-    /// <param name="run">The run that the page shows first; null for the present one of the queue.</param>
+    /// <param name="run">The run that the dashboard shows first, or null for the queue's current run.</param>
     public static PageRelay Start(SeedPage page, SitePage? site, int port, string? run = null)
     {
         var relay = new PageRelay(page, site, port, run);
@@ -52,7 +53,8 @@ internal sealed class PageRelay : IDisposable
         }
         catch (IOException error)
         {
-            throw new MalformedInputException($"port {port}", $"the page cannot be opened there: {error.Message} Leave --port out, and a free one is taken.");
+            throw new MalformedInputException($"port {port}", $"the dashboard cannot listen on this port: {error.Message} Name "
+                + "another port, or none to use a free one.");
         }
 
         relay.Link = $"http://localhost:{new Uri(relay._app.Urls.Single()).Port}{OneTimeLink.Path}{relay._link.Key}";
@@ -67,8 +69,9 @@ internal sealed class PageRelay : IDisposable
         string path = request.Path.Value ?? "/", own = $"http://{request.Host}";
         if (request.Host.Host is not ("localhost" or "127.0.0.1") || (request.Headers.Origin is [{ } origin] && origin != own))
         {
-            // A page of somebody else's, by a name of its own that leads to this machine, or by a form.
-            await RefuseAsync(context, "This page is for the browser of this machine, by the link that fedactors page prints.");
+            // Reject requests from other web sites, whether by DNS rebinding or by a cross-origin form.
+            await RefuseAsync(context, "This dashboard is available only on this machine, through the link that fedactors page "
+                + "prints.");
         }
         else if (path.StartsWith(OneTimeLink.Path, StringComparison.Ordinal) && _link.Open(path[OneTimeLink.Path.Length..]) is { } ticket)
         {
@@ -77,11 +80,11 @@ internal sealed class PageRelay : IDisposable
         }
         else if (!_link.IsOpen(request.Cookies[OneTimeLink.Cookie(request.Host.Port)]))
         {
-            await RefuseAsync(context, "This link was used already, or is old. Start fedactors page again: it prints a new one.");
+            await RefuseAsync(context, "This link has been used or has expired. Run fedactors page to get a new one.");
         }
         else if (path.StartsWith(OneTimeLink.Path, StringComparison.Ordinal))
         {
-            // The browser that has opened the link opens it again.
+            // The authorised browser has opened the link again.
             context.Response.Redirect(FirstPage);
         }
         else if (_site is not null && request.Method == "GET" && SitePage.Paths.Contains(path))
@@ -99,7 +102,7 @@ internal sealed class PageRelay : IDisposable
         }
         else if (IsOfPage(request.Method, path))
         {
-            // As it came: a run's name may have any character, and stays one part of the path.
+            // Forward the raw target: a run's name can contain any character and must stay one path segment.
             await PassOnAsync(context, context.Features.GetRequiredFeature<IHttpRequestFeature>().RawTarget);
         }
         else
@@ -144,10 +147,10 @@ internal sealed class PageRelay : IDisposable
     }
 }
 
-/// <summary>A link that opens a page once: the browser that opens it gets a ticket for the rest. Safe for many threads.</summary>
+/// <summary>A single-use link. The browser that opens it receives a ticket for all later requests. Thread-safe.</summary>
 internal sealed class OneTimeLink(TimeSpan life, TimeProvider time)
 {
-    /// <summary>What stands before the key.</summary>
+    /// <summary>The part of the link's path before the key.</summary>
     public const string Path = "/open/";
 
     private readonly long _made = time.GetTimestamp();
@@ -156,10 +159,12 @@ internal sealed class OneTimeLink(TimeSpan life, TimeProvider time)
 
     public string Key { get; } = Secret();
 
-    /// <summary>The ticket's name in the browser, which keeps those of all ports together.</summary>
+    /// <summary>
+    /// The name of the ticket's cookie. It includes the port, because browsers share cookies between the ports of a host.
+    /// </summary>
     public static string Cookie(int? port) => $"fedactors-page-{port}";
 
-    /// <summary>The ticket, for whoever opens the link first; null for others, and when it is old.</summary>
+    /// <summary>Returns the ticket, or null if the key is wrong or the link has been used or has expired.</summary>
     public string? Open(string key) => IsSame(key, Key) && time.GetElapsedTime(_made) <= life && Interlocked.Exchange(ref _opened, 1) == 0 ? _ticket : null;
 
     public bool IsOpen(string? ticket) => ticket is not null && _opened == 1 && IsSame(ticket, _ticket);

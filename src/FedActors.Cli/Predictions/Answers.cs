@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Predictions;
 
-/// <summary>Where a model's answers go, and in which form.</summary>
-/// <param name="To">The file; null for standard output.</param>
+/// <summary>The destination and format of predictions.</summary>
+/// <param name="To">The output file, or null for standard output.</param>
 internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, bool WantsJson)
 {
     public void RequirePlace()
@@ -14,7 +14,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         OutputPlace.RequireFile("--to", To);
         if (Path.GetFullPath(To) == Path.GetFullPath(Data))
         {
-            throw new UsageException($"--to is {To}, which holds the data; name another file.");
+            throw new UsageException($"--to is {To}, which is the input file; name another file.");
         }
     }
 
@@ -59,7 +59,9 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         return predictor.Rows > predictor.Unscored ? ExitCode.Done : Fail(each);
     }
 
-    /// <summary>The answers are already written, with the reason for each row. Standard output keeps its one JSON object.</summary>
+    /// <summary>
+    /// Reports that no row was scored. Uses standard error, because the output with each row's reason has already been written.
+    /// </summary>
     private int Fail(string each)
     {
         ErrorLine.Print($"{Data}: no {each} could be scored. \"problem\" in the output gives the reason for each.");
@@ -68,7 +70,8 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
 
     private void WriteCsv(Stream file, IPredictor predictor, string[] kept, IReadOnlyList<string> classes)
     {
-        // Without the mark Excel takes "München" for "MÃ¼nchen"; programs that read lines would take it for a part of the first name.
+        // Excel needs the byte order mark to recognise UTF-8. Other programs would read the mark as part of the first column
+        // name.
         using var text = new StreamWriter(file, new UTF8Encoding(encoderShouldEmitUTF8Identifier: HasDecimalCommas && To is not null), leaveOpen: true);
         var csv = new PredictionCsv(text, HasDecimalCommas)
         {
@@ -87,7 +90,7 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         Line($"{place}: {Figures.Count(predictor.Rows - predictor.Unscored, each)} predicted");
         if (predictor.Unscored > 0)
         {
-            Line($"{Figures.Count(predictor.Unscored, each)} cannot be: the column \"problem\" says why");
+            Line($"{Figures.Count(predictor.Unscored, each)} could not be predicted: the column \"problem\" gives the reason");
         }
 
         foreach (string note in predictor.Notes)
@@ -98,13 +101,13 @@ internal sealed record Answers(string Data, string? To, bool HasDecimalCommas, b
         if (predictor.Metrics is { } metrics)
         {
             string accuracy = metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, " : "";
-            Line($"on {Figures.Count(metrics.Examples, each)} whose answer is known: {accuracy}{MetricText.Line(metrics)}");
+            Line($"on {Figures.Count(metrics.Examples, each)} with a known label: {accuracy}{MetricText.Line(metrics)}");
         }
     }
 }
 
-/// <summary>Writes predictions as a table that programs read and spreadsheets open: what a spreadsheet would take for a formula stays text.</summary>
-/// <param name="hasDecimalCommas">Whether numbers have decimal commas and semicolons stand between fields.</param>
+/// <summary>Writes predictions as CSV. Text that a spreadsheet would interpret as a formula is escaped.</summary>
+/// <param name="hasDecimalCommas">Whether numbers use decimal commas and fields are separated by semicolons.</param>
 internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 {
     private static readonly SearchValues<char> Formulas = SearchValues.Create("=+-@\t\r");
@@ -115,7 +118,7 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
 
     public IReadOnlyList<string> FurtherScores { get; init; } = [];
 
-    /// <param name="classes">The classes; empty where a value is predicted.</param>
+    /// <param name="classes">The class names; empty for regression.</param>
     public void WriteHeader(IEnumerable<string> kept, IReadOnlyList<string> classes) =>
         WriteLine([.. kept.Select(Text), "prediction", .. classes.Select(name => Quoted($"P({name})")), .. FurtherScores, "problem"]);
 
@@ -127,7 +130,7 @@ internal sealed class PredictionCsv(TextWriter output, bool hasDecimalCommas)
         WriteLine([.. row.Kept.Select(Text), .. answer, Text(row.Problem ?? "")]);
     }
 
-    /// <summary>A cell of words, with an apostrophe before what a spreadsheet would compute.</summary>
+    /// <summary>Formats a text cell, with a leading apostrophe if a spreadsheet would evaluate it as a formula.</summary>
     private string Text(string cell) =>
         cell.Length > 0 && Formulas.Contains(cell[0]) && !double.TryParse(hasDecimalCommas ? cell.Replace(',', '.') : cell, out _) ? Quoted($"'{cell}") : Quoted(cell);
 

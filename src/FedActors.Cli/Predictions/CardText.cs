@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Predictions;
 
-/// <summary>What a model's file says of its columns and classes, in a few lines for people.</summary>
+/// <summary>Formats the columns and classes recorded in a model file as text.</summary>
 internal static class CardText
 {
     private const int ColumnsMax = 20, ValuesMax = 10;
@@ -22,7 +22,7 @@ internal static class CardText
         yield return label.IsClass ? $"predicts {label.Name}: {Some(label.Classes)}" : $"predicts {label.Name}: a number, {Scale(label.Mean, label.Deviation)}";
         if (schema.Picture is { } picture)
         {
-            yield return $"from pictures of {picture} (channels, height, width)";
+            yield return $"from images of {picture} (channels, height, width)";
             yield break;
         }
 
@@ -48,7 +48,8 @@ internal static class CardText
     private static string Word<TEnum>(TEnum value)
         where TEnum : struct, Enum => value.ToString().ToLowerInvariant();
 
-    private static string Scale(double mean, double deviation) => mean == 0 && deviation == 1 ? "as written" : $"mean {Number(mean)}, deviation {Number(deviation)}";
+    private static string Scale(double mean, double deviation) => mean == 0 && deviation == 1 ?
+        "unscaled" : $"mean {Number(mean)}, deviation {Number(deviation)}";
 
     private static string Number(double value) => $"{value:0.####}";
 

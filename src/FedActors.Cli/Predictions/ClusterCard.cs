@@ -1,9 +1,9 @@
 namespace FedActors.Cli.Predictions;
 
-/// <summary>What the seeds of a cluster know of a model beside its tensors.</summary>
+/// <summary>Fetches a model's card (architecture and schema) from a cluster.</summary>
 internal static class ClusterCard
 {
-    /// <summary>Asks for it; where nobody knows what the columns mean, stderr says why.</summary>
+    /// <summary>Fetches the card. If no schema is available, prints the reason on standard error.</summary>
     public static async Task<ModelCard> OfAsync(SeedClient client, ModelPlace place)
     {
         var known = new ModelCard { RunId = place.RunId, Round = place.Round };
@@ -13,7 +13,8 @@ internal static class ClusterCard
             ModelCard card = ModelCard.ReadJson(told.RootElement.GetRawText(), $"the schema of run {place.RunId}");
             if (card.Schema is { IsScaled: false } schema && !IsAgreed(schema))
             {
-                Say($"each site of run {place.RunId} scales numbers by its own rows, so that no file can say what the model's features are. Let the sites tell column-sums (node.policy.metrics).");
+                Say($"each site of run {place.RunId} scales numbers by its own rows, so the file cannot record how features are "
+                    + "computed. Allow column-sums in the sites' node.policy.metrics.");
                 card = card with { Schema = null };
             }
 
@@ -21,14 +22,15 @@ internal static class ClusterCard
         }
         catch (ProblemException)
         {
-            Say($"the seeds are of an earlier release and do not say what the columns of run {place.RunId} mean; the file has its tensors only.");
+            Say($"the seed nodes run an earlier release and do not provide the schema of run {place.RunId}; the file contains "
+                + "only the tensors.");
             return known;
         }
     }
 
     /// <summary>
-    /// Whether the sites' sums gave the scales. A column that is 0 in all rows, or in all but a few, has mean 0 and deviation 1
-    /// even then.
+    /// Whether the scales were computed from the sites' sums. A column that is 0 in all or nearly all rows has mean 0 and
+    /// deviation 1 in either case.
     /// </summary>
     private static bool IsAgreed(Schema schema) => schema.Columns.All(column => column.HasCategories || column.Limit is not null)
         && schema.Columns.Any(column => column is { HasCategories: false } and not { Mean: 0, Deviation: 1 });

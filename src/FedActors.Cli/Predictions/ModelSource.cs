@@ -2,18 +2,20 @@ using FedActors.Analyses.Models;
 
 namespace FedActors.Cli.Predictions;
 
-/// <summary>Opens the model that a command line names, with a schema from elsewhere where its own file has none.</summary>
+/// <summary>Opens the model named by <c>--model</c>, with the schema from <c>--schema</c> if that is given.</summary>
 internal static class ModelSource
 {
-    private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, for example the model.safetensors that fedactors run leaves in its --out directory, or that directory.");
-    private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "What the model's columns and classes mean, where its own file does not say it; docs/PREDICTIONS.md shows one.");
+    private static readonly Option<string?> Model = Options.Text("--model", "FILE", "A model's safetensors file, or the --out "
+        + "directory of fedactors run that contains it.");
+    private static readonly Option<string?> Given = Options.Text("--schema", "FILE.json", "The model's columns and classes, if "
+        + "its file does not record them. docs/PREDICTIONS.md has an example.");
 
     public static IReadOnlyList<Option> Chosen { get; } = [Model, Given];
 
     public static bool IsNamed(ParseResult parsed) => parsed.GetValue(Model) is not null;
 
-    /// <summary>What is said of the model, before its tensors are read.</summary>
-    /// <exception cref="UsageException">No file is named, or none is there.</exception>
+    /// <summary>Returns the model's path and card without reading its tensors.</summary>
+    /// <exception cref="UsageException">No file is named, or the file does not exist.</exception>
     public static (string Path, ModelCard Card) Look(ParseResult parsed)
     {
         string path = PathOf(parsed);
@@ -22,18 +24,18 @@ internal static class ModelSource
         return (path, card with { Schema = Other(parsed)?.Schema ?? card.Schema });
     }
 
-    /// <exception cref="UsageException">No file is named, or none is there.</exception>
-    /// <exception cref="MalformedInputException">It is no model that can be used.</exception>
+    /// <exception cref="UsageException">No file is named, or the file does not exist.</exception>
+    /// <exception cref="MalformedInputException">The file is not a usable model.</exception>
     public static TrainedModel Open(ParseResult parsed) => TrainedModel.Open(PathOf(parsed), Other(parsed));
 
-    /// <summary>The model of an analysis; null if the file has a trained model.</summary>
+    /// <summary>Opens the fitted model of an analysis, or returns null if the file holds a trained model.</summary>
     public static FittedModel? OpenFitted(ParseResult parsed) => FittedModelFile.Open(PathOf(parsed)) is not { } fitted ? null
         : parsed.GetValue(Given) is null ? fitted
         : throw new UsageException("--schema does not apply to the model of an analysis, whose file has its formula. Remove it.");
 
     private static string PathOf(ParseResult parsed)
     {
-        string named = parsed.GetValue(Model) ?? throw new UsageException("say which model predicts: --model FILE.safetensors.");
+        string named = parsed.GetValue(Model) ?? throw new UsageException("name the model with --model FILE.safetensors.");
         string inRun = Path.Combine(named, "model.safetensors");
         return File.Exists(inRun) ? inRun
             : Directory.Exists(named) && Directory.GetFiles(named, "model-*.safetensors") is { Length: > 1 } several

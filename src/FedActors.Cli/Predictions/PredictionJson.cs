@@ -2,8 +2,8 @@ using System.Text.Encodings.Web;
 
 namespace FedActors.Cli.Predictions;
 
-/// <param name="output">Receives it; not closed.</param>
-/// <param name="classes">The classes; empty where a value is predicted.</param>
+/// <param name="output">The destination, which is left open.</param>
+/// <param name="classes">The class names; empty for regression.</param>
 internal sealed partial class PredictionJson(Stream output, IReadOnlyList<string> classes, IReadOnlyList<string> kept) : IDisposable
 {
     private readonly Utf8JsonWriter _json = new(output, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });

@@ -1,18 +1,19 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>The trials of a sweep as runs of a cluster, one after the other, each under a name of its own.</summary>
-/// <param name="say">Told what a trial waits for, and why trials may differ by chance.</param>
+/// <summary>Runs the trials of a sweep on a cluster, one after another, each as a run with a unique name.</summary>
+/// <param name="say">Receives progress notes and warnings.</param>
 internal sealed class ClusterTrials(ClusterConnection connection, string path, ScenarioOverrides overrides, string name, string kit, Action<string> say)
 {
     private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(250), QuietMax = TimeSpan.FromSeconds(3), AwayMax = TimeSpan.FromMinutes(2);
 
-    // Sites judge the last model when the run has ended: that takes a moment, and some never do. Later trials wait for as many as have judged before.
+    // The number of polls for the sites' scores of the final model. Some sites never report, so later trials wait only for as
+    // many sites as reported before.
     private const int JudgedLooksMax = 80;
 
-    // A model that diverges fails at each attempt, and the waits between them double. The next trial need not wait for the end of that.
+    // A diverging model fails every attempt, with exponential backoff. The limit keeps it from delaying the next trial.
     private const int AttemptsMax = 5;
 
-    // A sweep that is made again must not find the runs of the one before.
+    // A timestamp in the run names keeps a repeated sweep from finding the runs of an earlier one.
     private readonly string _begun = DateTimeOffset.UtcNow.ToString("MMddHHmmss", CultureInfo.InvariantCulture);
     private readonly Dictionary<Trial, string> _runs = [];
     private int? _judges;
@@ -34,7 +35,7 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         TrialResult result = TrialResult.Of(
             trial, rounds, end.Accuracy ?? centres?.Metrics?.Accuracy ?? centres?.PersonalAccuracy?.Mean, end.Loss, centres?.Metrics, by, seconds, end.Committed < rounds ? end.Detail ?? end.Phase : "rounds-done");
 
-        // With run.best-by a run leaves its best model, and not its last.
+        // With run.best-by, a run's result is its best model instead of its last.
         return result with { Value = kept?.Value ?? result.Value };
     }
 
@@ -62,7 +63,8 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         {
             if (stop.IsCancellationRequested)
             {
-                Console.Error.WriteLine($"fedactors: run {run} goes on; end it with: {CommandText.Of("stop", "--kit", kit, "--run", run)}");
+                Console.Error.WriteLine($"fedactors: run {run} continues; stop it with: "
+                    + $"{CommandText.Of("stop", "--kit", kit, "--run", run)}");
                 throw new OperationCanceledException(stop);
             }
 
@@ -86,12 +88,12 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
             }
             catch (NoSeedException) when (Environment.TickCount64 - seen < AwayMax.TotalMilliseconds)
             {
-                // Another seed takes the lead; the run goes on with it.
+                // A failover is in progress. The run continues with the new leader.
             }
         }
     }
 
-    /// <summary>What keeps a trial from training; null where nothing does.</summary>
+    /// <summary>Returns the reason why a trial is not training, or null if it is.</summary>
     private string? WaitOf(RunStatus? present, string run) => present switch
     {
         null or { Phase: "ended" } => null,
@@ -106,7 +108,8 @@ internal sealed class ClusterTrials(ClusterConnection connection, string path, S
         if (!_hasWarned && status.Members > least)
         {
             _hasWarned = true;
-            say($"each trial begins with the first {least} of {status.Members} sites, so that trials differ by chance, too; with --set run.members-min={status.Members} they wait for all");
+            say($"each trial begins with the first {least} of {status.Members} sites to connect, which adds random variation; "
+                + $"use --set run.members-min={status.Members} to wait for all");
         }
     }
 }

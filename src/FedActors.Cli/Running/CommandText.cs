@@ -2,10 +2,13 @@ namespace FedActors.Cli.Running;
 
 internal static class CommandText
 {
-    /// <summary>How the launcher was called, so that a printed command can be pasted back; set by the launcher.</summary>
+    /// <summary>
+    /// The program name for printed commands. The launcher sets it to the path it was called by, so that the commands can be
+    /// pasted.
+    /// </summary>
     private static string Program => Environment.GetEnvironmentVariable("FEDACTORS_COMMAND") is { Length: > 0 } called ? Quote(called) : "fedactors";
 
-    /// <summary>The command with its arguments, quoted where a shell needs it.</summary>
+    /// <summary>Formats a command line, with shell quoting if needed.</summary>
     public static string Of(params IEnumerable<string> arguments) => string.Join(' ', [Program, .. arguments.Select(Short).Select(Quote)]);
 
     public static IEnumerable<string> Changes(ScenarioOverrides changes)
@@ -18,12 +21,12 @@ internal static class CommandText
         return given.Where(option => option.Value is not null).SelectMany(option => new[] { option.Name, option.Value! });
     }
 
-    /// <summary>Commands are printed and written into reports.</summary>
+    /// <summary>Hides connection strings, because commands are printed and written into reports.</summary>
     private static string WithoutCredentials(string setting) =>
         setting.Split('=', 2) is [var path, var value] && path.TrimStart().StartsWith("data", StringComparison.Ordinal)
         && (path.TrimEnd().EndsWith("connection", StringComparison.Ordinal) || value.Contains("connection", StringComparison.Ordinal)) ? $"{path}=..." : setting;
 
-    /// <summary>A file that comes with the program, as commands find it from everywhere.</summary>
+    /// <summary>Shortens the path of a bundled file to the hocon/ form, which commands accept in any directory.</summary>
     private static string Short(string argument) =>
         argument.StartsWith(Path.Combine(AppContext.BaseDirectory, "hocon"), StringComparison.Ordinal) ? argument[AppContext.BaseDirectory.Length..] : argument;
 

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>A table of simulated runs from the command line: each row is printed when its runs are done.</summary>
+/// <summary>Simulates a table of runs and prints each row when its runs have finished.</summary>
 internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
 {
     private const int CellWidthMin = 8;
@@ -8,7 +8,8 @@ internal sealed class ComparisonSession(ParseResult parsed) : Session(parsed)
     /// <returns>The exit code.</returns>
     public int Execute(ScenarioTable table, string path, ScenarioOverrides overrides, string repeat) => Interruptible(stop =>
     {
-        stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped; a table is not resumed but made again: {repeat}");
+        stop.SayGoodbye = () => Console.Error.WriteLine("fedactors: stopped; a table of runs cannot be resumed. To repeat it: "
+            + $"{repeat}");
         (FederationOptions options, _) = Scenario.ReadOptions(path, overrides);
         SettingWarnings.Print(table.Ineffective(path, overrides));
         SettingWarnings.OfValidation(options, "a table of runs");

@@ -3,7 +3,7 @@ using System.Diagnostics;
 namespace FedActors.Cli.Running;
 
 /// <summary>
-/// A simulated scenario with concurrent runs: progress lines that name their run, and a result and report for each run.
+/// Simulates a scenario with concurrent runs. Each progress line names its run, and each run has its own result and report.
 /// </summary>
 internal sealed class ConcurrentSession(ParseResult parsed)
 {
@@ -17,7 +17,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
     public int Execute(Func<Scenario> load, string repeat) => Session.Interruptible(stop =>
     {
         stop.SayGoodbye = () =>
-            Console.Error.WriteLine($"fedactors: stopped; a simulation is not resumed but repeated: {repeat}");
+            Console.Error.WriteLine($"fedactors: stopped; a simulation cannot be resumed. To repeat it: {repeat}");
         Scenario scenario = load();
         IReadOnlyList<Scenario> runs = scenario.Runs;
         foreach (Scenario run in runs.Where(_ => _reports is not null))
@@ -60,7 +60,7 @@ internal sealed class ConcurrentSession(ParseResult parsed)
         return failed.Length == 0 ? ExitCode.Done : ExitCode.Failed;
     });
 
-    /// <summary>Simulates within the exports of the runs from that index on.</summary>
+    /// <summary>Opens an export for each run from that index on, and runs the simulation inside all of them.</summary>
     private static SimulationResult[] Exported(
         IReadOnlyList<Scenario> runs, RunLog[] logs, int index, Func<SimulationResult[]> simulate)
     {

@@ -1,11 +1,11 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Fashion-MNIST for runs that want it on a machine that lacks it.</summary>
+/// <summary>Downloads Fashion-MNIST for runs that need it.</summary>
 internal static class DownloadedImages
 {
-    /// <summary>Fetches the pictures into <c>data/</c> where a run names none and there are none.</summary>
-    /// <param name="given">The folder of the command line; null for none.</param>
-    /// <exception cref="MalformedInputException">They cannot be had; the message says what else to do.</exception>
+    /// <summary>Downloads the images into <c>data/</c> if the run needs them and they are not found.</summary>
+    /// <param name="given">The directory given with <c>--data</c>, or null.</param>
+    /// <exception cref="MalformedInputException">The download failed.</exception>
     public static void Require(DataOptions data, string? given)
     {
         if (data.Source != DataSource.Idx || data.Idx.DrawnIfAbsent || data.Idx.Find(given) is not null)
@@ -15,25 +15,29 @@ internal static class DownloadedImages
 
         DatasetManifest manifest = DatasetManifest.FashionMnist;
         string directory = Path.Combine("data", manifest.Name);
-        Console.Error.WriteLine($"fedactors: the pictures of {manifest.Name} are not on this machine; they are fetched once to {directory} (31 MB)");
+        Console.Error.WriteLine($"fedactors: the images of {manifest.Name} are not on this machine; downloading them once to "
+            + $"{directory} (31 MB)");
         try
         {
-            Fetch(data.Idx.Mirror is { } mirror ? manifest.At(mirror) ?? throw new MalformedInputException("data.idx.mirror", $"found {mirror}; wanted is an http or https address.") : manifest, directory, Console.Error, CancellationToken.None);
+            Fetch(data.Idx.Mirror is { } mirror ? manifest.At(mirror) ?? throw new MalformedInputException("data.idx.mirror",
+                $"found {mirror}; expected an http or https address.") : manifest, directory, Console.Error, CancellationToken.None);
         }
         catch (MalformedInputException error)
         {
-            throw new MalformedInputException(manifest.Name, $"the pictures are not on this machine and could not be fetched. Connect it once, or name a folder that has them, or others of MNIST's family, by --data DIR. {error.Message}");
+            throw new MalformedInputException(manifest.Name, "the images are not on this machine and could not be downloaded. "
+                + "Connect to the internet once, or use --data DIR to name a folder with this or another data set in MNIST's "
+                + $"format. {error.Message}");
         }
     }
 
-    /// <summary>Fetches what is not there, continues what was cut off, and checks all.</summary>
+    /// <summary>Downloads missing files, resumes partial ones, and verifies all of them.</summary>
     public static IReadOnlyList<string> Fetch(DatasetManifest manifest, string directory, TextWriter output, CancellationToken cancellation)
     {
         using var client = new HttpClient { Timeout = TimeSpan.FromSeconds(30) };
         return new DatasetDownload(client, TimeProvider.System).FetchAsync(manifest, directory, new DownloadLines(output), cancellation).GetAwaiter().GetResult();
     }
 
-    /// <summary>A line for each stage and each tenth of a file; called where the bytes arrive, in order.</summary>
+    /// <summary>Prints a line for each stage and each tenth of a file. Called synchronously, so the lines are in order.</summary>
     private sealed class DownloadLines(TextWriter output) : IProgress<DownloadProgress>
     {
         private (string File, DownloadStage Stage, long Tenth) _said;
@@ -50,7 +54,7 @@ internal static class DownloadedImages
             string total = value.Total is { } bytes ? $" of {bytes}" : "";
             output.WriteLine(value.Stage switch
             {
-                DownloadStage.Kept => $"{value.File}: is there and good",
+                DownloadStage.Kept => $"{value.File}: already present and verified",
                 DownloadStage.Done => $"{value.File}: complete and checked",
                 DownloadStage.Retrying => $"{value.File}: the connection failed at byte {value.Received}; trying again",
                 _ => $"{value.File}: {value.Received}{total} bytes",

@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Prepares an in-process federation on the real scheduler: configuration, data, and the directory that keeps rounds and models.</summary>
+/// <summary>Prepares a single-process federation that runs in real time: its configuration, data and output directory.</summary>
 internal static class FederationJob
 {
     public static TrainingJob Load(FederationRequest request, ConfigSection root)
@@ -9,7 +9,7 @@ internal static class FederationJob
         RunDirectory directory = RunDirectory.Prepare(request, options.Name);
         if (directory.EpochsBefore is { } epochs && epochs != options.Run.Local.Epochs && !root.Section("training").HasValue("epochs"))
         {
-            // Begun by a release with another default, it goes on as it began.
+            // The run was started by a release with another default. Keep the value that it started with.
             root = ConfigurationLoader.Load(request.File, [.. request.Settings, $"training.epochs={epochs}"]);
             options = FederationReader.ReadAlone(root);
         }
@@ -25,7 +25,7 @@ internal static class FederationJob
         FederatedTask task = FederatedTaskFactory.Create(begun, request.Changes.DataDirectory);
         task.Processes?.Output.Heard = Console.Error.WriteLine;
         StoredRun stored = directory.Open(options, task.Shape, hasTable ? task.Card.Schema : null);
-        string goOn = $"go on: {Command(request, directory, ["--resume"])}";
+        string goOn = $"to resume: {Command(request, directory, ["--resume"])}";
         return new TrainingJob
         {
             Options = options,
@@ -48,11 +48,13 @@ internal static class FederationJob
                 .. summary.CommittedRounds == 0 ? Array.Empty<string>() :
                 [
                     $"{CommandText.Of("model", "show", directory.ModelPath)}   the tensors of the model",
-                    .. task.Card.Schema is null ? Array.Empty<string>() : [$"{CommandText.Of(["predict", "--model", directory.ModelPath, "--data", TableOf(options, request), .. task.Processes is null || options.Model.IsBuiltInNetwork ? Array.Empty<string>() : ["--config", request.File]])}   what it says of each row of a table"],
+                    .. task.Card.Schema is null ? Array.Empty<string>() : [$"{CommandText.Of(["predict", "--model", directory.ModelPath, "--data", TableOf(options, request), .. task.Processes is null || options.Model.IsBuiltInNetwork ? Array.Empty<string>() : ["--config", request.File]])} "
+                        + "  predict each row of a table"],
                     $"{CommandText.Of("verify", "--store", $"{directory.Store}")}   check its rounds, models and privacy charges",
                 ],
                 $"{CommandText.Of(["simulate", request.File, .. CommandText.Changes(request.Changes with { Seed = summary.Seed })])}   the same configuration in virtual time",
-                $"{CommandText.Of(["partition", request.File, .. CommandText.Changes(request.Changes with { Rounds = null, Threads = null })])}   who holds what",
+                $"{CommandText.Of(["partition", request.File, .. CommandText.Changes(request.Changes with { Rounds = null, Threads = null })])} "
+                + "  how the data are partitioned",
             ],
         };
     }
@@ -72,7 +74,7 @@ internal static class FederationJob
 
             summary = FinalMetrics.AddTo(log, summary, task, stop.IsCancellationRequested ? null : stored.Models.Find(left));
 
-            // What a centre's own data say of a model leaves it in the clear: not where the run promises that nothing does.
+            // Per-site scores are disclosed unmasked, so they are skipped if the run withholds losses.
             ModelVector? model = stop.IsCancellationRequested || options.Run.WithholdsLosses ? null : stored.Models.Find(left);
             return summary.With(CentreSurvey.Take(task, log.Participation, model, contributions, options.ThreadCount, new PersonalModels(options.Run, end.CommittedRounds, stored.MemoryOf)))
                 .WithNotesOn(task.Card, stop.IsCancellationRequested ? null : stored.Models.Find(left));
@@ -84,8 +86,9 @@ internal static class FederationJob
         string[] ignored = [.. FederationReader.SimulatorSections.Where(root.HasValue)];
         if (ignored.Length > 0)
         {
-            Console.Error.WriteLine($"fedactors: real time has no simulated world: {string.Join(", ", ignored)} in {request.File} " +
-                $"{(ignored.Length == 1 ? "is" : "are")} ignored; fedactors simulate uses {(ignored.Length == 1 ? "it" : "them")}.");
+            Console.Error.WriteLine($"fedactors: simulator settings do not apply in real time: {string.Join(", ", ignored)} in "
+                + $"{request.File} {(ignored.Length == 1 ? "is" : "are")} ignored; fedactors simulate uses "
+                + $"{(ignored.Length == 1 ? "it" : "them")}.");
         }
     }
 
@@ -98,12 +101,14 @@ internal static class FederationJob
     }
 }
 
-/// <param name="OutputDirectory">Where the run and its last model go; null for <c>runs/NAME</c>.</param>
-/// <param name="Store">The address of a store that runs share; null for one in <see cref="OutputDirectory"/>.</param>
-/// <param name="IsResumed">Whether rounds that are there are continued; without it they are not touched.</param>
-/// <param name="ReportDirectory">Where the report goes, apart from <see cref="OutputDirectory"/>; null for none.</param>
+/// <param name="OutputDirectory">The directory for the run and its last model, or null for <c>runs/NAME</c>.</param>
+/// <param name="Store">The address of a store shared between runs, or null for a store in <see cref="OutputDirectory"/>.</param>
+/// <param name="IsResumed">Whether to continue after existing rounds. If false, existing rounds are an error.</param>
+/// <param name="ReportDirectory">
+/// The report's directory, which must be separate from <see cref="OutputDirectory"/>, or null for no report.
+/// </param>
 internal sealed record FederationRequest(string File, ScenarioOverrides Changes, string? OutputDirectory, string? Store, bool IsResumed, string? ReportDirectory, bool WantsContributions)
 {
-    /// <summary>What the command line sets, as <c>path=value</c>.</summary>
+    /// <summary>The command line's overrides, as <c>path=value</c>.</summary>
     public IReadOnlyList<string> Settings => Scenario.SettingsOf(Changes with { Threads = null });
 }

@@ -2,7 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Running;
 
-/// <summary><c>--progress</c>: the lines of a report's rounds.jsonl while the run lasts, each with the total in <c>rounds</c>.</summary>
+/// <summary>
+/// <c>--progress</c>: writes the lines of a report's rounds.jsonl during the run, each with the total number of rounds in
+/// <c>rounds</c>.
+/// </summary>
 internal sealed class ProgressFile : IDisposable
 {
     private readonly FileStream _file;
@@ -27,7 +30,7 @@ internal sealed class ProgressFile : IDisposable
         }
         catch (IOException error)
         {
-            // Training matters more than its display.
+            // A failure to write progress must not stop training.
             _written = int.MaxValue;
             ErrorLine.Warn([$"--progress is no longer written: {error.Message}"]);
         }

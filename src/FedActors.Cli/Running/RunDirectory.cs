@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>The directory of one run: the last model under a name that stays and, unless another store is named, the run's own.</summary>
+/// <summary>
+/// The output directory of a run. It holds the model under a fixed name and, unless <c>--store</c> is given, the run's store.
+/// </summary>
 internal sealed class RunDirectory
 {
     private const string LockName = "lock", CentresName = "centres", ColumnsName = "columns.json", ModelName = "model.safetensors";
@@ -13,23 +15,30 @@ internal sealed class RunDirectory
 
     public int CommittedRounds { get; private init; }
 
-    /// <summary>The passes over a centre's examples with which the run has begun; null where it is new.</summary>
+    /// <summary>The number of local epochs that the run started with, or null for a new run.</summary>
     public int? EpochsBefore => SettingsBefore?.Section("training").Int("epochs", 1);
 
-    /// <summary>How the run has set test examples apart since it began; null where it is new. Earlier releases stored no such setting.</summary>
+    /// <summary>
+    /// The train/test split that the run started with, or null for a new run. Earlier releases did not store this setting.
+    /// </summary>
     public SplitKind? SplitBefore => SettingsBefore?.Section("data").Choice("split", SplitKind.Shuffled);
 
-    /// <summary>How a run that goes on has read its table since it began; null where nobody has kept it.</summary>
+    /// <summary>The schema that a resumed run started with, or null if it was not saved.</summary>
     public Schema? ColumnsBefore { get; private init; }
 
-    /// <summary>The tensors that have travelled since the run began; null if it is new. Earlier releases sent frozen ones too.</summary>
+    /// <summary>
+    /// The tensors that the run has exchanged since it started, or null for a new run. Earlier releases also sent frozen
+    /// tensors.
+    /// </summary>
     public ModelShape? LayoutBefore { get; private init; }
 
     public string ModelPath => System.IO.Path.Combine(Path, ModelName);
 
     private ConfigSection? SettingsBefore { get; init; }
 
-    /// <summary>Finds the directory and makes sure that no rounds in it are continued, or lost, without having been asked for.</summary>
+    /// <summary>
+    /// Finds the directory, and checks that existing rounds are neither continued nor overwritten unintentionally.
+    /// </summary>
     public static RunDirectory Prepare(FederationRequest request, string name)
     {
         string path = request.OutputDirectory ?? RunFolder.Of(name);
@@ -43,14 +52,16 @@ internal sealed class RunDirectory
         int? committed = File.Exists(store.DatabasePath) ? RoundsIn(store, name) : null;
         if (committed > 0 && !request.IsResumed)
         {
-            string remedy = request.Store is null ? "name another directory with --out, or the run in its file (name = NAME)" : "give this run another name with --set name=NAME";
-            throw new UsageException($"{store.Directory} holds the rounds of an earlier run {name}. Add --resume to go on after them, or {remedy}.");
+            string remedy = request.Store is null ? "name another directory with --out, or rename the run in its file (name = "
+                + "NAME)" : "give this run another name with --set name=NAME";
+            throw new UsageException($"{store.Directory} holds the rounds of an earlier run {name}. Add --resume to continue "
+                + $"it, or {remedy}.");
         }
 
         if (committed is null && request.IsResumed)
         {
-            throw new UsageException($"--resume finds no run in {store.Directory}: there is no {store.DatabasePath}. " +
-                $"Name the directory of the run with --out, or leave --resume out to start {name} there.");
+            throw new UsageException($"--resume finds no run in {store.Directory}: there is no {store.DatabasePath}. Name the "
+                + $"directory of the run with --out, or remove --resume to start {name} there.");
         }
 
         if (committed == 0 && request.Store is null && RunFolder.RunsIn(store) is [var other, ..])
@@ -70,7 +81,7 @@ internal sealed class RunDirectory
         };
     }
 
-    /// <param name="columns">How the run reads its table; null where it has none.</param>
+    /// <param name="columns">The schema of the run's table, or null if it has no table.</param>
     public StoredRun Open(FederationOptions options, ModelShape? shape, Schema? columns) => new(Store, options, shape, System.IO.Path.Combine(Path, CentresName))
     {
         Begun = () =>
@@ -83,8 +94,10 @@ internal sealed class RunDirectory
         },
     };
 
-    /// <summary>Copies the model that a run with rounds leaves, its last or its best one, to <see cref="ModelPath"/>, whole or not at all.</summary>
-    /// <param name="rest">What the file holds beside the vector; null for nothing.</param>
+    /// <summary>
+    /// Copies the run's last or best model atomically to <see cref="ModelPath"/>. Does nothing if no round is committed.
+    /// </summary>
+    /// <param name="rest">The tensors that the file holds in addition to the trained ones, or null.</param>
     public void PublishModel(StoredRun run, Sha256Digest model, ModelCard card, ModelRest? rest)
     {
         if (card.Round > 0 && run.FileOf(model) is { } stored)
@@ -101,7 +114,7 @@ internal sealed class RunDirectory
     }
 
     private static StoreAddress.Sqlite Shared(string text) => Options.Store(text) as StoreAddress.Sqlite
-        ?? throw new UsageException($"--store is {text}; a run within one process keeps its rounds on this machine: write sqlite:DIRECTORY.");
+        ?? throw new UsageException($"--store is {text}; a single-process run needs a local store: use sqlite:DIRECTORY.");
 
     private static int RoundsIn(StoreAddress.Sqlite address, string name)
     {
@@ -137,7 +150,7 @@ internal sealed class RunDirectory
         return ModelCard.Read(SafetensorsReader.ReadNotes(file, model), model).Schema;
     }
 
-    /// <summary>Files that are there and of no run are somebody else's.</summary>
+    /// <summary>Rejects a directory that contains files which do not belong to a run.</summary>
     private static void RequireUnused(string path)
     {
         string? foreign = !Directory.Exists(path) ? null : Directory.EnumerateFileSystemEntries(path)
@@ -149,14 +162,16 @@ internal sealed class RunDirectory
     }
 }
 
-/// <summary>The folder below <c>runs</c> that a run has unless <c>--out</c> names another: by its name, and never that of another run.</summary>
+/// <summary>
+/// Chooses a run's default folder below <c>runs</c>. It is derived from the run's name and never shared with another run.
+/// </summary>
 internal static class RunFolder
 {
     private const string Root = "runs";
 
     /// <remarks>
-    /// A folder cannot have all letters, so that two names may give one; and some file systems take Trial for trial. Whoever comes second has a
-    /// piece of the name's digest in the folder's name, and is found there again.
+    /// Two names can map to one folder, because some characters are replaced and some file systems ignore case. The second run
+    /// then gets a folder whose name includes part of a digest of the run's name.
     /// </remarks>
     public static string Of(string name)
     {
@@ -168,7 +183,7 @@ internal static class RunFolder
             : Path.Combine(Root, FileNames.Distinct(name));
     }
 
-    /// <summary>The runs with committed rounds in a store; null where there is no store.</summary>
+    /// <summary>Returns the runs that have committed rounds in a store, or null if the store does not exist.</summary>
     public static IReadOnlyList<string>? RunsIn(StoreAddress.Sqlite address)
     {
         if (!File.Exists(address.DatabasePath))

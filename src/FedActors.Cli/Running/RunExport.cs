@@ -1,12 +1,14 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Tells programs outside, such as TensorBoard, how the runs of this command go, one after the other.</summary>
-/// <param name="say">Told of a receiver's trouble, from any thread.</param>
+/// <summary>Exports the progress of this command's runs, one at a time, to tools such as TensorBoard.</summary>
+/// <param name="say">Receives export failures. May be called on any thread.</param>
 internal sealed class RunExport(ExportOptions options, Action<string> say) : IDisposable
 {
     private readonly RunExports _exports = RunExports.Of(options, Environment.GetEnvironmentVariable, say);
 
-    /// <summary>Tells of the run that <paramref name="train"/> writes to the log, and of its end, also where it throws.</summary>
+    /// <summary>
+    /// Exports the events that <paramref name="train"/> writes to the log, and the run's end, even if it throws.
+    /// </summary>
     public RunSummary Of(FederationOptions federation, bool isVirtualTime, RunLog log, Func<RunSummary> train)
     {
         var run = new ExportedRun { Options = federation, IsVirtualTime = isVirtualTime, NameOf = client => $"centre-{client.Value}" };

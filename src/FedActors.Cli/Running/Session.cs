@@ -1,12 +1,12 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>Training from the command line: lines for people or one JSON object, and a report where one is wanted.</summary>
+/// <summary>The base class of commands that train. They print text or one JSON object, and optionally write a report.</summary>
 internal abstract class Session
 {
-    // An operator waits two seconds; the rest is for printing and for the process to end.
+    // The process must exit within two seconds of a signal. The remainder is reserved for printing and shutdown.
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.4);
 
-    /// <exception cref="UsageException">No report can be written there; that is told before the work, not after it.</exception>
+    /// <exception cref="UsageException">The report directory is not writable. This is checked before the work starts.</exception>
     protected Session(ParseResult parsed)
     {
         (WantsJson, ReportDirectory) = (parsed.WantsJson, parsed.GetValue(Options.Report));
@@ -16,7 +16,10 @@ internal abstract class Session
         }
     }
 
-    /// <summary>Does work that Ctrl-C and SIGTERM stop: the process says where things stand and ends within two seconds, whatever it is doing.</summary>
+    /// <summary>
+    /// Runs work that Ctrl-C or SIGTERM can stop. The process then prints its state and exits within two seconds, even if the
+    /// work does not respond.
+    /// </summary>
     /// <returns>The exit code.</returns>
     public static int Interruptible(Func<StopRequest, int> work)
     {

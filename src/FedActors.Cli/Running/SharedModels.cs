@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Running;
 
 /// <summary>Gives all sites of this process the aggregator's own copy of the newest model, instead of reading one for each.</summary>
-/// <remarks>That is safe because the aggregator of one process never writes to a model that it has stored.</remarks>
+/// <remarks>This is safe because the in-process aggregator never modifies a model after storing it.</remarks>
 internal sealed class SharedModels(IModelStore store) : IModelStore
 {
     private volatile Tuple<Sha256Digest, ModelVector>? _newest;

@@ -1,6 +1,8 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>The trials of a sweep in virtual time; each uses the data of the one before, where its settings leave them as they are.</summary>
+/// <summary>
+/// Runs the trials of a sweep in virtual time. A trial reuses the previous trial's data if its data settings are the same.
+/// </summary>
 internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, RunExport export)
 {
     private readonly HashSet<Trial> _trained = [];
@@ -15,7 +17,7 @@ internal sealed class SimulatedTrials(string path, ScenarioOverrides overrides, 
             () => ScenarioRun.Run(scenario, log, stop, surveysCentres: by is not (null or ModelMeasure.Accuracy or ModelMeasure.Loss)).Summary);
         stop.ThrowIfCancellationRequested();
 
-        // With run.best-by a run leaves its best model, and not its last.
+        // With run.best-by, a run's result is its best model instead of its last.
         ReportedRound? best = log.Rows.LastOrDefault(row => row.Round == summary.Best?.Round);
         TrialResult result = TrialResult.Of(trial, rounds, best?.Accuracy ?? summary.Accuracy, best?.Loss ?? summary.Loss, summary.Metrics, by, summary.VirtualSeconds, summary.EndReason);
         double? kept = by == scenario.Options.Run.BestBy && summary.EndReason != "failed" ? summary.Best?.Value : null;

@@ -1,9 +1,12 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>A run within one process, in a store that this process has for itself: the same store that seeds write, so that <c>fedactors verify</c> reads it.</summary>
+/// <summary>
+/// The journal of a single-process run, in a store that this process holds exclusively. The format is that of seed nodes, so
+/// <c>fedactors verify</c> can read it.
+/// </summary>
 internal sealed class StoredRun : ILocalJournal, IDisposable
 {
-    // Nobody else can claim while this process has the store, so that how long the lease lasts makes no difference.
+    // The duration is arbitrary, because no other process can claim the lease while this one holds the store.
     private static readonly TimeSpan LeaseTime = TimeSpan.FromMinutes(1);
 
     private readonly SeedIncarnation _self = new("one-process", Guid.NewGuid());
@@ -14,7 +17,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
     private readonly IRoundJournal _journal;
     private readonly Epoch _epoch;
 
-    /// <summary>Opens the store and leads.</summary>
+    /// <summary>Opens the store and claims the lease.</summary>
     public StoredRun(StoreAddress.Sqlite address, FederationOptions options, ModelShape? shape, string centres)
     {
         (_options, _centres) = (options, centres);
@@ -25,7 +28,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
         Models = new SharedModels(_store.OpenModels(options.Run.RunId, shape, _self, _epoch));
     }
 
-    /// <summary>Is called before the first round is committed.</summary>
+    /// <summary>Called before the first round is committed.</summary>
     public Action? Begun { get; init; }
 
     public IModelStore Models { get; }
@@ -47,7 +50,7 @@ internal sealed class StoredRun : ILocalJournal, IDisposable
         {
             Begun?.Invoke();
 
-            // Not before, so that a run without rounds may begin again with other settings.
+            // The run is registered only now, so that a run without rounds can be restarted with other settings.
             _store.Runs.Open(new RegisteredRun(record.RunId, _options.Configuration, EffectiveConfiguration.Json(_options), record.Model, RunWish.Run, default));
         }
 

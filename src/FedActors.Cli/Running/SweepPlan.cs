@@ -1,8 +1,8 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>What a sweep trains, checked before the first trial does.</summary>
-/// <param name="Options">The run without the settings that are tried.</param>
-/// <param name="By">By what trials are judged; null for whatever they measure.</param>
+/// <summary>The trials of a sweep, validated before the first one starts.</summary>
+/// <param name="Options">The run's options without the swept settings.</param>
+/// <param name="By">The metric that ranks the trials, or null for the default.</param>
 internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptSetting> Settings, Sweep Sweep, ModelMeasure? By)
 {
     public const string Grid = "grid", Drawn = "random", Halving = "halving";
@@ -11,7 +11,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
 
     private const string Rounds = "run.rounds";
 
-    /// <exception cref="UsageException">Something cannot be tried, or measured.</exception>
+    /// <exception cref="UsageException">A setting cannot be swept, or the metric does not apply.</exception>
     public static SweepPlan Of(string path, ScenarioOverrides overrides, string[] tries, string? search, int? trials, ModelMeasure? by)
     {
         FederationOptions options = Read([]);
@@ -48,7 +48,7 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
         }
     }
 
-    /// <summary>A range such as 0..1 has only whole numbers where its setting takes no others.</summary>
+    /// <summary>Makes a range with integer bounds, such as 0..1, continuous if its setting accepts fractions.</summary>
     private static SweptSetting WithFractions(SweptSetting setting, Func<IReadOnlyList<string>, FederationOptions> read)
     {
         if (setting.Range is not { IsWhole: true } range)
@@ -70,15 +70,22 @@ internal sealed record SweepPlan(FederationOptions Options, IReadOnlyList<SweptS
     private static string? Conflict(SweptSetting[] settings, ScenarioOverrides overrides, string search, int? trials)
     {
         bool Tries(string path) => settings.Any(setting => setting.Path == path);
-        return settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice } ? $"--try names {twice} twice; write all its values behind one."
-            : search == Grid && trials is not null ? "a grid tries every combination: leave --trials out, or say --search random or halving."
-            : Tries(Rounds) && search == Halving ? $"halving decides how long each trial trains: leave --try {Rounds} out, or say --search grid or random."
-            : Tries(Rounds) && overrides.Rounds is not null ? $"--rounds is for all trials, and --try names {Rounds}; leave one of them out."
-            : Tries("seed") && overrides.Seed is not null ? "--seed is for all trials, and --try names seed; leave one of them out."
+        return settings.GroupBy(setting => setting.Path).FirstOrDefault(same => same.Count() > 1) is { Key: { } twice } ?
+            $"--try names {twice} twice; list all its values in one --try."
+            : search == Grid && trials is not null ? "a grid tries every combination: remove --trials, or use --search random "
+                + "or halving."
+            : Tries(Rounds) && search == Halving ? $"halving determines how long each trial trains: remove --try {Rounds}, or "
+                + "use --search grid or random."
+            : Tries(Rounds) && overrides.Rounds is not null ? $"--rounds applies to all trials, and --try names {Rounds}; "
+                + "remove one of them."
+            : Tries("seed") && overrides.Seed is not null ? "--seed applies to all trials, and --try names seed; remove one of "
+                + "them."
             : null;
     }
 
-    /// <summary>Of data that only the sites have it is not known here what they predict.</summary>
+    /// <summary>
+    /// Returns why the metric does not suit the label, or null. This cannot be checked if only the sites have the data.
+    /// </summary>
     private static string? Unmeasurable(ModelMeasure? by, DataOptions data) =>
         by is { } measure && data.Source != DataSource.Declared && Contradictions.OfOtherKind(measure, data) is { } why ? $"--by is {measure.Name()}, but {why}" : null;
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Running;
 
-/// <summary>A sweep from the command line: a line for each run as it ends, then the best of them.</summary>
-/// <param name="command">The command that repeats it.</param>
+/// <summary>Runs a sweep, prints a line as each trial ends, and then prints the best trials.</summary>
+/// <param name="command">The command that repeats the sweep.</param>
 internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string command) : Session(parsed)
 {
     private const int ShownMax = 5, ReasonLengthMax = 300;
@@ -14,7 +14,8 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         var results = new List<TrialResult>();
         int code = Interruptible(stop =>
         {
-            stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of {_sweep.Runs}. The same again: {command}");
+            stop.SayGoodbye = () => Console.Error.WriteLine($"fedactors: stopped after {Figures.Count(results.Count, "run")} of "
+                + $"{_sweep.Runs}. To repeat the sweep: {command}");
             string length = _sweep.Trials[0].Rounds is null ? $" of {string.Join(", then ", _sweep.Rungs)} rounds" : "";
             Say($"{plan.Options.Name}: {Figures.Count(_sweep.Trials.Count, "trial")}, {Figures.Count(_sweep.Runs, "run")}{length}");
             MetricGoal? metric = plan.By == ModelMeasure.Named ? plan.Options.Run.Goal : null;
@@ -35,14 +36,15 @@ internal sealed class SweepSession(ParseResult parsed, SweepPlan plan, string co
         Finish(report, commandOf);
         if (report.Best is null && code == ExitCode.Done)
         {
-            ErrorLine.Print($"no trial is the best, because none left a model whose {report.Goal.Name} is known. Try other values, or another --by.");
+            ErrorLine.Print($"there is no best trial, because {report.Goal.Name} was not measured for any model. Try other "
+                + "values, or another --by.");
             return ExitCode.Failed;
         }
 
         return code;
     }
 
-    /// <summary>Says something about the trial that is under way, or has just ended.</summary>
+    /// <summary>Prints a note about the current or most recent trial.</summary>
     public void Note(string text) => Say($"  {text}");
 
     private void SayResult(TrialResult result)

@@ -3,8 +3,10 @@ using System.Diagnostics;
 
 namespace FedActors.Cli.Running;
 
-/// <summary>One training run from the command line: load, train with a display, report, say how it ended.</summary>
-/// <param name="progress">The path of a <see cref="ProgressFile"/>; null for none.</param>
+/// <summary>
+/// Executes one training run: loads it, trains with a progress display, writes the report and prints the result.
+/// </summary>
+/// <param name="progress">The path of a <see cref="ProgressFile"/>, or null.</param>
 internal sealed class TrainingSession(ParseResult parsed, string? progress = null) : Session(parsed)
 {
     /// <returns>The exit code.</returns>
@@ -40,7 +42,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
         return code;
     });
 
-    // The run is over and must not be lost with its report: trouble is told after the result.
+    // Writes the report. A failure is returned instead of thrown, so that the run's result is still printed.
     private string? WriteReport(TrainingJob job, RunLog log, RunSummary summary, out string? trouble)
     {
         trouble = null;
@@ -98,7 +100,7 @@ internal sealed class TrainingSession(ParseResult parsed, string? progress = nul
 
     private static RunSummary Exported(Screen screen, TrainingJob job, RunLog log, Func<RunSummary> run)
     {
-        // A live display is not written over.
+        // Messages are deferred while the live display is active, so that they do not corrupt it.
         var later = new ConcurrentQueue<string>();
         try
         {

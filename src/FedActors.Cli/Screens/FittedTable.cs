@@ -4,19 +4,23 @@ using Table = Spectre.Console.Table;
 namespace FedActors.Cli.Screens;
 
 /// <summary>
-/// A table of figures that never breaks a figure: on a narrow terminal whole columns are left out, the least important first. So are columns in which nobody has a figure.
+/// A table that never wraps a cell. On a narrow terminal it omits whole columns, least important first. Empty columns are
+/// always omitted.
 /// </summary>
-/// <param name="columns">The heads from left to right, each with its rank: a column of a higher rank is left out earlier, one of rank 0 never.</param>
+/// <param name="columns">
+/// The headings from left to right, each with a rank. Columns of higher rank are omitted first; rank 0 is never omitted for
+/// lack of space.
+/// </param>
 internal sealed class FittedTable(params IReadOnlyList<(string Head, int Rank)> columns)
 {
-    // What the border adds to each column, and once in all.
+    // The width that the border adds to each column and to the whole table.
     private const int ColumnExtra = 3, TableExtra = 1;
 
     private readonly List<string[]> _rows = [];
 
     public void Add(params string[] cells) => _rows.Add(cells);
 
-    /// <summary>Draws as many columns as the console is wide enough for.</summary>
+    /// <summary>Draws as many columns as fit the console's width.</summary>
     public void Write(IAnsiConsole console)
     {
         List<int> shown = Fitting(console.Profile.Width);

@@ -3,7 +3,7 @@ using Spectre.Console.Rendering;
 
 namespace FedActors.Cli.Screens;
 
-/// <summary>A display that is redrawn in place while the run goes on in a thread of its own.</summary>
+/// <summary>A progress display that is redrawn in place while the run executes on another thread.</summary>
 internal sealed class LiveDisplay
 {
     private const int BarColumns = 40;
@@ -31,7 +31,7 @@ internal sealed class LiveDisplay
 
     public TResult Show<TResult>(Func<TResult> work) => Screen.DrawWhile(work, _console, Draw);
 
-    // On the aggregator's thread: quick, and one copy every few frames at most.
+    // Runs on the aggregator's thread, so it must be fast. Copies the progress at most once every 60 ms.
     private void OnEvent(RunEvent happened)
     {
         switch (happened)
@@ -42,7 +42,8 @@ internal sealed class LiveDisplay
                 _note = _log.Rows[^1].Problem ?? "";
                 break;
             case RunEvent.RoundFailed failed: _note = $"round {failed.Round.Value}, attempt {failed.Attempt} failed: {failed.Reason}"; break;
-            case RunEvent.JournalTrouble trouble: _note = $"round {trouble.Round.Value}: the store did not take it: {trouble.Reason} It is tried again."; break;
+            case RunEvent.JournalTrouble trouble: _note = $"round {trouble.Round.Value}: the store rejected the commit: "
+                + $"{trouble.Reason} Retrying."; break;
             case RunEvent.WaitingForMembers waiting: _note = $"waiting for members: {waiting.Members} of {waiting.Needed} can take part"; break;
         }
 
@@ -83,7 +84,7 @@ internal sealed class LiveDisplay
         return new Rows(lines);
     }
 
-    /// <summary>The values as a row of blocks, the least the lowest.</summary>
+    /// <summary>Draws the values as a sparkline.</summary>
     internal static string Curve(IReadOnlyList<double> values)
     {
         double[] finite = [.. values.Where(double.IsFinite)];
@@ -97,14 +98,14 @@ internal sealed class LiveDisplay
     }
 }
 
-/// <summary>Where a run stands, copied in one go so that it can be drawn on another thread.</summary>
-/// <param name="Curve">The accuracy of evenly spread rounds.</param>
+/// <summary>A snapshot of a run's progress that another thread can draw.</summary>
+/// <param name="Curve">The accuracy at evenly spaced rounds.</param>
 internal sealed record RunProgress(
     int Round, int Attempt, int Committed, int Counted, int Wanted, int Members, long Stragglers, long Dropouts, long Failed, double Seconds, ReportedRound? Last, IReadOnlyList<double> Curve)
 {
     private const int CurveMax = 48;
 
-    /// <summary>Copies the log's present state; called on the thread that feeds it.</summary>
+    /// <summary>Takes a snapshot of the log. Must be called on the thread that writes the log.</summary>
     public static RunProgress Of(RunLog log, long stragglers, long dropouts)
     {
         ReportedRound? last = log.Rows.Count == 0 ? null : log.Rows[^1];
@@ -114,7 +115,9 @@ internal sealed record RunProgress(
             log.Failures.Count, log.Seconds, last, [.. Figures.Spread(log.Rows.Count, CurveMax).Select(i => log.Rows[i].Accuracy ?? double.NaN)]);
     }
 
-    /// <summary>The real seconds that the rest will take at the pace so far; null before the session's first round.</summary>
+    /// <summary>
+    /// Estimates the remaining wall-clock seconds from the pace so far. Returns null before this session's first round.
+    /// </summary>
     public static double? Remaining(int committed, int before, int rounds, double wallSeconds) =>
         committed <= before ? null : wallSeconds / (committed - before) * (rounds - committed);
 }

@@ -1,13 +1,13 @@
 namespace FedActors.Cli.Screens;
 
-/// <summary>The columns of a <see cref="FittedTable"/> for the scripts' metrics that any of its rows has.</summary>
+/// <summary>The columns of a <see cref="FittedTable"/> for every script-defined metric that occurs in its rows.</summary>
 internal sealed class NamedColumns(IEnumerable<IReadOnlyDictionary<string, double>?> rows)
 {
     private readonly string[] _labels =
         [.. rows.SelectMany(row => row?.Keys ?? []).Distinct().OrderBy(label => label.StartsWith("train_", StringComparison.Ordinal) ? 2
             : label is "test_loss" or "test_accuracy" ? 1 : 0)];
 
-    /// <summary>On a narrow terminal the first stays, and the last goes first.</summary>
+    /// <summary>On a narrow terminal, columns are omitted from the right. The first always stays.</summary>
     public IEnumerable<(string Head, int Rank)> Heads => _labels.Select((label, place) => (label, place == 0 ? 0 : Math.Max(2, place)));
 
     public IEnumerable<string> Cells(IReadOnlyDictionary<string, double>? row) =>

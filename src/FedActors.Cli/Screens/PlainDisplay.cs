@@ -2,10 +2,12 @@ using Spectre.Console;
 
 namespace FedActors.Cli.Screens;
 
-/// <summary>A line for each round, or for evenly spread ones where there are many: for pipes and logs.</summary>
+/// <summary>
+/// A progress display for pipes and logs. It prints a line for each round, or for evenly spaced rounds in a long run.
+/// </summary>
 internal sealed class PlainDisplay
 {
-    /// <summary>About the most lines of rounds, and the most of failed attempts.</summary>
+    /// <summary>The approximate maximum numbers of lines for rounds and for failed attempts.</summary>
     public const int LinesMax = 60, FailureLinesMax = 20;
 
     private readonly IAnsiConsole _console;
@@ -42,7 +44,7 @@ internal sealed class PlainDisplay
                 break;
             case RunEvent.JournalTrouble trouble when !_saidTrouble:
                 _saidTrouble = true;
-                Write($"round {trouble.Round.Value}: the store did not take it: {trouble.Reason} It is tried again.");
+                Write($"round {trouble.Round.Value}: the store rejected the commit: {trouble.Reason} Retrying.");
                 break;
             case RunEvent.WaitingForMembers waiting when !_saidWaiting:
                 _saidWaiting = true;
@@ -77,6 +79,6 @@ internal sealed class PlainDisplay
             $"{time}  real {Figures.Seconds(row.WallSeconds)}{left}");
     }
 
-    // Plain text on a stream is written as it is: markup and wrapping belong to terminals.
+    // Writes directly to the stream, without markup or wrapping.
     private void Write(string line) => _console.Profile.Out.Writer.WriteLine(Screen.Printable(line));
 }

@@ -2,7 +2,7 @@ using Spectre.Console;
 
 namespace FedActors.Cli.Screens;
 
-/// <summary>What stands on the screen when a run has ended: rounds, totals, and what to do next.</summary>
+/// <summary>Prints the summary of a finished run: rounds, totals and suggested next commands.</summary>
 internal static class RunEnding
 {
     private const int RowsMax = 12;
@@ -53,7 +53,8 @@ internal static class RunEnding
             ContributionsTable(centres)?.Write(console);
             if (centres.RoundsMissed is > 0 and { } missed)
             {
-                Say($"{Figures.Count(missed, "round")} could not be measured and {(missed == 1 ? "is" : "are")} in no centre's worth");
+                Say($"{Figures.Count(missed, "round")} could not be measured and {(missed == 1 ? "is" : "are")} not included in "
+                    + "the sites' contributions");
             }
         }
 
@@ -64,19 +65,21 @@ internal static class RunEnding
 
         if (summary.UploadedBytes + summary.DownloadedBytes > 0)
         {
-            Say($"{Bytes(summary.UploadedBytes)} of updates went up, {Bytes(summary.DownloadedBytes)} of models came down");
+            Say($"{Bytes(summary.UploadedBytes)} of updates uploaded, {Bytes(summary.DownloadedBytes)} of models downloaded");
         }
 
         if (summary.Epsilon is { } epsilon)
         {
-            Say($"privacy spent: epsilon {Figures.Epsilon(epsilon)} at delta {summary.Delta:0.##E+0}{(job.IsVirtualTime ? " (as a real run would; here the noise follows from the seed and hides nothing)" : "")}");
+            Say($"privacy spent: epsilon {Figures.Epsilon(epsilon)} at delta "
+                + $"{summary.Delta:0.##E+0}{(job.IsVirtualTime ? " (as in a real run; simulated noise derives from the random seed and protects nothing)" : "")}");
         }
 
         string own = job.IsVirtualTime ? $"{Figures.Seconds(summary.VirtualSeconds)} virtual in {Figures.Seconds(summary.WallSeconds)} real" : Figures.Seconds(summary.WallSeconds);
         string events = summary.Events > 0 ? $", {summary.Events} events" : "";
         Say($"{own}, {Figures.Count(summary.Threads, "thread")}{events}, seed {summary.Seed}");
         Say(summary.Best is not { } best ? $"model {summary.ModelDigest}"
-            : $"model {best.ModelDigest}, that of round {best.Round}, the best by {best.By} ({best.Value:0.####}); the last one is {summary.ModelDigest}");
+            : $"model {best.ModelDigest}, from round {best.Round}, the best by {best.By} ({best.Value:0.####}); the last one is "
+                + $"{summary.ModelDigest}");
         if (job.ModelPath is { } path && File.Exists(path))
         {
             Say($"model file {path}");
@@ -113,7 +116,8 @@ internal static class RunEnding
             return;
         }
 
-        var table = new FittedTable(("class", 0), ("rows", 0), ("found", 0), ("recall", 1), ("precision", 2), ("F1", 3), ("taken for it", 4));
+        var table = new FittedTable(("class", 0), ("rows", 0), ("found", 0), ("recall", 1), ("precision", 2), ("F1", 3), (
+            "predicted", 4));
         foreach (ClassMetrics one in classes.Where(one => one.Examples + one.Predicted > 0).OrderBy(one => one.Recall ?? 2).Take(RowsMax))
         {
             table.Add(Screen.Printable(one.Name ?? $"{one.Class}"), $"{one.Examples}", $"{one.Found}", Figures.Percent(one.Recall), Figures.Percent(one.Precision), MetricText.Score(one.F1), $"{one.Predicted}");
@@ -122,7 +126,7 @@ internal static class RunEnding
         table.Write(console);
     }
 
-    /// <summary>What centres were worth, the most first; null where nobody asked.</summary>
+    /// <summary>Returns the table of site contributions, largest first, or null if they were not measured.</summary>
     public static FittedTable? ContributionsTable(CentresSummary? centres)
     {
         CentreRow[] rows = [.. (centres?.Rows ?? []).Where(row => row.LossGain is not null).OrderByDescending(row => row.LossGain)];
@@ -131,7 +135,7 @@ internal static class RunEnding
             return null;
         }
 
-        var table = new FittedTable(("centre", 0), ("loss lowered by", 0), ("accuracy raised by", 1), ("counted", 2), ("examples", 3));
+        var table = new FittedTable(("site", 0), ("loss lowered by", 0), ("accuracy raised by", 1), ("counted", 2), ("examples", 3));
         foreach (CentreRow row in Figures.Spread(rows.Length, RowsMax).Select(i => rows[i]))
         {
             table.Add($"{row.Centre}", Figures.Loss(row.LossGain), Figures.Percent(row.AccuracyGain), $"{row.Counted}", $"{row.Examples}");
@@ -182,14 +186,14 @@ internal static class RunEnding
     }
 }
 
-/// <summary>Whether a run has ended too early, or went astray: what its losses say, and which settings answer it.</summary>
+/// <summary>Detects from the losses whether a run stopped too early or diverged, and suggests settings to change.</summary>
 internal static class LossTrend
 {
     private const int RoundsMin = 12;
     private const double StillFalls = 0.95, Rose = 1.5, RoseMin = 0.05;
 
-    /// <summary>A sentence for a person; null where the run has done what it could, or too few rounds were measured.</summary>
-    /// <param name="losses">Those of the committed rounds in order, as far as they were measured.</param>
+    /// <summary>Returns advice, or null if the loss has converged or too few rounds were measured.</summary>
+    /// <param name="losses">The measured losses of the committed rounds, in order.</param>
     public static string? Of(double[] losses)
     {
         if (losses.Length < RoundsMin)
@@ -197,14 +201,16 @@ internal static class LossTrend
             return null;
         }
 
-        // Single rounds jump, by whom they have asked.
+        // Compare averages, because the loss of a single round depends on which sites were selected.
         int quarter = losses.Length / 4;
         double Mean(int back) => losses[^(back * quarter)..^((back - 1) * quarter)].Average();
         double last = Mean(1), before = Mean(2), least = Math.Min(before, Mean(3));
         return !double.IsFinite(last) || last > Math.Max(Rose * least, least + RoseMin)
-            ? $"the loss rose, from {Figures.Loss(least)} to {Figures.Loss(last)}: steps are too long (lower training.learning-rate), or the rows are learnt by heart (run.best-by = loss keeps the best model)"
+            ? $"the loss rose, from {Figures.Loss(least)} to {Figures.Loss(last)}: either the steps are too large (lower "
+                + "training.learning-rate) or the model overfits (run.best-by = loss keeps the best model)"
             : last < StillFalls * before
-            ? $"the loss still fell, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds (run.rounds) or passes over the data (training.epochs) make the model better"
+            ? $"the loss still fell, by {Figures.Percent(1 - (last / before))} in the last {quarter} rounds: more rounds "
+                + "(run.rounds) or epochs (training.epochs) should improve the model"
             : null;
     }
 }

@@ -3,10 +3,10 @@ using Spectre.Console.Rendering;
 
 namespace FedActors.Cli.Screens;
 
-/// <summary>Where output goes: people on a terminal, logs in a pipe, and programs that read JSON each get what suits them.</summary>
+/// <summary>Chooses the output streams and the progress display for a terminal, a pipe or <c>--json</c>.</summary>
 internal sealed class Screen
 {
-    // Tables in a pipe are not cut to the 80 columns that a missing terminal would mean.
+    // The table width in a pipe, instead of the default of 80 columns.
     private const int PipeColumns = 160;
     private static readonly TimeSpan Redraw = TimeSpan.FromMilliseconds(120);
 
@@ -23,7 +23,10 @@ internal sealed class Screen
 
     public IAnsiConsole ProgressConsole { get; }
 
-    /// <summary>Looks at the terminal. With JSON wanted, stdout is left alone and progress is shown only where stderr is a terminal.</summary>
+    /// <summary>
+    /// Detects the terminal. With <c>--json</c>, standard output is reserved, and progress is shown only if standard error is a
+    /// terminal.
+    /// </summary>
     public static Screen For(bool wantsJson)
     {
         bool isDumb = Environment.GetEnvironmentVariable("TERM") is "dumb";
@@ -38,22 +41,24 @@ internal sealed class Screen
         return new Screen(console, isOutTerminal ? ProgressKind.Live : ProgressKind.Lines, console);
     }
 
-    /// <summary>A last word on stderr, below whatever a live display has left.</summary>
+    /// <summary>Prints a final message on standard error, below any live display.</summary>
     public void SayAfterAll(string text)
     {
         if (Progress == ProgressKind.Live)
         {
-            // A display that did not get to its end has left the cursor hidden.
+            // An interrupted live display leaves the cursor hidden.
             Console.Error.Write("\u001b[?25h");
         }
 
         Console.Error.WriteLine($"fedactors: {Printable(text)}");
     }
 
-    /// <summary>Text that cannot steer a terminal: names and values come from files of others.</summary>
+    /// <summary>
+    /// Replaces control characters, because names and values from untrusted files could otherwise control the terminal.
+    /// </summary>
     public static string Printable(string text) => string.Concat(text.Select(c => char.IsControl(c) && c is not ('\n' or '\t') ? '?' : c));
 
-    /// <summary>Works on a thread of its own, and draws anew in place until that has ended.</summary>
+    /// <summary>Runs the work on a separate thread and redraws the display until it finishes.</summary>
     public static TResult DrawWhile<TResult>(Func<TResult> work, IAnsiConsole console, Func<IRenderable> draw)
     {
         Task<TResult> running = Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
@@ -89,10 +94,10 @@ internal sealed class Screen
 
 internal enum ProgressKind
 {
-    /// <summary>Not at all: the output is for a program.</summary>
+    /// <summary>No progress is shown, because a program reads the output.</summary>
     None,
 
-    /// <summary>A line now and then, for logs and pipes.</summary>
+    /// <summary>Occasional lines, for logs and pipes.</summary>
     Lines,
 
     /// <summary>A display that is redrawn in place.</summary>

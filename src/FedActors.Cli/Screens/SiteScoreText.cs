@@ -1,15 +1,17 @@
 namespace FedActors.Cli.Screens;
 
-/// <summary>How good a run's models are for its centres, in words: the same for runs of every kind.</summary>
+/// <summary>Formats a model's scores at the sites. Shared by simulated, single-process and cluster runs.</summary>
 internal static class SiteScoreText
 {
-    /// <param name="isOfCentres">Whether these are the mean of the centres' own models.</param>
-    /// <param name="on">On which examples, in words; null leaves it out.</param>
+    /// <param name="isOfCentres">Whether the scores are means over the sites' personalised models.</param>
+    /// <param name="on">A description of the examples that were scored, or null to omit it.</param>
     public static string Headline(double? accuracy, double? loss, bool isOfCentres, string? on = null) =>
-        $"{Figures.Quality(accuracy, loss, ", ")}{(isOfCentres ? " (mean of the centres' own models; the global one has layers that nobody trains)" : on is null ? "" : $" on {on}")}";
+        $"{Figures.Quality(accuracy, loss, ", ")}{(isOfCentres ? " (mean of the sites' own models; the global model has untrained layers)" : on is null ? "" : $" on {on}")}";
 
-    /// <summary>How good a cluster's run is, with the model and the rows; null if nothing is measured.</summary>
-    /// <param name="best">The exported model's round, if the seed has measured it and it is not the last.</param>
+    /// <summary>
+    /// Describes a cluster run's scores, with the model and rows that they refer to. Returns null if nothing was measured.
+    /// </summary>
+    /// <param name="best">The exported model's round, if the seed node has evaluated it and it is not the last.</param>
     public static string? Quality(RunStatus run, CentresSummary? centres, RoundRow? best)
     {
         if (best is not null)
@@ -22,34 +24,39 @@ internal static class SiteScoreText
             return Headline(centres.PersonalAccuracy?.Mean, centres.PersonalLoss?.Mean, isOfCentres: true);
         }
 
-        // At the end, the exported model on test rows says more than the last round on training rows.
+        // For an ended run, the exported model's test score is more informative than the last round's training score.
         if (centres?.Metrics is { } metrics && (run.Accuracy is null || run is { Phase: "ended", MeasuredOn: not "test" }))
         {
             return $"{(metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}" : MetricText.Line(metrics))} on {JudgedOn(centres, metrics)}";
         }
 
-        // Sites measure the model that a round starts from, and their training loss while they change it.
+        // Sites evaluate the model that a round starts from, and measure the training loss during the round.
         string model = run.MeasuredOn is null ? $"during round {run.Committed}"
             : MetricText.Model(run.Committed - (run.MeasuredOn == "test" ? 0 : 1), run.Phase == "ended" ? centres?.ExportedRound : null);
         return run.Loss is null ? null
             : $"{Headline(run.Accuracy, run.Loss, isOfCentres: false, MetricText.Rows(run.MeasuredOn ?? "train", null))}, {model}";
     }
 
-    /// <summary>The rows and the model that a cluster's pooled figures were measured on.</summary>
+    /// <summary>Describes the rows and the model that a cluster's pooled scores were measured on.</summary>
     public static string JudgedOn(CentresSummary centres, ModelMetrics metrics) =>
         $"{MetricText.Coverage(centres, metrics)}, {MetricText.Model(centres)}";
 
-    /// <summary>Who took part, and how far apart the centres are.</summary>
+    /// <summary>Describes the sites' participation and the spread of their scores.</summary>
     public static string Line(CentresSummary centres)
     {
-        string part = centres.TookPart == 0 ? $"{centres.Centres} centres" : $"{centres.TookPart} of {centres.Centres} centres took part, each {(centres.CountedLeast == centres.CountedMost ? "" : $"{centres.CountedLeast} to ")}{Figures.Count(centres.CountedMost, "time")}";
+        string part = centres.TookPart == 0 ? $"{centres.Centres} sites" : $"{centres.TookPart} of {centres.Centres} sites "
+            + "took part, each "
+            + $"{(centres.CountedLeast == centres.CountedMost ? "" : $"{centres.CountedLeast} to ")}{Figures.Count(centres.CountedMost, "time")}";
         string on = centres.MeasuredOn == "train" ? " on their own training rows" : "";
         string? global = Apart($"accuracy{on}", centres, centres.Accuracy, isShare: true) ?? Apart($"loss{on}", centres, centres.Loss, isShare: false);
         string? own = Apart("accuracy of their own models", centres, centres.PersonalAccuracy, isShare: true) ?? Apart("loss of their own models", centres, centres.PersonalLoss, isShare: false);
         return string.Join("; ", new[] { part, global, WorstAuc(centres), own, Models(centres) }.OfType<string>());
     }
 
-    /// <summary>Which models the sites' own figures are of; null within one process, where all are of the same.</summary>
+    /// <summary>
+    /// Names the rounds whose models the sites scored. Returns null for a single-process run, in which all sites score the same
+    /// model.
+    /// </summary>
     private static string? Models(CentresSummary centres) => centres.Rows.Select(row => row.Round).OfType<int>().Distinct().Order().ToArray() switch
     {
         [] => null,
@@ -57,12 +64,16 @@ internal static class SiteScoreText
         [var first, .., var last] => $"measured on their test rows with models of rounds {first} to {last}",
     };
 
-    /// <summary>With the count that it rests on: of two cases, an area under the curve says nothing.</summary>
+    /// <summary>
+    /// Describes the worst and best AUC. Includes the size of the rarest class, because an AUC based on a few cases is
+    /// meaningless.
+    /// </summary>
     private static string? WorstAuc(CentresSummary centres)
     {
         CentreRow? worst = centres.Auc is { } auc ? centres.Rows.FirstOrDefault(row => row.Centre == auc.WorstCentre) : null;
         return worst?.Metrics is not { } metrics ? null
-            : $"AUC {MetricText.Auc(metrics)} ({worst.Name ?? $"centre {worst.Centre}"}, whose rarest class has {Figures.Count(metrics.RarestClassExamples ?? 0, "row")}) to "
+            : $"AUC {MetricText.Auc(metrics)} ({worst.Name ?? $"site {worst.Centre}"}, whose rarest class has "
+                + $"{Figures.Count(metrics.RarestClassExamples ?? 0, "row")}) to "
                 + MetricText.Auc(centres.Rows.FirstOrDefault(row => row.Centre == centres.Auc!.BestCentre)?.Metrics);
     }
 
@@ -75,7 +86,7 @@ internal static class SiteScoreText
 
         string Text(double value) => isShare ? Figures.Percent(value) : Figures.Loss(value);
         string deviation = isShare ? $"{100 * Math.Sqrt(spread.Variance):0.0} points" : Text(Math.Sqrt(spread.Variance));
-        string worst = centres.Rows.FirstOrDefault(row => row.Centre == spread.WorstCentre)?.Name ?? $"centre {spread.WorstCentre}";
+        string worst = centres.Rows.FirstOrDefault(row => row.Centre == spread.WorstCentre)?.Name ?? $"site {spread.WorstCentre}";
         string at = spread.Centres > 0 && spread.Centres < centres.TookPart ? $" at {spread.Centres} of them" : "";
         return $"{what}{at} {Text(spread.Worst)} ({worst}) to {Text(spread.Best)}, mean {Text(spread.Mean)}, deviation {deviation}";
     }
@@ -83,17 +94,21 @@ internal static class SiteScoreText
 
 internal static class ClusterText
 {
-    /// <summary>How many are in it, and where the aggregator is; null in a federation of guests.</summary>
+    /// <summary>
+    /// Counts the cluster members and locates the aggregator. Returns null if the federation has only non-member nodes.
+    /// </summary>
     public static string? Summary(SeedStatus status) => status.Cluster is not { } members ? null
-        : $"cluster: {string.Join(", ", members.GroupBy(member => (member.Role, member.Status)).Select(group => $"{Figures.Count(group.Count(), group.Key.Role)} {group.Key.Status}"))}"
+        : "cluster: " + string.Join(", ", members.GroupBy(member => (member.Role, member.Status)).Select(group =>
+                $"{Figures.Count(group.Count(), group.Key.Role == "seed" ? "seed node" : "site")} {group.Key.Status}"))
             + (status.Leader is { } leader ? $"; the aggregator is at {leader}" : "");
 
-    /// <summary>Data centres of the cluster that have taken part in no run yet; null where there are none.</summary>
+    /// <summary>Lists the cluster's sites that have not yet taken part in a run, or returns null if there are none.</summary>
     public static string? Newcomers(SeedStatus status, IEnumerable<string> known) =>
         (status.Cluster ?? []).Where(member => member.Role == "centre").ExceptBy(known, member => member.Name).Select(member => $"{member.Name} {member.Status}").ToArray() is { Length: > 0 } found
             ? $"in no run yet: {string.Join("; ", found)}" : null;
 
-    /// <summary>Each seed, and which of them leads; null in a federation of guests.</summary>
+    /// <summary>Lists the seed nodes and marks the leader. Returns null if the federation has only non-member nodes.</summary>
     public static string? Seeds(SeedStatus status) => status.Cluster is not { } members ? null
-        : $"seeds: {string.Join("; ", members.Where(member => member.Role == "seed").Select(seed => $"{seed.Name} {seed.Status}{(seed.Name == status.Leader ? ", leads and has the aggregator" : "")}"))}";
+        : "seed nodes: "
+            + $"{string.Join("; ", members.Where(member => member.Role == "seed").Select(seed => $"{seed.Name} {seed.Status}{(seed.Name == status.Leader ? ", leads and has the aggregator" : "")}"))}";
 }

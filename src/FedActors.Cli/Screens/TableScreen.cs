@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Screens;
 
-/// <summary>A table's columns for people, and the lines by which a run reads it.</summary>
+/// <summary>Formats a table's columns as text, with the settings that a run needs to read the table.</summary>
 internal static class TableScreen
 {
     private const int NameMax = 32, ValuesMax = 6, ColumnsMax = 200;
@@ -29,7 +29,7 @@ internal static class TableScreen
         }
 
         yield return "";
-        yield return "For the run's file:";
+        yield return "For the run file:";
         yield return "";
         yield return "data {";
         yield return "  source = csv";
@@ -60,7 +60,9 @@ internal static class TableScreen
         }
     }
 
-    /// <summary>The table's schema as a seed's file has it; scales are left to the rows of all sites.</summary>
+    /// <summary>
+    /// Formats the table's schema for a seed node's run file. Scales are omitted, because they are computed over all sites.
+    /// </summary>
     private static IEnumerable<string> SchemaLines(TableProfile profile, TableOptions options)
     {
         if (options.Label is null || profile.Columns.Count > ColumnsMax || profile.Columns.Any(column => column.Doubt is not null))
@@ -70,7 +72,8 @@ internal static class TableScreen
 
         Schema schema = SchemaFit.Of(profile, options);
         yield return "";
-        yield return "For a seed's file, where several sites have such tables; without it they agree on it by themselves:";
+        yield return "For a seed node's run file, if several sites have such tables (optional; by default the sites agree on a "
+            + "schema):";
         yield return "";
         yield return "data {";
         yield return "  source = declared";
@@ -108,8 +111,11 @@ internal static class TableScreen
             : column.Quantiles.Count == 0 ? ""
             : column.Kind == ColumnKind.Date ? $"{DateOf(column.Quantiles[0])} to {DateOf(column.Quantiles[^1])}"
             : $"{Figures.Value(column.Quantiles[0])} to {Figures.Value(column.Quantiles[^1])}, mean {Figures.Value(column.Mean)}";
-        string read = isLabel ? $"{kind}, to predict" : column.PassedOver is not null || column.IsConstant ? "passed over" : column.Doubt is not null ? "not clear" : kind;
-        string why = (column.Doubt ?? column.PassedOver ?? (column.IsConstant ? "there is one value at most" : null)) is { } reason && !isLabel ? $"{reason}{(values.Length > 0 && column.Doubt is null ? $": {values}" : "")}" : values;
+        string read = isLabel ? $"{kind}, to predict" : column.PassedOver is not null || column.IsConstant ?
+            "skipped" : column.Doubt is not null ?
+            "ambiguous" : kind;
+        string why = (column.Doubt ?? column.PassedOver ?? (column.IsConstant ? "it has at most one distinct "
+            + "value" : null)) is { } reason && !isLabel ? $"{reason}{(values.Length > 0 && column.Doubt is null ? $": {values}" : "")}" : values;
         return [Short(column.Name), read, column.Missing == 0 ? "" : column.Missing.ToString(NumberFormatInfo.InvariantInfo), why];
     }
 
@@ -130,6 +136,6 @@ internal static class TableScreen
         _ => $"{letter}",
     };
 
-    // Lists and sections are HOCON already; words that mean something in it are quoted.
+    // Quotes a value unless it is already a HOCON list, object or quoted string.
     private static string ValueOf(string value) => value is ['[' or '{' or '"', ..] ? value : Quoted(value);
 }

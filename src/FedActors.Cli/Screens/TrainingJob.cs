@@ -1,6 +1,6 @@
 namespace FedActors.Cli.Screens;
 
-/// <summary>A training run, loaded and ready: what displays, reports and the end need to know of it.</summary>
+/// <summary>A loaded training run, with the details that the display, the report and the summary need.</summary>
 internal sealed record TrainingJob
 {
     public required FederationOptions Options { get; init; }
@@ -13,7 +13,7 @@ internal sealed record TrainingJob
 
     public int CommittedBefore { get; init; }
 
-    /// <summary>Where the last model will be; null where none is kept.</summary>
+    /// <summary>The path of the final model, or null if no model is saved.</summary>
     public string? ModelPath { get; init; }
 
     public required bool IsVirtualTime { get; init; }
@@ -24,16 +24,16 @@ internal sealed record TrainingJob
 
     public required Func<RunLog, CancellationToken, RunSummary> Run { get; init; }
 
-    /// <summary>Cross-validates the model, if the run asks for that, and reports its progress in lines.</summary>
-    /// <returns>Adds the scores to the run's summary.</returns>
+    /// <summary>Cross-validates the model if the run requests it, and reports progress as lines of text.</summary>
+    /// <returns>A function that adds the scores to the run's summary.</returns>
     public Func<Action<string>, CancellationToken, Func<RunSummary, RunSummary>> Validate { get; init; } = (_, _) => summary => summary;
 
-    /// <summary>The command that repeats the run; without a summary, as it was given.</summary>
+    /// <summary>Returns the command that repeats the run. Without a summary, it is the command as originally given.</summary>
     public required Func<RunSummary?, string> RepeatCommand { get; init; }
 
-    /// <summary>Says how to go on after a stop, given the rounds committed so far.</summary>
+    /// <summary>Returns how to resume after a stop, given the number of committed rounds.</summary>
     public required Func<int, string> HowToGoOn { get; init; }
 
-    /// <summary>What one can do next, one a line, once the run has ended by itself.</summary>
+    /// <summary>Returns the suggested commands after the run has finished, one for each line.</summary>
     public required Func<RunSummary, IReadOnlyList<string>> NextSteps { get; init; }
 }

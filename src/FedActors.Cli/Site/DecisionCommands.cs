@@ -1,7 +1,7 @@
 namespace FedActors.Cli.Site;
 
 /// <summary>
-/// <c>fedactors site approve</c>, <c>reject</c> and <c>withdraw</c>. They ask no question, so that scripts can call them.
+/// <c>fedactors site approve</c>, <c>reject</c> and <c>withdraw</c>. They do not prompt, so that scripts can call them.
 /// </summary>
 internal static class DecisionCommands
 {
@@ -12,14 +12,16 @@ internal static class DecisionCommands
             "Let this site take part in a run as described. A changed description needs a new approval.");
 
     public static Command BuildReject() =>
-        Build("reject", Verdict.Rejected, "Refuse a run for this site. The other sites can go on, and approve can undo it.");
+        Build("reject", Verdict.Rejected, "Reject a run at this site. The other sites can continue, and approve reverses the "
+            + "decision.");
 
     public static Command BuildWithdraw() =>
         Build("withdraw", Verdict.Withdrawn,
-            "Take back an approval: the site answers no further request of that run. What has left stays out.");
+            "Withdraw an approval: the site answers no further request of that run. Values already disclosed cannot be "
+            + "recalled.");
 
-    /// <summary>The one request that a run's name or the start of a digest means.</summary>
-    /// <exception cref="UsageException">There is none, or several; the message lists the choices.</exception>
+    /// <summary>Finds the request identified by a run's name or a digest prefix.</summary>
+    /// <exception cref="UsageException">No request matches, or several do. The message lists the choices.</exception>
     public static RequestStatus Choose(IReadOnlyList<RequestStatus> all, string? name, Verdict verdict)
     {
         if (name is null)
@@ -40,7 +42,7 @@ internal static class DecisionCommands
                 throw Refusal($"'{name}' is both a run and the start of a digest; give more of the digest.", [.. ofRun, one]),
             [{ } one] => one.Allows(verdict) ? one
                 : throw Refusal("only an approved request can be withdrawn; reject refuses any other.", meant),
-            [_, ..] => throw Refusal($"'{name}' fits {meant.Length} requests; name one by its digest.", meant),
+            [_, ..] => throw Refusal($"'{name}' matches {meant.Length} requests; name one by its digest.", meant),
             _ when ofRun.Length == 0 => throw Refusal(
                 $"no run is named '{name}', and no digest starts with it ({PrefixDigitsMin} or more digits are needed).", all),
             _ when verdict == Verdict.Withdrawn => throw Refusal($"run '{name}' has no approved request to withdraw.", ofRun),
@@ -55,8 +57,9 @@ internal static class DecisionCommands
             Description = "A run's name, or the start of a request's digest as site pending shows it.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        Option<string?> reason = Options.Text("--reason", "TEXT", "Why; it goes into the site's log and stays at the site.");
-        Option<string?> by = Options.Text("--by", "NAME", "Who decides; the user of this machine unless given.");
+        Option<string?> reason = Options.Text("--reason", "TEXT", "The reason. It is recorded in the site's log and does not "
+            + "leave the site.");
+        Option<string?> by = Options.Text("--by", "NAME", "The person who decides. Default: the current user.");
         return new DocumentedCommand(verb, description,
             $"fedactors site {verb} heart-study --kit kits/anna",
             $"fedactors site {verb} 3f9a1c07be52 --kit kits/anna --by Weber --reason vote-17")
@@ -67,7 +70,7 @@ internal static class DecisionCommands
             string person = parsed.GetValue(by) ?? Environment.UserName;
             if (string.IsNullOrWhiteSpace(person))
             {
-                throw new UsageException("the log needs the name of who decides; give it with --by NAME.");
+                throw new UsageException("the log needs the name of the person who decides; give it with --by NAME.");
             }
 
             RequestStatus chosen = Choose(site.Requests(), parsed.GetValue(name), verdict);

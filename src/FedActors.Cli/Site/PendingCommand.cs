@@ -2,14 +2,15 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site pending</c>: the requests that wait for a person, in plain words.</summary>
+/// <summary><c>fedactors site pending</c>: describes the requests that await manual approval.</summary>
 internal static class PendingCommand
 {
     public static Command Build()
     {
-        Option<bool> all = Options.Flag("--all", "Also list the other requests, with who decided what and when.");
+        Option<bool> all = Options.Flag("--all", "Also list the other requests, with their decisions.");
         return new DocumentedCommand(
-            "pending", "Show the runs that wait for this site's approval: who asks, for which data, and what would leave.",
+            "pending", "Show the runs that await this site's approval: who requests them, which data they use, and what would "
+                + "be disclosed.",
             "fedactors site pending --kit kits/anna", "fedactors site pending --kit kits/anna --all --json")
         {
             all,

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary>A request as the site's commands print it.</summary>
+/// <summary>Formats a request for the <c>site</c> commands.</summary>
 internal static class RequestText
 {
     private const int HeadingWidth = 13;

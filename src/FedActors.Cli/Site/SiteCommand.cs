@@ -1,19 +1,19 @@
 namespace FedActors.Cli.Site;
 
 /// <summary>
-/// <c>fedactors site</c>: for the people at a site. It works on the node's files, so neither node nor seed has to run.
+/// <c>fedactors site</c>: commands for a site's staff. They use the node's files, so no node or seed node has to be running.
 /// </summary>
 internal static class SiteCommand
 {
     private const string Variable = "FEDACTORS_KIT";
 
     private static readonly Option<string?> Kit =
-        Options.Text("--kit", "DIR", $"The kit of the site's node; ${Variable} unless given.");
+        Options.Text("--kit", "DIR", $"The kit of the site's node. Default: ${Variable}.");
     private static readonly Option<string?> Config =
-        Options.Text("--config", "FILE", "The node's configuration instead of a kit's node.conf.");
+        Options.Text("--config", "FILE", "A node configuration to use instead of a kit's node.conf.");
 
     public static Command Build() => new DocumentedCommand(
-        "site", "At a site: see what a run asks for, approve or reject it, and read what left and what stayed.",
+        "site", "At a site: review, approve or reject runs, and read the disclosure log and local results.",
         "fedactors site pending --kit kits/anna", "fedactors site log --kit kits/anna")
     {
         PendingCommand.Build(),
@@ -24,7 +24,7 @@ internal static class SiteCommand
         SiteResultsCommand.Build(),
     };
 
-    /// <summary>Adds the options that name the node, and an action on its records.</summary>
+    /// <summary>Adds the options that select the node, and sets an action on its records.</summary>
     public static DocumentedCommand AtSite(this DocumentedCommand command, Action<SiteRecords, ParseResult> action)
     {
         command.Add([Kit, Config, Options.Set, Options.Json]);
@@ -41,7 +41,7 @@ internal static class SiteCommand
         });
     }
 
-    /// <summary>A command line that decides on a request at the same node.</summary>
+    /// <summary>Returns the command line that decides a request at the same node.</summary>
     public static string LineFor(ParseResult parsed, string verb, RequestStatus request) => CommandText.Of(
     [
         "site", verb, request.ShortDigest,
@@ -63,6 +63,7 @@ internal static class SiteCommand
         string kit = KitOf(parsed), file = Path.Combine(kit, KitDirectory.ConfigurationFile(PeerRole.Node));
         return File.Exists(file) ? file
             : throw new UsageException(
-                $"{kit} is no kit of a node: there is no node.conf. Only a site's own kit shows its requests and its log.");
+                $"{kit} is not a node's kit: it has no node.conf. Only a site's own kit gives access to its requests and its "
+                + "log.");
     }
 }

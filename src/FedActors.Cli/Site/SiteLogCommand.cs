@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site log</c>: each request, each decision and everything that left. All forms are streamed.</summary>
+/// <summary><c>fedactors site log</c>: prints each request, decision and disclosure. All output formats are streamed.</summary>
 internal static class SiteLogCommand
 {
     private const int BufferBytes = 1 << 16;
@@ -15,12 +15,15 @@ internal static class SiteLogCommand
 
     public static Command Build()
     {
-        Option<string?> run = Options.Text("--run", "NAME", "Only this run, with its column statistics and test scores.");
+        Option<string?> run = Options.Text("--run", "NAME", "Show only this run, including its column statistics and test "
+            + "scores.");
         Option<string?> since = Options.Text(
-            "--since", "TIME", "Only from this time on: 2030-03-01, 2030-03-01T14:30 (UTC), or an age: 90m, 12h, 7d.");
-        Option<int?> last = Options.Count("--last", "Only so many of the newest entries.");
+            "--since", "TIME", "Show only entries since this time: 2030-03-01, 2030-03-01T14:30 (UTC), or an age such as 90m, "
+                + "12h or 7d.");
+        Option<int?> last = Options.Count("--last", "Show only the newest N entries.");
         Option<string?> csv = Options.Text("--csv", "FILE", "Export all fields as CSV to this file; - is standard output.");
-        return new DocumentedCommand("log", "Show the site's record: each request, the decision on it, and the values that left.",
+        return new DocumentedCommand("log", "Show the site's log: each request, its decision, and the values that were "
+            + "disclosed.",
             "fedactors site log --kit kits/anna --last 20", "fedactors site log --kit kits/anna --run heart-study --csv left.csv")
         {
             run, since, last, csv,
@@ -41,7 +44,7 @@ internal static class SiteLogCommand
             {
                 case "-" when parsed.WantsJson:
                     throw new UsageException(
-                        "--csv - and --json both want standard output; name a file for --csv, or leave one out.");
+                        "--csv - and --json both write to standard output; name a file for --csv, or remove one of them.");
                 case "-":
                     Write(Console.OpenStandardOutput(), SiteLogCsv.Lines(entries));
                     break;
@@ -61,7 +64,7 @@ internal static class SiteLogCommand
         });
     }
 
-    /// <summary>A time, in UTC unless it names its offset, or an age.</summary>
+    /// <summary>Parses an age or a time. A time without an offset is in UTC.</summary>
     public static DateTimeOffset TimeOf(string text, DateTimeOffset now)
     {
         if (text is [.. var digits, var unit and ('s' or 'm' or 'h' or 'd')] && uint.TryParse(digits, out uint age))
@@ -74,7 +77,8 @@ internal static class SiteLogCommand
             text, TimeFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
             ? time
             : throw new UsageException(
-                $"--since is '{text}'; wanted is a date (2030-03-01), a time (2030-03-01T14:30, in UTC) or an age (90m, 12h, 7d).");
+                $"--since is '{text}'; expected a date (2030-03-01), a time (2030-03-01T14:30, in UTC) or an age (90m, 12h, "
+                + "7d).");
     }
 
     private static IEnumerable<string> Text(IEnumerable<SiteLogEntry> entries) =>
@@ -112,7 +116,9 @@ internal static class SiteLogCommand
         }
     }
 
-    /// <summary>A mistyped name must not read as if nothing had left.</summary>
+    /// <summary>
+    /// Returns a warning for an unknown run, so that a mistyped name is not mistaken for a run that disclosed nothing.
+    /// </summary>
     private static string? UnknownRun(SiteRecords site, string? name)
     {
         string[] runs = name is null ? [] : [.. SiteLog.Read(site.State).Select(entry => entry.Run).OfType<string>().Distinct()];

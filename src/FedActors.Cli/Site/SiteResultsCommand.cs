@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Cli.Site;
 
-/// <summary><c>fedactors site results</c>: what runs have computed for this site alone.</summary>
+/// <summary><c>fedactors site results</c>: prints the results that runs computed for this site only.</summary>
 internal static class SiteResultsCommand
 {
     public static Command Build()
     {
-        Option<string?> run = Options.Text("--run", "NAME", "Only this run.");
+        Option<string?> run = Options.Text("--run", "NAME", "Show only this run.");
         return new DocumentedCommand(
             "results", "Show the results that stayed at this site, such as whether the federated model beats the site's own.",
             "fedactors site results --kit kits/anna", "fedactors site results --kit kits/anna --run heart-study --json")
@@ -26,7 +26,7 @@ internal static class SiteResultsCommand
         });
     }
 
-    /// <summary>Single figures repeat the tables for programs.</summary>
+    /// <summary>Omits the scalar statistics if there are tables, because they repeat the tables' values.</summary>
     private static IEnumerable<string> Lines(SiteResult kept) =>
     [
         "", $"Run {kept.Run}, {SiteText.Time(kept.Time!.Value)}. This has not left the site.", "",
@@ -34,7 +34,8 @@ internal static class SiteResultsCommand
     ];
 
     private static string None(string? run, IReadOnlyList<SiteResult> all) => all.Count == 0
-        ? "No result has stayed at this site. A run with validation.folds compares the federated model with one of this site "
-        + "alone."
-        : $"Run {run} has left no result here. These runs have: {string.Join(", ", all.Select(each => each.Run).Distinct())}.";
+        ? "This site has no local results. A run with validation.folds compares the federated model with one trained on this "
+            + "site alone."
+        : $"Run {run} has no local result at this site. Runs with local results: "
+            + $"{string.Join(", ", all.Select(each => each.Run).Distinct())}.";
 }

@@ -3,7 +3,8 @@ using FedActors.Computations.InProcess;
 namespace FedActors.Cli.Studies;
 
 /// <summary>
-/// <c>fedactors run</c> for analyses: all sites in this process, and journal, result, report and models in one directory.
+/// <c>fedactors run</c> for analyses. All sites run in this process; the journal, result, report and models go to one
+/// directory.
 /// </summary>
 internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parsed)
 {
@@ -28,17 +29,17 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
         {
             if (isNew && outcome.End.Reason == RunEndReason.Failed && request.Store is null)
             {
-                // Its rounds would only block the corrected run.
+                // Delete the failed run, because its rounds would block the corrected one.
                 Directory.Delete(directory.Path, recursive: true);
             }
 
-            return Fail(file, SummaryOf(options, outcome.End), outcome.End, stop, $"go on: {command}");
+            return Fail(file, SummaryOf(options, outcome.End), outcome.End, stop, $"to resume: {command}");
         }
 
         if (directory.CommittedRounds == outcome.End.CommittedRounds)
         {
             ErrorLine.Warn(
-                ["the run had finished, so this is its stored result. Leave out --resume to analyse the tables as they are now."]);
+                ["the run had already finished, so this is its stored result. Remove --resume to analyse the current tables."]);
         }
 
         StudyFacts facts = FactsOf(file, StudyHost.Process, outcome, command) with
@@ -53,7 +54,9 @@ internal sealed class LocalStudySession(ParseResult parsed) : StudySession(parse
         ]);
     });
 
-    /// <summary>People try one formula after the other, so each run that names no directory gets a new one.</summary>
+    /// <summary>
+    /// Returns a new directory for each run without --out, because users typically try several formulas in a row.
+    /// </summary>
     private static string Unused(string name) =>
         Enumerable.Range(1, int.MaxValue).Select(number => RunFolder.Of(number == 1 ? name : $"{name}-{number}"))
         .First(path => !Path.Exists(path));

@@ -2,7 +2,7 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary><c>fedactors simulate</c> for analyses: the sites, the network and its faults in virtual time.</summary>
+/// <summary><c>fedactors simulate</c> for analyses: simulates the sites, the network and its faults in virtual time.</summary>
 internal sealed class SimulatedStudySession(ParseResult parsed) : StudySession(parsed)
 {
     /// <returns>The exit code.</returns>

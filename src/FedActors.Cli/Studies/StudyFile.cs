@@ -3,12 +3,15 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>A run of analyses for one process, with its tables read. Errors that only the tables show are placed in the file too.</summary>
+/// <summary>
+/// A single-process run of analyses with its tables loaded. Errors found in the tables are attributed to a line of the run
+/// file.
+/// </summary>
 internal sealed class StudyFile
 {
     private readonly LocalTables _sites;
 
-    /// <param name="place">The command that reads it: run or simulate.</param>
+    /// <param name="place">The command that reads the file: run or simulate.</param>
     public StudyFile(ConfigSection root, SettingPlace place, string? dataDirectory)
     {
         FederationOptions options = FederationReader.ReadLocalStudy(Root = root);
@@ -32,16 +35,16 @@ internal sealed class StudyFile
 
     public ConfigSection Root { get; }
 
-    /// <summary>The run, with as many sites as the tables give.</summary>
+    /// <summary>The run's options, with the number of sites taken from the tables.</summary>
     public FederationOptions Options { get; private set; }
 
     public AnalysisNeeds Needs { get; }
 
-    /// <summary>How the tables were read.</summary>
+    /// <summary>Notes on how the tables were read.</summary>
     public IReadOnlyList<string> Notes { get; }
 
-    /// <summary>Decides on masks, and lets the sites agree on their columns.</summary>
-    /// <param name="regions">Into how many regions the sites are grouped; 0 for none.</param>
+    /// <summary>Decides whether to use secure aggregation, and has the sites agree on their columns.</summary>
+    /// <param name="regions">The number of regions that the sites are grouped into, or 0 for none.</param>
     public LocalStudy Agree(int regions = 0)
     {
         int count = _sites.Sites.Count, asked = regions == 0 ? count : Math.Min(regions, count / regions);
@@ -69,7 +72,7 @@ internal sealed class StudyFile
         }
     }
 
-    /// <summary>A run's failure with the file and line of the setting that it names, if it names one.</summary>
+    /// <summary>Adds the file and line to a failure message that names a setting.</summary>
     public string Locate(string failure) => (
         from analysis in Options.Study!.Analyses
         from setting in analysis.Settings.Keys
@@ -78,7 +81,7 @@ internal sealed class StudyFile
         select StudyReader.Place(StudyReader.SectionOf(Root, analysis.Name), new AnalysisException(failure[start.Length..]) { Setting = setting }).Message)
         .FirstOrDefault(failure);
 
-    /// <summary>Into how many sites one table is divided; null for one site for each key.</summary>
+    /// <summary>Returns the number of sites that one table is divided into, or null for one site for each key.</summary>
     private int? CountOf(FederationOptions options)
     {
         (CsvOptions csv, PartitionKind kind) = (options.Data.Csv, options.Partition.Kind);
@@ -94,7 +97,9 @@ internal sealed class StudyFile
             : Root.HasValue("partition.kind") ? options.Data.Centres : 1;
     }
 
-    /// <summary>The error at the first setting that names the column; null if none does in so many letters.</summary>
+    /// <summary>
+    /// Returns the error located at the first setting that names the column, or null if no setting names it literally.
+    /// </summary>
     private HoconException? Place(StudyPlan plan, string column, string problem)
     {
         var name = new Regex($@"(?<![\w.]){Regex.Escape(column)}(?![\w.])", RegexOptions.None, TimeSpan.FromSeconds(1));

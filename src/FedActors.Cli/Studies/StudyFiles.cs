@@ -2,12 +2,12 @@ using FedActors.Analyses.Models;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>What a run of analyses leaves in a directory: the result as JSON, the fitted models and the report.</summary>
+/// <summary>Writes the output of a run of analyses: the result as JSON, the fitted models and the report.</summary>
 internal static class StudyFiles
 {
-    /// <param name="report">Where the report goes; null for a folder in the directory.</param>
-    /// <param name="missingWords">What stood for a missing value in the tables, for <c>predict</c>.</param>
-    /// <returns>The files that a person opens next.</returns>
+    /// <param name="report">The report's directory, or null for a subfolder of the output directory.</param>
+    /// <param name="missingWords">The tables' markers for missing values, which <c>predict</c> needs.</param>
+    /// <returns>The paths of the files to show to the user.</returns>
     public static IReadOnlyList<string> Write(
         string directory, StudyResult result, StudyFacts facts, string? report = null, IReadOnlyList<string>? missingWords = null)
     {

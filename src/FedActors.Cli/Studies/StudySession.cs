@@ -3,17 +3,18 @@ using FedActors.Computations.InProcess;
 
 namespace FedActors.Cli.Studies;
 
-/// <summary>What <c>run</c> and <c>simulate</c> share for a run of analyses: reading, printing and the report.</summary>
+/// <summary>The loading, printing and reporting that <c>run</c> and <c>simulate</c> share for a run of analyses.</summary>
 internal abstract class StudySession : Session
 {
-    /// <exception cref="UsageException">An option of training is given.</exception>
+    /// <exception cref="UsageException">An option that applies only to training is given.</exception>
     protected StudySession(ParseResult parsed)
         : base(parsed)
     {
         if (parsed.GetValue(Options.Contributions))
         {
             throw new UsageException(
-                "--contributions weighs model updates, and a run of analyses has none. validation.folds compares each site.");
+                "--contributions measures model updates, and a run of analyses has none. Use validation.folds to compare the "
+                + "sites.");
         }
     }
 
@@ -40,7 +41,7 @@ internal abstract class StudySession : Session
         Command = command,
     };
 
-    /// <summary>The fields that the summary of a training run has too.</summary>
+    /// <summary>Returns the JSON fields that this summary shares with the summary of a training run.</summary>
     protected static JsonObject SummaryOf(FederationOptions options, RunEnd end) => new()
     {
         ["scenario"] = options.Name,
@@ -50,7 +51,7 @@ internal abstract class StudySession : Session
         ["endDetail"] = end.Detail,
     };
 
-    /// <summary>Says why there is no result.</summary>
+    /// <summary>Prints why the run has no result.</summary>
     /// <returns>The exit code.</returns>
     protected int Fail(StudyFile file, JsonObject summary, RunEnd end, StopRequest stop, string howToGoOn)
     {

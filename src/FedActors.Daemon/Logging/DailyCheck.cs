@@ -1,8 +1,8 @@
 namespace FedActors.Daemon.Logging;
 
 /// <summary>
-/// Says what an operator should hear of a kit: when the process starts, and again each day, because a process runs longer than the time
-/// between the first warning of a certificate and its end.
+/// Logs a kit's warnings at startup and then daily, because a process can run for longer than a certificate's expiry warning
+/// period.
 /// </summary>
 internal sealed class DailyCheck : IDisposable
 {
@@ -38,8 +38,9 @@ internal sealed class DailyCheck : IDisposable
         }
         catch (Exception error)
         {
-            // A timer's exception would end the process, and the next day's look may succeed.
-            _log.Event(LogLevel.Warning, "kit", $"the kit could not be looked at ({error.GetType().Name}: {error.Message}); tomorrow it is tried again");
+            // An exception in a timer callback would end the process, and the next check may succeed.
+            _log.Event(LogLevel.Warning, "kit", $"the kit could not be checked ({error.GetType().Name}: {error.Message}); the "
+                + "next check is tomorrow");
         }
     }
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Daemon.Logging;
 
-/// <summary>A logger that hands each entry to a delegate, which filters, changes or stores it.</summary>
-/// <param name="isEnabled">Which levels are wanted; null for all.</param>
+/// <summary>A logger that passes each entry to a delegate, which can filter, change or store it.</summary>
+/// <param name="isEnabled">Selects the enabled levels; null enables all.</param>
 internal sealed class ForwardingLog(Action<LogEntry> forward, Func<LogLevel, bool>? isEnabled = null) : ILogger
 {
     public IDisposable? BeginScope<TState>(TState state)

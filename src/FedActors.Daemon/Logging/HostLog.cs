@@ -5,14 +5,15 @@ using System.Threading.Channels;
 namespace FedActors.Daemon.Logging;
 
 /// <summary>
-/// The <see cref="ILogger"/> of a seed or node process: one line for each entry, as text or JSON. A thread of its own writes the lines, so
-/// that a slow reader or a full disk never blocks an actor. Lines that do not fit into its queue are counted and reported later.
+/// The <see cref="ILogger"/> of a seed node or node process. Writes one line for each entry, as text or JSON. A dedicated
+/// thread does the writing, so that a slow reader or a full disk never blocks an actor. Lines that overflow its queue are
+/// counted and reported later.
 /// </summary>
 internal sealed class HostLog : ILogger, IDisposable
 {
     private const int WaitingMax = 4096;
 
-    // The lines go to files and pipes, not into web pages.
+    // HTML escaping is unnecessary, because the lines go to files and pipes.
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
     private static readonly TimeSpan FlushMax = TimeSpan.FromSeconds(1);
 
@@ -23,11 +24,11 @@ internal sealed class HostLog : ILogger, IDisposable
     private readonly Thread? _thread;
     private long _lost;
 
-    /// <summary>A log that writes no lines, for a program that has its own.</summary>
+    /// <summary>Creates a log that only forwards entries, for a program that has its own logging.</summary>
     public HostLog(Action<LogEntry> other) => Copy = other;
 
-    /// <param name="output">Where to; not disposed.</param>
-    /// <param name="time">The clock of the lines.</param>
+    /// <param name="output">The destination, which is not disposed.</param>
+    /// <param name="time">The clock for timestamps.</param>
     public HostLog(LogOptions options, TextWriter output, TimeProvider time)
     {
         (_options, _output, _time) = (options, output, time);
@@ -35,7 +36,7 @@ internal sealed class HostLog : ILogger, IDisposable
         _thread.Start();
     }
 
-    /// <summary>Also receives each entry: a telemetry collector, the live page.</summary>
+    /// <summary>An additional receiver of each entry, such as a telemetry collector or the dashboard.</summary>
     public Action<LogEntry>? Copy { get; set; }
 
     public IDisposable? BeginScope<TState>(TState state)
@@ -58,7 +59,7 @@ internal sealed class HostLog : ILogger, IDisposable
         }
     }
 
-    /// <summary>Writes what waits, for a moment at most, and ends.</summary>
+    /// <summary>Flushes the queued lines, waiting at most one second.</summary>
     public void Dispose()
     {
         _waiting.Writer.TryComplete();
@@ -74,7 +75,8 @@ internal sealed class HostLog : ILogger, IDisposable
                 if (Interlocked.Exchange(ref _lost, 0) is > 0 and var lost)
                 {
                     _output.WriteLine(Line(new LogEntry(
-                        LogLevel.Warning, "lines-lost", $"{lost} lines were not written: whoever reads them was too slow", [new("count", lost)])));
+                        LogLevel.Warning, "lines-lost", $"{lost} log lines were dropped because the reader was too "
+                            + "slow", [new("count", lost)])));
                 }
 
                 _output.WriteLine(line);
@@ -82,7 +84,7 @@ internal sealed class HostLog : ILogger, IDisposable
             }
             catch (Exception error) when (error is IOException or ObjectDisposedException or UnauthorizedAccessException)
             {
-                // Nobody reads any more. The process has other work than to talk.
+                // The output is closed or full. A logging failure must not stop the process.
                 Interlocked.Increment(ref _lost);
             }
         }

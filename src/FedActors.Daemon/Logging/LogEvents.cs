@@ -1,13 +1,13 @@
 namespace FedActors.Daemon.Logging;
 
-/// <summary>How seeds and nodes write to an <see cref="ILogger"/>: each entry has a stable event name, a sentence and fields.</summary>
+/// <summary>Logging helpers for seed nodes and nodes. Each entry has a stable event name, a text and fields.</summary>
 internal static class LogEvents
 {
     private const int TextMax = 2000;
 
-    /// <param name="name">A stable word with hyphens, for programs.</param>
-    /// <param name="text">A sentence or a row of figures, for people. It is never read as a message template.</param>
-    /// <param name="fields">The same in parts, for programs: text, numbers or booleans.</param>
+    /// <param name="name">A stable kebab-case event name that programs can match.</param>
+    /// <param name="text">The human-readable text. It is never interpreted as a message template.</param>
+    /// <param name="fields">The same information for programs, as strings, numbers or booleans.</param>
     public static void Event(this ILogger log, LogLevel level, string name, string text, params ReadOnlySpan<(string Name, object? Value)> fields)
     {
         if (!log.IsEnabled(level))
@@ -27,7 +27,9 @@ internal static class LogEvents
     public static void Event(this ILogger log, LogEntry entry) =>
         log.Log(entry.Level, new EventId(0, entry.Name), entry.Fields, null, (_, _) => entry.Text);
 
-    /// <summary>A logger whose entries name the run, before the text and in the field <c>run</c>.</summary>
+    /// <summary>
+    /// Returns a logger that adds the run's name to each entry, as a prefix of the text and in the field <c>run</c>.
+    /// </summary>
     public static ILogger ForRun(this ILogger log, string run) => new ForwardingLog(
         entry => log.Event(entry with
         {
@@ -36,14 +38,16 @@ internal static class LogEvents
         }),
         log.IsEnabled);
 
-    /// <summary>One line that cannot control a terminal: names and reasons come from other processes.</summary>
+    /// <summary>
+    /// Reduces text to one line without control characters, because names and reasons come from other processes.
+    /// </summary>
     public static string OneLine(string text) => ShownText.OneLine(text, TextMax, ' ');
 }
 
-/// <summary>One entry of a seed's or node's log.</summary>
+/// <summary>One entry in the log of a seed node or node.</summary>
 internal sealed record LogEntry(LogLevel Level, string Name, string Text, IReadOnlyList<KeyValuePair<string, object?>> Fields)
 {
-    /// <summary>The entry that the arguments of <see cref="ILogger.Log"/> describe.</summary>
+    /// <summary>Creates an entry from the arguments of <see cref="ILogger.Log"/>.</summary>
     public static LogEntry Of<TState>(LogLevel level, EventId id, TState state, Exception? error, Func<TState, Exception?, string> formatter)
     {
         string failure = error is null ? "" : $": {error.GetType().Name}: {error.Message}";

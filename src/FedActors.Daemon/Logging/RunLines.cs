@@ -1,18 +1,22 @@
 namespace FedActors.Daemon.Logging;
 
-/// <summary>Says what happens in a run: one line a round, one for whoever comes and goes. Called on the aggregator's turn, one at a time.</summary>
+/// <summary>
+/// Logs a run's events: one line for each round, and one for each node that joins or leaves. Not thread-safe; only the
+/// aggregator calls it.
+/// </summary>
 internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int roundsMax)
 {
-    // Rounds without training pass by the hundred a second; nobody reads that.
+    // Limits the rate of round lines, because a run without training can commit hundreds of rounds a second.
     private static readonly TimeSpan RoundLineEvery = TimeSpan.FromMilliseconds(100);
 
-    // The store is asked for a round each second, and a site that takes no part says so in each round: that is told again when it is news, or after a wait that doubles.
+    // The backoff for repeated warnings. A failed commit is retried every second, and a site can decline every round, so a
+    // warning is repeated only after a delay that doubles each time.
     private static readonly TimeSpan TroubleAgain = TimeSpan.FromSeconds(10), TroubleAgainMax = TimeSpan.FromMinutes(10);
     private const int ToldMax = 1000;
 
     private readonly Dictionary<string, (Instant SaidAt, TimeSpan Wait, int Unsaid)> _told = [];
 
-    // A round's record has one list for the sites that were lost and those that declined.
+    // Tracked here because a round's record lists lost sites and declining sites together.
     private readonly HashSet<TaskKey> _declined = [];
     private readonly HashSet<string> _metricProblems = [];
     private string? _storeTrouble;
@@ -35,7 +39,8 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                     ("site", nameOf(left.Client)), ("reason", left.Reason), ("members", left.Members));
                 break;
             case RunEvent.MemberDescribed { Flaw: { } flaw } described:
-                Say(LogLevel.Warning, "not-described", $"what {nameOf(described.Client)} says of its machine is not kept: {flaw}", ("site", nameOf(described.Client)), ("reason", flaw));
+                Say(LogLevel.Warning, "not-described", $"the machine description from {nameOf(described.Client)} is ignored: "
+                    + $"{flaw}", ("site", nameOf(described.Client)), ("reason", flaw));
                 break;
             case RunEvent.MemberUnfit unfit:
                 Say(LogLevel.Warning, "unfit", $"{nameOf(unfit.Client)} is not selected: {unfit.Reason}", ("site", nameOf(unfit.Client)), ("reason", unfit.Reason));
@@ -46,8 +51,10 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             case RunEvent.WaitingForMembers waiting:
                 Say(LogLevel.Information, "waiting", $"waiting for nodes: {waiting.Members} of {waiting.Needed} can take part", ("members", waiting.Members), ("needed", waiting.Needed));
                 break;
-            case RunEvent.WaitingForAbove { Round: { } up }: Say(LogLevel.Debug, "handed-up", $"round {up}: the sum is with the run above", ("round", up.Value)); break;
-            case RunEvent.WaitingForAbove: Say(LogLevel.Information, "waiting", "the region's nodes are here; waiting for the run above to ask for a round"); break;
+            case RunEvent.WaitingForAbove { Round: { } up }: Say(LogLevel.Debug, "handed-up",
+                $"round {up}: the sum was sent to the parent run", ("round", up.Value)); break;
+            case RunEvent.WaitingForAbove: Say(LogLevel.Information, "waiting", "the region's nodes are connected; waiting for "
+                + "the parent run to request a round"); break;
             case RunEvent.RoundStarted started:
                 Say(LogLevel.Debug, "round-started", $"round {started.Plan.Round}, attempt {started.Plan.Attempt}: {started.Plan.Slots.Count} nodes asked",
                     ("round", started.Plan.Round.Value), ("attempt", started.Plan.Attempt), ("asked", started.Plan.Slots.Count));
@@ -69,13 +76,16 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
                 break;
             case RunEvent.JournalTrouble trouble: OnTrouble(now, trouble); break;
             case RunEvent.UpdateLate late:
-                Say(LogLevel.Debug, "late", $"{nameOf(late.Client)} came late with {late.Key}{(late.Counted ? "; it counts" : "")}",
+                Say(LogLevel.Debug, "late", $"{nameOf(late.Client)} was late with "
+                    + $"{late.Key}{(late.Counted ? "; the update counts" : "")}",
                     ("site", nameOf(late.Client)), ("round", late.Key.Round.Value), ("counted", late.Counted));
                 break;
             case RunEvent.SlotReopened reopened:
-                Say(LogLevel.Debug, "slot-reopened", $"round {reopened.Key.Round}: {nameOf(reopened.Client)} is back and goes on", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
+                Say(LogLevel.Debug, "slot-reopened", $"round {reopened.Key.Round}: {nameOf(reopened.Client)} has reconnected "
+                    + "and resumes", ("round", reopened.Key.Round.Value), ("site", nameOf(reopened.Client)));
                 break;
-            case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the open round is finished, no other starts until it is resumed"); break;
+            case RunEvent.Paused: Say(LogLevel.Information, "paused", "the run is paused: the current round finishes, and no "
+                + "new round starts until the run is resumed"); break;
             case RunEvent.Resumed: Say(LogLevel.Information, "resumed", "the run is resumed"); break;
         }
     }
@@ -97,16 +107,20 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
 
     private void OnTrouble(Instant now, RunEvent.JournalTrouble trouble)
     {
-        // Most reasons end with what happens next, so that nothing is added to them.
+        // Most reasons already end with the next step, so nothing is appended.
         _storeTrouble = trouble.Reason;
         if (News(now, trouble.Reason) is not null)
         {
-            Say(LogLevel.Warning, "store-trouble", $"round {trouble.Round} is not committed yet, the store did not take it: {trouble.Reason}",
+            Say(LogLevel.Warning, "store-trouble", $"round {trouble.Round} is not committed yet, because the write to the store "
+                + $"failed: {trouble.Reason}",
                 ("round", trouble.Round.Value), ("reason", trouble.Reason));
         }
     }
 
-    /// <summary>How often that went unsaid since it was told last; null where it is not the time to tell it again.</summary>
+    /// <summary>
+    /// Returns the number of times that this warning was suppressed since it was last logged, or null if it must be suppressed
+    /// again.
+    /// </summary>
     private int? News(Instant now, string trouble)
     {
         TimeSpan wait = TroubleAgain;
@@ -166,8 +180,9 @@ internal sealed class RunLines(ILogger log, Func<ClientId, string> nameOf, int r
             + (PooledMetrics.Of(round, metrics) is { } tested ? $"; {MetricText.Named(tested.Metrics.ByLabel(), tested.Round, tested.Sites)}" : "");
         string unsaid = _roundsUnsaid > 0 ? $"  ({Figures.Count(_roundsUnsaid, "round")} before it not shown)" : "";
         Say(LogLevel.Information, "round",
-            $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}" +
-            $"counted {record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} centres)" : "")}{late}{dropouts}  nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
+            $"round {round} of {roundsMax}  {Figures.Quality(accuracy, loss)}  {on}counted "
+            + $"{record.Accepted.Count - carried}{(carried > 0 ? $"+{carried}" : "")}/{record.Cohort.Count}{(record.CentresBehind is { } centres ? $" ({centres} sites)" : "")}{late}{dropouts} "
+            + $" nodes {_members}{spent}  {Figures.Seconds(seconds)}{named}{unsaid}",
             ("round", round), ("rounds", roundsMax), ("accuracy", accuracy), ("loss", loss), ("measuredOn", metrics.MeasuredOn), ("counted", record.Accepted.Count - carried), ("carried", carried),
             ("asked", record.Cohort.Count), ("late", record.Stragglers.Count), ("vanished", record.Dropouts.Count), ("declined", declined), ("refused", record.Refused.Count),
             ("members", _members), ("seconds", seconds), ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value), ("epsilon", record.Privacy?.Epsilon));
