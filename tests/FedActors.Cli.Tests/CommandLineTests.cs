@@ -13,22 +13,22 @@ public sealed class CommandLineTests
     [InlineData("simulate x.conf --sed 4", "Did you mean --seed?")]
     [InlineData("simulate x.conf --seed four", "--seed is 'four'")]
     [InlineData("simulate x.conf --rounds 0", "1 or more")]
-    [InlineData("simulate x.conf --set cohort", "path=value is wanted")]
+    [InlineData("simulate x.conf --set cohort", "expected path=value")]
     [InlineData("simulate", "wants SCENARIO.conf")]
     [InlineData("simulate nowhere/x.conf", "there is no directory nowhere")]
     [InlineData("simulate nope.conf", "late-joiners.conf")]
     [InlineData("simulate stragglrs.conf", "stragglers.conf?")]
-    [InlineData("chaos --seed 9223372036854775807 --seeds 3", "beyond 9223372036854775807")]
+    [InlineData("chaos --seed 9223372036854775807 --seeds 3", "exceeds 9223372036854775807")]
     [InlineData("chaos --runs 5", "1 to 4 runs")]
-    [InlineData("model", "wants one of: show")]
+    [InlineData("model", "needs one of: show")]
     [InlineData("data fashon-mnist", "Did you mean fashion-mnist?")]
     [InlineData("settings run.cohrt", "Did you mean run.cohort?")]
     [InlineData("settings Uploads_Min", "Did you mean uploads-min?")]
     [InlineData("seed --port 1", "unknown argument '--port'")]
     [InlineData("status", "--kit DIR")]
-    [InlineData("status --kit .", "no kit of an operator")]
-    [InlineData("stop --kit .", "say --yes to stop it")]
-    [InlineData("stop --kit . --yes", "no kit of an operator")]
+    [InlineData("status --kit .", "not the kit of an operator")]
+    [InlineData("stop --kit .", "add --yes")]
+    [InlineData("stop --kit . --yes", "not the kit of an operator")]
     [InlineData("pause --yes", "--yes")]
     [InlineData("verify --store mysql:x", "sqlite:DIRECTORY")]
     [InlineData("bench", "./fedactors bench")]
@@ -45,7 +45,7 @@ public sealed class CommandLineTests
     public void A_run_is_stopped_only_after_a_question_that_says_what_it_means()
     {
         string question = RunControlCommands.StopQuestion("trial", 41);
-        Assert.All((string[])["run trial", "for good", "41 rounds are committed", "open round is given up", "never resumed", "[y/N]"], part => Assert.Contains(part, question, StringComparison.Ordinal));
+        Assert.All((string[])["run trial", "permanently", "41 rounds are committed", "current round is abandoned", "cannot be resumed", "[y/N]"], part => Assert.Contains(part, question, StringComparison.Ordinal));
         Assert.Contains("1 round is committed", RunControlCommands.StopQuestion("trial", 1), StringComparison.Ordinal);
         Assert.Equal([true, true, true, false, false, false], ((string?[])["y", "YES", " y ", "", "n", null]).Select(RunControlCommands.IsYes));
     }

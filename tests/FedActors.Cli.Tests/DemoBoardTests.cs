@@ -14,7 +14,7 @@ public sealed class DemoBoardTests
     public void A_node_is_called_by_its_name()
     {
         Hear("""{"event":"joined","text":"node-d joined; 4 nodes","site":"node-d"}""");
-        Assert.Equal("  1.5 s  seed: node-d joined; 4 nodes", Assert.Single(_said));
+        Assert.Equal("  1.5 s  seed node: node-d joined; 4 nodes", Assert.Single(_said));
     }
 
     [Fact]

@@ -17,7 +17,7 @@ public sealed class DemoProcessTests : IDisposable
         using DemoProcess process = Start("""echo '{"event":"one"}'; echo '{"a":{"b":1}'; echo plain; echo oops >&2; printf '{"event":"tw'; exit 7""", heard);
         string obituary = process.Obituary("seed-1.log");
         Assert.Equal(["one"], heard);
-        Assert.StartsWith("seed-1 has ended with code 7", obituary, StringComparison.Ordinal);
+        Assert.StartsWith("seed-1 exited with code 7", obituary, StringComparison.Ordinal);
         Assert.Contains("seed-1.log", obituary, StringComparison.Ordinal);
         Assert.All((string[])["  plain", "  oops", "  {\"event\":\"tw"], line => Assert.Contains(line, obituary.Split('\n')));
     }

@@ -31,8 +31,8 @@ public sealed class DownloadedImagesTests : IDisposable
         CliOutcome outcome = CliProcess.Run(_directory.Path, "run", "run.conf");
 
         Assert.Equal(3, outcome.Code);
-        Assert.Contains("they are fetched once to data/fashion-mnist", outcome.Errors);
-        Assert.Contains("by --data DIR", outcome.Errors);
+        Assert.Contains("downloading them once to data/fashion-mnist", outcome.Errors);
+        Assert.Contains("use --data DIR", outcome.Errors);
     }
 
     /// <summary>The answer of a server that has no such file ends the download at once.</summary>

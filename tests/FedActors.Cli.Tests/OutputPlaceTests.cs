@@ -54,7 +54,7 @@ public sealed class OutputPlaceTests : IDisposable
         CliOutcome run = CliProcess.Run(_directory.Path, command, _directory.Configuration(2), option, "/proc/nowhere");
         RunCommandTests.AssertOneError(run, 2);
         Assert.Contains($"{option} is /proc/nowhere", run.Errors, StringComparison.Ordinal);
-        Assert.Contains("Name a place", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("Name a writable location", run.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("partial", run.Errors, StringComparison.Ordinal);
         Assert.Empty(run.Output);
     }

@@ -38,7 +38,7 @@ public sealed class PredictCommandTests : IDisposable
         Assert.StartsWith("-5,no,0.", lines[2], StringComparison.Ordinal);
         Assert.StartsWith("c,yes,0.", lines[3], StringComparison.Ordinal);
         Assert.Contains("1 missing value filled as the model's schema says: ward 1", outcome.Output, StringComparison.Ordinal);
-        Assert.Contains("on 3 rows whose answer is known: accuracy 100.0 %", outcome.Output, StringComparison.Ordinal);
+        Assert.Contains("on 3 rows with a known label: accuracy 100.0 %", outcome.Output, StringComparison.Ordinal);
     }
 
     [Fact]

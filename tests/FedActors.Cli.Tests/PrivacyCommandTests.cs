@@ -85,7 +85,7 @@ public sealed class PrivacyCommandTests : IDisposable
         Assert.Contains("--set run.rounds=", refused.Errors, StringComparison.Ordinal);
         refused = Run("plan --config run.conf --example-level");
         RunCommandTests.AssertOneError(refused, ExitCode.Usage);
-        Assert.Contains("promises no example-level privacy", refused.Errors, StringComparison.Ordinal);
+        Assert.Contains("does not enable example-level privacy", refused.Errors, StringComparison.Ordinal);
         Assert.Contains("data.source = declared", Run("plan --config run.conf --example-level --set training.example-privacy.noise-multiplier=1").Errors, StringComparison.Ordinal);
     }
 
@@ -97,7 +97,7 @@ public sealed class PrivacyCommandTests : IDisposable
     [InlineData("spent --noise -1 --rounds 10 --cohort 5 --population 10 --delta 1e-3", "--noise is '-1'")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --delta 1e-3", "--epsilon")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --accountant gdp", "gdp")]
-    [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --dropout-rate 0.1", "--dropout-rate says nothing with --mechanism central")]
+    [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --dropout-rate 0.1", "--dropout-rate has no effect with --mechanism central")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism distributed", "--dimension is missing")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism distributed --dimension 9 --corruption-rate 0.7", "colluders")]
     [InlineData("plan --rounds 10 --cohort 5 --population 10 --epsilon 1 --delta 1e-3 --mechanism distributed --dimension 9 --dropout-rate 1", "--dropout-rate is '1'")]

@@ -57,7 +57,7 @@ public sealed class ProvisionCommandTests : IDisposable
         _directory.Configuration(2);
         File.WriteAllText(_directory["more.conf"], "include \"try.conf\"\nrun.rounds = 7");
         Done("issue --ca ca --role seed --name seed-1 --host localhost --host ::1 --store postgres://fed@db/fed --listen [::1]:7444 --advertise https://[::1]:7444 --run try.conf --to kits/seed-1");
-        Assert.Contains("carry both together", CliProcess.Run(_directory.Path, ["provision", .. "issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --run more.conf --to kits/hospital-a".Split(' ')]).Errors, StringComparison.Ordinal);
+        Assert.Contains("Move both together", CliProcess.Run(_directory.Path, ["provision", .. "issue --ca ca --role node --name hospital-a --seed https://localhost:7443 --run more.conf --to kits/hospital-a".Split(' ')]).Errors, StringComparison.Ordinal);
         Assert.DoesNotContain(_directory.Path, File.ReadAllText(_directory["kits/seed-1/seed.conf"]) + File.ReadAllText(_directory["kits/hospital-a/node.conf"]), StringComparison.Ordinal);
         Directory.Move(_directory["kits/seed-1"], _directory["carried"]);
         File.Delete(_directory["try.conf"]);
@@ -141,11 +141,11 @@ public sealed class ProvisionCommandTests : IDisposable
         Mistake("issue --ca ca --role node --name a --days 0 --to kits/a", ExitCode.Usage, "1 or more");
         Mistake("issue --ca ca --role node --name a --run nothing.conf --to kits/a", ExitCode.Usage, "there is no file");
         Mistake("issue --ca ca --name a --to kits/a", ExitCode.Usage, "--role");
-        Mistake("issue --ca ca --role node --name a --store sqlite:x --to kits/a", ExitCode.Usage, "only seeds have it");
+        Mistake("issue --ca ca --role node --name a --store sqlite:x --to kits/a", ExitCode.Usage, "applies only to seed nodes");
         Mistake("issue --ca ca --role seed --name a --host x --store mysql:x --to kits/a", ExitCode.Usage, "no store's address");
         Mistake("issue --ca ca --role seed --name a --host x --store postgres://u:secret@h/d --to kits/a", ExitCode.Usage, "no secret");
         Mistake("issue --ca ca --role seed --name a --host x --listen localhost --to kits/a", ExitCode.Usage, "0.0.0.0:7443");
-        Mistake("issue --ca ca --role seed --name a --host x --advertise https://y:1 --to kits/a", ExitCode.Usage, "Say --host y too");
+        Mistake("issue --ca ca --role seed --name a --host x --advertise https://y:1 --to kits/a", ExitCode.Usage, "Add --host y");
         Mistake("renew --ca ca --name b --to kits/b", ExitCode.Usage, "nobody here");
         Assert.Equal(index, File.ReadAllText(_directory["ca/index.json"]));
         Assert.False(Directory.Exists(_directory["kits"]));

@@ -32,7 +32,7 @@ public sealed class RunSubmissionTests
     {
         var error = Assert.Throws<MalformedInputException>(() => RunSubmission.Send(Run("data.where = \"age > 18\""), EarlierSeed));
 
-        Assert.Contains("data.where: the seed is of an earlier release", error.Message, StringComparison.Ordinal);
+        Assert.Contains("data.where: the seed node runs an earlier release", error.Message, StringComparison.Ordinal);
         Assert.Null(_accepted);
     }
 

@@ -43,7 +43,7 @@ public sealed class StatusCommandTests
     {
         Assert.Null(RunText.OthersUnderWay(WithConcurrent(Leading.Run!)));
         Assert.Equal(
-            "without --run this is about run trial, which has ended. Under way: quick; name one with --run.",
+            "without --run this applies to run trial, which has ended. Still active: quick; select one with --run.",
             RunText.OthersUnderWay(WithConcurrent(Leading.Run! with { Phase = "ended" })));
     }
 
@@ -60,8 +60,8 @@ public sealed class StatusCommandTests
     public void The_cluster_tells_who_is_away_and_where_the_aggregator_is()
     {
         SeedStatus status = Leading with { Cluster = [new("seed-1", "seed", "up"), new("seed-2", "seed", "up"), new("lyon", "centre", "up"), new("wien", "centre", "away")] };
-        Assert.Contains("cluster: 2 seeds up, 1 centre up, 1 centre away; the aggregator is at seed-1", StatusCommand.Lines(status, Now));
-        Assert.Equal("seeds: seed-1 up, leads and has the aggregator; seed-2 up", ClusterText.Seeds(status));
+        Assert.Contains("cluster: 2 seed nodes up, 1 site up, 1 site away; the aggregator is at seed-1", StatusCommand.Lines(status, Now));
+        Assert.Equal("seed nodes: seed-1 up, leads and has the aggregator; seed-2 up", ClusterText.Seeds(status));
         Assert.Null(ClusterText.Seeds(Leading));
         Assert.Equal("in no run yet: wien away", ClusterText.Newcomers(status, ["lyon"]));
         Assert.Null(ClusterText.Newcomers(status, ["lyon", "wien"]));
@@ -70,7 +70,7 @@ public sealed class StatusCommandTests
     [Fact]
     public void That_nobody_stands_by_is_said_where_somebody_could()
     {
-        Assert.Contains(StatusCommand.Lines(Leading with { StandingBy = [] }, Now), line => line.StartsWith("no other seed stands by", StringComparison.Ordinal));
+        Assert.Contains(StatusCommand.Lines(Leading with { StandingBy = [] }, Now), line => line.StartsWith("no standby", StringComparison.Ordinal));
         Assert.DoesNotContain(StatusCommand.Lines(Leading with { StandingBy = [], Store = new StoreStatus("sqlite", true, null, null) }, Now), line => line.Contains("stands by", StringComparison.Ordinal));
     }
 
@@ -80,7 +80,7 @@ public sealed class StatusCommandTests
         var centres = new CentresSummary { Centres = 2, TookPart = 2, CountedLeast = 7, CountedMost = 7, MeasuredOn = "test", Metrics = new ModelMetrics { Examples = 96, Accuracy = 0.875 } };
         List<string> lines = StatusCommand.Lines(Leading, Now, centres);
         Assert.Contains("run trial: waiting, 7 of 10 rounds committed, accuracy 87.5 % on 96 test rows of 2 sites, the last model", lines);
-        Assert.Contains("centres: 2 of 2 centres took part, each 7 times", lines);
+        Assert.Contains("sites: 2 of 2 sites took part, each 7 times", lines);
         Assert.EndsWith("on 96 test rows of 2 sites, the model of round 7", RunLine(centres with { MetricsCentres = 2, MetricsRound = 7 }));
         Assert.EndsWith(
             "on 96 test rows of 1 of 2 sites (bonn), the model of round 6 (model export gives round 7)",

@@ -59,9 +59,9 @@ public sealed class SweepCommandTests : IDisposable
     }
 
     [Theory]
-    [InlineData("--try run.rounds=2,5", "--rounds is for all trials")]
-    [InlineData("--try run.rounds=2,5 --search halving", "halving decides how long")]
-    [InlineData("--try seed=1,2 --seed 3", "--seed is for all trials")]
+    [InlineData("--try run.rounds=2,5", "--rounds applies to all trials")]
+    [InlineData("--try run.rounds=2,5 --search halving", "halving determines how long")]
+    [InlineData("--try seed=1,2 --seed 3", "--seed applies to all trials")]
     [InlineData("--try training.epochs=1,2 --by r2", "--by is r2, but the model tells classes")]
     [InlineData("--try training.epochs=0,2", "--try training.epochs=0")]
     public void A_sweep_that_could_name_no_true_winner_is_refused(string arguments, string words)
@@ -110,7 +110,7 @@ public sealed class SweepCommandTests : IDisposable
     {
         CliOutcome run = CliProcess.Run(_directory.Path, [.. Command, "--try", "training.epochs=1,2", "--data", "pictures", "--kit", "olga"]);
         Assert.Equal((2, ""), (run.Code, run.Output));
-        Assert.Contains("--data and --threads are for simulations", run.Errors, StringComparison.Ordinal);
+        Assert.Contains("--data and --threads apply only to simulations", run.Errors, StringComparison.Ordinal);
     }
 
     private JsonElement[] Runs(string[] command) => [.. JsonDocument.Parse(CliProcess.Run(_directory.Path, [.. command, "--json"]).Output).RootElement.GetProperty("runs").EnumerateArray()];

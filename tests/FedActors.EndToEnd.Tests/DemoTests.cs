@@ -36,7 +36,7 @@ public sealed class DemoTests : IDisposable
         using Process demo = Start();
         Task<string> errors = demo.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken);
         using var patience = new CancellationTokenSource(Patience);
-        while (await demo.StandardOutput.ReadLineAsync(patience.Token) is { } line && !line.Contains("is started while the run goes on", StringComparison.Ordinal))
+        while (await demo.StandardOutput.ReadLineAsync(patience.Token) is { } line && !line.Contains("is started while the runs continue", StringComparison.Ordinal))
         {
             Assert.DoesNotContain("client-", line, StringComparison.Ordinal);
         }
@@ -47,7 +47,7 @@ public sealed class DemoTests : IDisposable
         Assert.True(demo.WaitForExit(Patience), "The demo does not end.");
         Assert.Equal(1, demo.ExitCode);
         string told = await errors;
-        Assert.Contains("seed-1 has ended with code 137", told, StringComparison.Ordinal);
+        Assert.Contains("seed-1 exited with code 137", told, StringComparison.Ordinal);
         Assert.Contains("\"event\":\"round\"", told, StringComparison.Ordinal);
         Assert.DoesNotContain("Next:", await rest, StringComparison.Ordinal);
     }

@@ -34,8 +34,8 @@ public sealed class SampleRunsTests : IDisposable
     public async Task The_factory_has_a_better_model_with_task_sizing()
     {
         Copy("Factory");
-        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run"), "AUC 0.937, F1 0.856", "30 of 30 centres took part");
-        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run --set run.task-sizing.enabled=false"), "AUC 0.876, F1 0.786", "21 of 30 centres took part");
+        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run"), "AUC 0.937, F1 0.856", "30 of 30 sites took part");
+        AssertAsOnPage("Factory", await RunAsync("samples/Factory/run --set run.task-sizing.enabled=false"), "AUC 0.876, F1 0.786", "21 of 30 sites took part");
     }
 
     [Fact]

@@ -43,7 +43,7 @@ public sealed partial class OwnTrainerTests
         await using var federation = new Federation($"{Alone}run.attempts-max = 1\n");
         await federation.SeedAsync(_ => { });
         await federation.WebAsync("anna", 0, new Throwing(), Declared);
-        await federation.SaysAsync("the run has ended: it has failed; the operators see why");
+        await federation.SaysAsync("the run has ended: it has failed; the operators can see the reason");
 
         Assert.StartsWith("Warning: training in round 1 broke: System.FormatException", Assert.Single(federation.Said, said => said.Contains("Jane Doe", StringComparison.Ordinal)), StringComparison.Ordinal);
         Assert.Contains("by anna: Training of anna in round 1 failed", Assert.Single(federation.Said, said => said.Contains("the run has failed", StringComparison.Ordinal)), StringComparison.Ordinal);

@@ -93,7 +93,7 @@ public sealed class HostLogTests
         }).Split('\n', StringSplitOptions.RemoveEmptyEntries);
         // At 0, 10, 30, 70, 150, 310 and 630 s, then every ten minutes.
         Assert.Equal(7 + 4, Told([.. Enumerable.Range(0, 3600).Select(second => (second, (string?)Full))]).Length);
-        Assert.EndsWith("round 1 is not committed yet, the store did not take it: The connection was lost. It is tried again.", Told((0, Full), (1, Lost), (2, Lost))[^1], StringComparison.Ordinal);
+        Assert.EndsWith("round 1 is not committed yet, because the write to the store failed: The connection was lost. It is tried again.", Told((0, Full), (1, Lost), (2, Lost))[^1], StringComparison.Ordinal);
         Assert.Equal(3, Told((0, Full), (1, null), (2, Full)).Length);
     }
 
@@ -124,8 +124,8 @@ public sealed class HostLogTests
 
     [Theory]
     [InlineData("--confg x", "unknown argument '--confg'")]
-    [InlineData("--config", "--config wants a value")]
-    [InlineData("--set rounds", "path=value is wanted")]
+    [InlineData("--config", "--config needs a value")]
+    [InlineData("--set rounds", "expected path=value")]
     public void Mistake_on_the_command_line_is_named(string arguments, string piece) =>
         Assert.Contains(piece, Assert.Throws<ArgumentException>(() => HostArguments.Parse(arguments.Split(' '), "seed.conf")).Message, StringComparison.Ordinal);
 

@@ -95,7 +95,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
         Assert.Equal("it waits for nodes: a round needs the updates of 5 (run.uploads-min), and 2 can deliver", Status().Run!.Detail);
         _state.Queue.Hear(new RunEvent.MemberUnfit(new ClientId(1), default, "too little memory"));
-        Assert.EndsWith("and 1 can deliver. client-1 is here and cannot be asked: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("and 1 can deliver. client-1 is connected but cannot be selected: too little memory", Status().Run!.Detail, StringComparison.Ordinal);
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(2), default, 3));
         Assert.Null(Status().Run!.Detail);
@@ -204,7 +204,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(0), default, 1));
         _state.Queue.Hear(new RunEvent.MemberJoined(new ClientId(1), default, 2));
         _state.Queue.Hear(new RunEvent.MemberEmpty(new ClientId(1), "it has no examples"));
-        Assert.Equal("it waits for nodes: 1 of 2 can take part. client-1 is here and cannot be asked: it has no examples", Status().Run!.Detail);
+        Assert.Equal("it waits for nodes: 1 of 2 can take part. client-1 is connected but cannot be selected: it has no examples", Status().Run!.Detail);
         Assert.DoesNotContain("client-1", Status().Run!.DetailForSites, StringComparison.Ordinal);
 
         _state.Queue.Hear(new RunEvent.MemberEmpty(new ClientId(1), null));

@@ -73,9 +73,9 @@ public sealed class SeedViewTests : IDisposable
     }
 
     [Theory]
-    [InlineData(RunEndReason.Failed, "has failed: nobody came. Mend what made it fail and restart the leading seed: the run goes on with round 5.")]
+    [InlineData(RunEndReason.Failed, "has failed: nobody came. Fix the cause and restart the leader: the run resumes with round 5.")]
     [InlineData(RunEndReason.RoundsDone, "raise run.rounds")]
-    [InlineData(RunEndReason.TargetReached, "move run.target-accuracy")]
+    [InlineData(RunEndReason.TargetReached, "change run.target-accuracy")]
     [InlineData(RunEndReason.TimeSpent, "raise run.time-budget")]
     [InlineData(RunEndReason.Stopped, "is not taken back; give the run's configuration another name")]
     public void A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
