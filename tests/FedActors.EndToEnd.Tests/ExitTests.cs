@@ -76,7 +76,7 @@ public sealed partial class ExitTests
     public void The_text_of_an_exception_stays_at_the_site()
     {
         var declined = new AggregatorMessage.TaskDeclined(default, "Training of client-3 in round 2 broke: bad row 'huntington'");
-        Assert.Equal("Training of client-3 in round 2 broke; the node's own log says why.", ((AggregatorMessage.TaskDeclined)Outbound.Of(declined, new DataSetRules().Metrics)).Reason);
+        Assert.Equal("Training of client-3 in round 2 broke; the node's own log has the reason.", ((AggregatorMessage.TaskDeclined)Outbound.Of(declined, new DataSetRules().Metrics)).Reason);
     }
 
     [Fact]

@@ -63,6 +63,6 @@ public sealed class ProbeTests
         taken.Start();
         (int code, string errors) = cluster.NodeProcess(0, $"node.probes=\"{taken.LocalEndpoint}\"").End();
         Assert.Equal(3, code);
-        Assert.Contains($"node.probes: {taken.LocalEndpoint} cannot be listened on", errors, StringComparison.Ordinal);
+        Assert.Contains($"node.probes: cannot listen on {taken.LocalEndpoint}", errors, StringComparison.Ordinal);
     }
 }

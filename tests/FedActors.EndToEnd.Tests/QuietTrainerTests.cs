@@ -20,7 +20,7 @@ public sealed class QuietTrainerTests
             outcome = new QuietTrainer(new Diverging(), log, tellsReasons: false).Train(new TrainingTask(1, new RoundNumber(3), new ClientId(2), new LocalTraining()), [], [], TestContext.Current.CancellationToken);
         }
 
-        Assert.Equal("Training of client-2 in round 3 failed; the node's own log says why.", Assert.IsType<TrainingOutcome.Failed>(outcome).Reason);
+        Assert.Equal("Training of client-2 in round 3 failed; the node's own log has the reason.", Assert.IsType<TrainingOutcome.Failed>(outcome).Reason);
         Assert.Contains("the loss is nan", $"{said}", StringComparison.Ordinal);
     }
 

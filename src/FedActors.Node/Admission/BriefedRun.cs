@@ -1,9 +1,9 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>Finds the run that a brief belongs to. The steps that add up columns and scores have names of their own.</summary>
+/// <summary>Maps a brief to the run that it belongs to. The steps that sum columns and scores have their own run names.</summary>
 internal static class BriefedRun
 {
-    /// <summary>The description that the site decides on; null if the seeds give none for this step.</summary>
+    /// <summary>Returns the description that the site must accept, or null if the seed nodes send none for this step.</summary>
     public static RunDescription? DescriptionOf(RunBrief brief) =>
         brief.Description is { } said && (brief.Stage is RunStage.Sum or RunStage.AddScores || said.Run == brief.Run
             || (brief.Stage is RunStage.TrainFold or RunStage.ScoreFolds && said.Covers(brief.Run)))
@@ -11,7 +11,7 @@ internal static class BriefedRun
 
     public static string NameOf(RunBrief brief) => DescriptionOf(brief)?.Run ?? FromStepName(brief) ?? brief.Run;
 
-    /// <summary>Seeds of earlier releases name the step only.</summary>
+    /// <summary>Derives the run's name from the step's name, which is all that seed nodes of earlier releases send.</summary>
     private static string? FromStepName(RunBrief brief) => brief.Stage switch
     {
         RunStage.Sum => SumsRun.RunOf(brief.Run),

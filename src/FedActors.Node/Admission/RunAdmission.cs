@@ -1,10 +1,9 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Keeps the site's position on the run of one lane, examines it again when that is due, and records each change. One caller at a
-/// time.
+/// Holds the site's decision on the run of one lane, reviews it again when necessary, and logs each change. Not thread-safe.
 /// </summary>
-/// <param name="lane">The concurrent run; empty for the queue.</param>
+/// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, TimeProvider time) : IDisposable
 {
     private static readonly TimeSpan ReadAgain = TimeSpan.FromSeconds(10);
@@ -14,12 +13,12 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
     private (string Run, Sha256Digest? Digest)? _requested;
     private (SiteDecision Decision, string? Why)? _decided;
 
-    /// <summary>The site's position on a run. It reads the site's data if the run is new, so it may take a while.</summary>
+    /// <summary>Returns the site's decision on a run. It reads the site's data if the run is new, so it can be slow.</summary>
     public SiteRun Consider(string run, RunDescription? description)
     {
         if (_present is not null && _present.Run != run)
         {
-            // The queue's next run comes after the concurrent runs that wait.
+            // Give up the place in line, so that waiting concurrent runs go before the next queued run.
             site.Limit.Leave(lane);
         }
 
@@ -44,7 +43,7 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         return present;
     }
 
-    /// <summary>The run has ended: its data are let go, and nobody is asked to approve it any longer.</summary>
+    /// <summary>Releases the data of a finished run and clears its approval request.</summary>
     public void End()
     {
         Dispose();
@@ -84,7 +83,8 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
             (_requested, _decided) = ((part.Run, digest), null);
             SiteRequest? request = part.Request ?? (part.Description is { } asked
                 ? new(site.Federation, asked, part.DataSet, part.Rules.CellMin, SiteMetrics.None) : null);
-            site.Record.Add(Entry(SiteLogEvent.Request, request is null ? "The seeds name the run and do not describe it."
+            site.Record.Add(Entry(SiteLogEvent.Request, request is null ? "The seed nodes sent the run's name without a "
+                + "description."
                 : string.Join(" ", RequestSummary.Of(request)
                     .Where(line => part.Request is not null || line.Heading is not ("Columns" or "What leaves"))
                     .Select(line => $"{line.Heading}: {line.Text}."))));
@@ -113,8 +113,8 @@ internal sealed class RunAdmission(SiteContext site, string lane, ILogger log, T
         }
         catch (IOException error)
         {
-            // The exit lets nothing out while the log cannot be written.
-            log.Event(LogLevel.Error, "site-log", $"the decision is not in the site log: {error.Message}",
+            // Continuing is safe, because SiteExit sends nothing while the log cannot be written.
+            log.Event(LogLevel.Error, "site-log", $"the decision could not be written to the site log: {error.Message}",
                 ("reason", error.Message));
         }
     }

@@ -1,40 +1,41 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>A site's own table or pictures as one run uses them, read afresh for that run.</summary>
+/// <summary>A site's table or images as used by one run. They are read again for every run.</summary>
 internal sealed class RunData : IDisposable
 {
     private SiteRows? _opened;
 
-    /// <summary>The selected rows; null if the data are no table of the site's own.</summary>
+    /// <summary>The selected rows; null if the data are not the site's own table.</summary>
     public SiteRows? Rows { get; private set; }
 
-    /// <summary>The rows of a run of analyses; null if the run trains.</summary>
+    /// <summary>The rows of a run of analyses; null for a training run.</summary>
     public SiteStudy? Study { get; set; }
 
-    /// <summary>Whether the node reads the data itself, so that it can describe them.</summary>
+    /// <summary>Whether the node reads the data itself and can therefore describe them.</summary>
     public bool IsDescribed => this is not { Rows: null, Pictures: null, Study: null };
 
-    /// <summary>How the site would read its pictures by itself; null if it has none.</summary>
+    /// <summary>The schema that the site infers from its own images; null if it has no images.</summary>
     public Schema? Pictures { get; private init; }
 
     /// <summary>See <see cref="LabelledImages.CountByClass"/>.</summary>
     public IReadOnlyList<long>? PicturesByClass { get; private init; }
 
     /// <summary>
-    /// Whether a node reads its data by a run's schema. Data that are divided among nodes are read alike by all of them.
+    /// Whether the node reads its data using the run's schema. Data that are partitioned across nodes need no schema, because
+    /// all nodes read them identically.
     /// </summary>
     public static bool FollowsSchema(NodeOptions options) => options is { Centre: null, Federation.Data: { Centres: 1 } data }
         && (data.IsTable || data.Source == DataSource.Pictures);
 
     /// <summary>
-    /// Whether runs choose among a node's data or say how they are read, so that nothing can be prepared before a run.
+    /// Whether runs select the node's data or determine how they are read, so that nothing can be prepared in advance.
     /// </summary>
     public static bool DependsOnRun(NodeOptions node, bool hasTrainer) =>
         node.DataSets.Count > 0 || (!hasTrainer && FollowsSchema(node));
 
-    /// <param name="hasTrainer">Whether a program's own trainer has the data.</param>
-    /// <exception cref="DataRequestException">The data cannot meet the request.</exception>
-    /// <exception cref="MalformedInputException">They are missing or damaged.</exception>
+    /// <param name="hasTrainer">Whether the data are read by the host program's own trainer.</param>
+    /// <exception cref="DataRequestException">The data cannot satisfy the request.</exception>
+    /// <exception cref="MalformedInputException">The data are missing or damaged.</exception>
     public static RunData Open(NodeOptions options, DataRequest request, SchemaLabel? label, bool hasTrainer)
     {
         DataOptions data = options.Federation.Data;
@@ -59,7 +60,7 @@ internal sealed class RunData : IDisposable
         };
     }
 
-    /// <summary>Leaves out all rows but these.</summary>
+    /// <summary>Restricts the data to the rows with these fingerprints.</summary>
     public void Keep(ulong[] fingerprints)
     {
         Study = Study?.Only(fingerprints);
@@ -69,7 +70,7 @@ internal sealed class RunData : IDisposable
     public void Dispose() => _opened?.Dispose();
 
     /// <summary>
-    /// A label in the run's schema chooses the column of that name. A site without such a column calls its label otherwise.
+    /// Opens the table with the label column named in the run's schema. If the site has no such column, its own label is used.
     /// </summary>
     private static SiteRows OpenTable(DataOptions data, DataRequest request, SchemaLabel? label)
     {
@@ -94,7 +95,8 @@ internal sealed class RunData : IDisposable
     }
 
     /// <summary>
-    /// Only a table of the site's own can be narrowed. A node that shares the run's file has applied the same request already.
+    /// Rejects a row or column selection, which works only on the site's own table. A node that shares the run file has already
+    /// applied the same selection.
     /// </summary>
     private static void RequireNoChoice(DataOptions data, DataRequest request)
     {
@@ -104,9 +106,9 @@ internal sealed class RunData : IDisposable
             && request with { Set = null, Shuffled = null } != data.RequestForSites with { Set = null, Shuffled = null })
         {
             const string Problem =
-                "the run chooses rows or columns, and the site's data are not a table of its own to choose from";
+                "the run selects rows or columns, but the site's data are not a table of its own";
             throw new DataRequestException("data.source",
-                $"{Problem}. Use source = csv or sql with centres = 1, or remove the choice from the run.", Problem);
+                $"{Problem}. Use source = csv or sql with centres = 1, or remove the selection from the run.", Problem);
         }
     }
 }

@@ -1,14 +1,14 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Holds a node to <c>node.runs-max</c>. Lanes are served in the order in which they came, so that nodes with the same limit join
-/// the same runs and do not wait for each other. Safe for many threads.
+/// Enforces <c>node.runs-max</c>. Lanes are admitted in arrival order, so nodes with the same limit join the same runs and do
+/// not deadlock. Thread-safe.
 /// </summary>
 internal sealed class RunLimit(int runsMax)
 {
     private readonly List<string> _line = [];
 
-    /// <summary>Puts a lane in line unless it is there; true if it is among those that may take part.</summary>
+    /// <summary>Adds a lane to the waiting line if necessary. Returns true if the lane is within the limit.</summary>
     public bool TryEnter(string lane)
     {
         lock (_line)
@@ -22,7 +22,7 @@ internal sealed class RunLimit(int runsMax)
         }
     }
 
-    /// <summary>The lane's run has ended, or the site does not take part in it for another reason.</summary>
+    /// <summary>Removes a lane from the line because its run has ended or the site is not taking part.</summary>
     public void Leave(string lane)
     {
         lock (_line)

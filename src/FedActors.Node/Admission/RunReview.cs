@@ -1,16 +1,17 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// Examines a run for a site, in this order: data set, policy, number of runs, data, approval, and answers over nearly the same
-/// rows.
+/// Reviews a run for a site. It checks, in this order: the data set, the policy, the run limit, the data, the approval, and
+/// overlap with the rows of earlier runs.
 /// </summary>
-/// <param name="lane">The concurrent run; empty for the queue.</param>
+/// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 {
-    // Too few rows, none, and too small a difference share one sentence: telling them apart would answer a question about a few
-    // rows.
+    // One message covers no rows, too few rows and too small a difference, because distinguishing them would disclose
+    // information about a few rows.
     private const string FilterRefused =
-        "its rows are too few there, or differ by too few from those of an earlier run (node.policy.cell-min); change data.where";
+        "the run selects too few rows at that site, or its rows differ by too few from those of an earlier run "
+        + "(node.policy.cell-min); change data.where";
 
     private StudyReview? _study;
 
@@ -38,7 +39,8 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (description?.Validation is not null && (!RunData.FollowsSchema(options) || options.Federation is { Data.IsTable: false }
             or { Model.IsOfProcess: true } or { DrawsUpdates: true } || (site.HasTrainer && options.State == site.Options.State)))
         {
-            const string Needs = "validation.folds needs a table of the site's own, and no script or trainer of its own";
+            const string Needs = "validation.folds requires the site's own table and does not support a script or a custom "
+                + "trainer";
             return new(run, description, options) { Refusal = new(Needs, Needs) };
         }
 
@@ -69,19 +71,21 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         {
             return rules.Approval == ApprovalMode.Manual
                 ? new PolicyRefusal(
-                    "approval", $"run {run}: the seeds do not describe it, so nobody can approve it. They must be upgraded")
+                    "approval", $"run {run}: the seed nodes send no description, so it cannot be approved. Upgrade the seed "
+                        + "nodes")
                 : rules.Policy?.JudgeName(run);
         }
 
         return rules.ExampleBudget is not null && description.Protection.ExamplePrivacy is null
             ? new PolicyRefusal("example-privacy",
-                $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max demands")
+                $"run {run}: it has no training.example-privacy, which node.example-privacy.epsilon-max requires")
             : rules.Policy is not { } policy ? null : description.Protection.Judge(policy, run, site.Ledgers.Memory(options))
                 ?? (options.Federation.Model.IsOfScript ? description.Method.Script?.Judge(policy, run) : null);
     }
 
     /// <param name="ofRows">
-    /// Why the filter fails. It depends on rows, so a site that approves by hand says it only after the approval.
+    /// The reason why the filter failed. It depends on the rows, so a site with manual approval discloses it only after
+    /// approval.
     /// </param>
     private RunData Read(NodeOptions options, RunDescription? description, out RunRefusal? ofRows)
     {
@@ -147,7 +151,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
         if (claim?.Rows is not { } usable)
         {
             string why = selected.Length < cellMin ? $"are fewer than {cellMin}"
-                : $"differ by fewer than {cellMin} from those that earlier runs have used or runs under way use";
+                : $"differ by fewer than {cellMin} from those of an earlier or active run";
             return new RunRefusal(FilterRefused, $"its {Figures.Count(selected.Length, "row")} {why} (node.policy.cell-min), so "
                 + "its results would reveal single rows")
             {
@@ -157,7 +161,7 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
 
         if (usable.Length < selected.Length)
         {
-            string cause = data.Study is null ? $"since an earlier run fewer than {cellMin} rows have changed"
+            string cause = data.Study is null ? $"fewer than {cellMin} rows have changed since an earlier run"
                 : $"the complete rows differ by fewer than {cellMin} from those of an earlier run";
             log.Event(LogLevel.Warning, "data", $"{Figures.Count(selected.Length - usable.Length, "row")} held back: {cause} "
                 + "(node.policy.cell-min), and the difference between the two runs would reveal them"
@@ -182,6 +186,6 @@ internal sealed class RunReview(SiteContext site, string lane, ILogger log)
     private static RunRefusal RefusalOf(Exception error, NodeOptions options) => new(
         error is DataRequestException misfit && options.Rules.Metrics.Allows(SiteMetrics.Columns)
             ? misfit.ForOperator.TrimEnd('.')
-            : "its data cannot be read for this run, and its own log says why",
+            : "its data cannot be read for this run; the site's log has the reason",
         error.Message.TrimEnd('.')) { MayPass = true };
 }

@@ -1,14 +1,14 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>What the admissions of all lanes of a node share.</summary>
-/// <param name="HasTrainer">Whether a program's own trainer has the default data.</param>
+/// <summary>The state that the admissions of all of a node's lanes share.</summary>
+/// <param name="HasTrainer">Whether the default data set is read by the host program's own trainer.</param>
 internal sealed record SiteContext(NodeOptions Options, string Federation, SiteLog Record, SiteLedgers Ledgers, bool HasTrainer)
 {
     public Approvals Approvals { get; } = new(Options.State);
 
     public RunLimit Limit { get; } = new(Options.RunsMax);
 
-    /// <summary>Stores a result that stays at the site, and logs it. A failure does not concern the run.</summary>
+    /// <summary>Stores and logs a result that stays at the site. A failure to store it does not affect the run.</summary>
     public void Keep(string run, AnalysisResult result, ILogger log)
     {
         try
@@ -22,7 +22,8 @@ internal sealed record SiteContext(NodeOptions Options, string Federation, SiteL
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            log.Event(LogLevel.Warning, "private-result", $"a result of run {run} for this site is not stored: {error.Message}");
+            log.Event(LogLevel.Warning, "private-result", $"this site's own result of run {run} could not be stored: "
+                + $"{error.Message}");
         }
     }
 }

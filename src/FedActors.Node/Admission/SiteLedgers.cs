@@ -1,19 +1,19 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// The records that protect a site over all its runs. Each exists once for a data set and is shared by the runs under way, so
-/// that they cannot exceed a bound together. Safe for many threads.
+/// The ledgers that protect a site across all its runs. Active runs share one instance of each per data set, so that together
+/// they cannot exceed a limit. Thread-safe.
 /// </summary>
 internal sealed class SiteLedgers(ILogger log)
 {
     private readonly Dictionary<(Type Kind, string State), object> _opened = [];
 
-    /// <summary>Rounds per day, opened sums, and what runs with client-level privacy have spent.</summary>
-    /// <exception cref="MalformedInputException">Its file is damaged.</exception>
+    /// <summary>Returns the record of rounds per day, unmasked sums and client-level privacy spending.</summary>
+    /// <exception cref="MalformedInputException">The file is damaged.</exception>
     public SiteMemory Memory(NodeOptions options) => Open(options, () => FileSiteMemory.Open(
         options.State, Today, trouble => log.Event(LogLevel.Warning, "memory", trouble), options.Rules.Policy));
 
-    /// <exception cref="MalformedInputException">Its file is damaged.</exception>
+    /// <exception cref="MalformedInputException">The ledger file is damaged.</exception>
     public ExampleLedger Examples(NodeOptions options) =>
         Open(options, () => new ExampleLedger(Path.Combine(options.State, "example-ledger.json")));
 
@@ -22,7 +22,7 @@ internal sealed class SiteLedgers(ILogger log)
     public StudyHistory Studies(NodeOptions options) =>
         Open(options, () => new StudyHistory(options.State, Rows(options), options.Rules.CellMin));
 
-    /// <summary>Null if the node keeps none.</summary>
+    /// <summary>Returns the receipt store, or null if the node keeps no receipts.</summary>
     public SiteReceipts? Receipts(NodeOptions options) => options.ReceiptsMax == 0 ? null
         : Open(options, () => new SiteReceipts(Path.Combine(options.State, "receipts"), options.ReceiptsMax));
 

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>One run at this site: the data that it uses here, and whether the site has accepted it.</summary>
-/// <param name="description">Null if the seeds are of an earlier release and name the run only.</param>
-/// <param name="options">The node with the run's data set as its data.</param>
+/// <summary>One run at this site: the data that it uses and whether the site has accepted it.</summary>
+/// <param name="description">Null if the seed nodes are of an earlier release and send only the run's name.</param>
+/// <param name="options">The node's options for the run's data set.</param>
 internal sealed class SiteRun(string run, RunDescription? description, NodeOptions options) : IDisposable
 {
     private bool _isClaimRecorded;
@@ -15,7 +15,9 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 
     public string DataSet => description?.Data.Set ?? SiteRequest.DefaultDataSet;
 
-    /// <summary>The node with the selected rows as its data. Pictures take only the run's test share and split.</summary>
+    /// <summary>
+    /// The node's options restricted to the selected rows. For images, only the run's test share and split are applied.
+    /// </summary>
     public NodeOptions Options => options with
     {
         Federation = options.Federation with
@@ -36,29 +38,29 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
 
     public DataSetRules Rules => options.Rules;
 
-    /// <summary>What was read for the run; null if it was refused before.</summary>
+    /// <summary>The data read for the run; null if the run was refused before reading.</summary>
     public RunData? Data { get; init; }
 
     public SiteRequest? Request { get; init; }
 
-    /// <summary>Why the site does not take part; null if only a person could still object.</summary>
+    /// <summary>The reason why the site does not take part; null if at most a manual approval is outstanding.</summary>
     public RunRefusal? Refusal { get; init; }
 
-    /// <summary>Reads a person's present decision; null if the site needs none.</summary>
+    /// <summary>Returns the current manual decision; null if the site does not require approval.</summary>
     public Func<Verdict?>? Approval { get; init; }
 
     /// <summary>
-    /// Whether the data were prepared for the run. A request that had to wait is read again once it is approved.
+    /// Whether the data are prepared for the run. A run that waited for approval reads them again once it is approved.
     /// </summary>
     public bool IsReady { get; init; }
 
-    /// <summary>The rows that the run may use; null if the site does not guard against differences between runs.</summary>
+    /// <summary>The rows that the run may use; null if the site does not guard against differencing between runs.</summary>
     public RowHistory.RowClaim? Claim { get; init; }
 
-    /// <summary>It can change at any time, because a person can withdraw an approval.</summary>
+    /// <summary>Whether the site accepts the run. This can change at any time, because an approval can be withdrawn.</summary>
     public bool IsAccepted => IsReady && Refusal is null && (Approval is null || Approval() == Verdict.Approved);
 
-    /// <summary>The site's decision, as the seed gets it.</summary>
+    /// <summary>Returns the site's decision in the form that is sent to the seed node.</summary>
     public SiteDecision Decision() => (Refusal, Approval is null ? Verdict.Approved : Approval()) switch
     {
         ({ } refusal, _) => new() { Decision = Acceptance.Declined, Flaw = refusal.ForOperator },
@@ -68,7 +70,7 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
         _ => new() { Decision = IsReady ? Acceptance.Accepted : Acceptance.Considering },
     };
 
-    /// <exception cref="IOException">What has to be noted first could not be written.</exception>
+    /// <exception cref="IOException">The used rows could not be recorded.</exception>
     public void PrepareUpdate()
     {
         if (!_isClaimRecorded)
@@ -85,14 +87,14 @@ internal sealed class SiteRun(string run, RunDescription? description, NodeOptio
     }
 }
 
-/// <summary>Why a site declines a run.</summary>
-/// <param name="ForOperator">A clause for the seed. It has nothing of the site's rows.</param>
+/// <summary>The reason why a site declines a run.</summary>
+/// <param name="ForOperator">A clause for the seed node. It discloses nothing about the site's rows.</param>
 /// <param name="ForSite">A sentence for the site's own logs, with the fix.</param>
 internal sealed record RunRefusal(string ForOperator, string ForSite)
 {
-    /// <summary>Whether the cause lies in the data, which may be corrected while the node runs.</summary>
+    /// <summary>Whether the cause is in the data, which can be corrected while the node is running.</summary>
     public bool MayPass { get; init; }
 
-    /// <summary>Whether the node only has too many runs, so that this one waits its turn.</summary>
+    /// <summary>Whether the only cause is the node's run limit, so that the run waits for its turn.</summary>
     public bool IsOfLimit { get; init; }
 }

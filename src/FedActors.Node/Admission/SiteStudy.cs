@@ -1,9 +1,9 @@
 namespace FedActors.Node.Admission;
 
-/// <summary>The rows that a run of analyses uses at this site, and how the site will remember them.</summary>
+/// <summary>The rows that a run of analyses uses at this site, and its entry for the study history.</summary>
 internal sealed record SiteStudy(StudyTable Table, AnsweredStudy Entry)
 {
-    /// <summary>Holds back all complete rows but these.</summary>
+    /// <summary>Restricts the study to the complete rows with these fingerprints.</summary>
     public SiteStudy Only(ulong[] fingerprints) => fingerprints.Length == Table.Rows ? this
         : new(Table.Only(fingerprints.ToHashSet()), Entry with { Rows = RowHistory.Digest(fingerprints) });
 }

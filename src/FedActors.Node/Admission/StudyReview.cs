@@ -1,7 +1,7 @@
 namespace FedActors.Node.Admission;
 
 /// <summary>
-/// The steps of a <see cref="RunReview"/> that differ for a run of analyses. <c>fedactors check</c> takes them too.
+/// The steps of a <see cref="RunReview"/> that are specific to a run of analyses. <c>fedactors check</c> also uses them.
 /// </summary>
 internal sealed class StudyReview(RunDescription description, NodeOptions options)
 {
@@ -10,12 +10,12 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
 
     private AnalysisNeeds Needs => field ??= StudyNeeds.Of(_plan, _methods);
 
-    /// <summary>Why the site declines without reading its data; null if it does not.</summary>
+    /// <summary>Returns the reason why the site declines the run without reading its data, or null if there is none.</summary>
     public RunRefusal? Validate()
     {
         if (options.SiteName is { } own && description.Sites?.Contains(own) == false)
         {
-            return new RunRefusal("it is not in run.sites", "this site is not among those that it names");
+            return new RunRefusal("it is not in run.sites", "this site is not listed in the run's run.sites");
         }
 
         if (_plan.Analyses.FirstOrDefault(analysis => _methods.Find(analysis.Kind) is null) is { } unknown)
@@ -45,7 +45,7 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
     {
         if (hasTrainer || !RunData.FollowsSchema(options) || !options.Federation.Data.IsTable)
         {
-            const string Problem = "analyses need a table, and the site's data are not a table of its own";
+            const string Problem = "analyses need a table, but the site's data are not a table of its own";
             throw new DataRequestException("data.source", $"{Problem}. Use source = csv or sql with centres = 1.", Problem);
         }
 
@@ -61,8 +61,8 @@ internal sealed class StudyReview(RunDescription description, NodeOptions option
         return new RunData { Study = new SiteStudy(table, entry) };
     }
 
-    /// <summary>Adds what the analyses mean at this site to a request.</summary>
-    /// <param name="hasRows">False if the filter has failed, so that the study was read without it.</param>
+    /// <summary>Adds the site-specific details of the analyses to a request.</summary>
+    /// <param name="hasRows">False if the filter failed and the study was read without it.</param>
     public SiteRequest Complete(SiteRequest request, SiteStudy study, StudyHistory history, bool hasRows)
     {
         string[] columns = [.. study.Table.Columns.Select(column => column.Name).Order(StringComparer.Ordinal)];

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Node.Exit;
 
-/// <summary>A site's answer to a query, field by field, for the site's log.</summary>
+/// <summary>Formats a site's answer to a query for the site's log.</summary>
 internal static class AnswerText
 {
-    // Nobody reads a matrix or a histogram in a log, and validation sends hundreds of fields. The digest covers them all.
+    // Large matrices, histograms and the hundreds of validation fields are abbreviated. The logged digest covers all values.
     private const int ValuesMax = 32, FieldsMax = 24;
 
     public static JsonObject Of(SumLayout layout, long[] answer)

@@ -1,11 +1,14 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The gate of a node that needs no schema: it dials at once, and examines whichever run the seed welcomes it to.
+/// The gate of a node that needs no schema. The node connects immediately and reviews whichever run the seed node's welcome
+/// names.
 /// </summary>
-/// <param name="rereads">Whether the gate closes when the next run comes, so that the node reads its data again.</param>
-/// <param name="ended">Told if a run ends while the site stays out of it.</param>
-/// <param name="started">The model with which a script was started; null if no script trains.</param>
+/// <param name="rereads">Whether the gate closes when the next run starts, so that the node reads its data again.</param>
+/// <param name="ended">Called if a run ends while the site is not taking part in it.</param>
+/// <param name="started">
+/// The model options with which the script was started; null if the node does not train with a script.
+/// </param>
 internal sealed class EveryRunGate(
     RunAdmission admission, SiteExit exit, bool rereads, Action<RunBrief> ended, ModelOptions? started = null) : RunGate
 {
@@ -14,7 +17,7 @@ internal sealed class EveryRunGate(
     private SiteRun? _examined;
 
     /// <summary>
-    /// Whether the gate has closed because the run passes other settings or arguments than the script was started with.
+    /// Whether the gate closed because the run's settings or arguments differ from those that the script was started with.
     /// </summary>
     public bool NeedsOtherScript { get; private set; }
 
@@ -26,7 +29,7 @@ internal sealed class EveryRunGate(
             : (await exit.TellAsync(new SiteDecision { Decision = Acceptance.Considering }, null, cancellation))?.Description;
         if (description?.Digest() != terms.Description || (description is not null && description.Run != terms.RunId))
         {
-            // The run has changed since the welcome, or no seed answers.
+            // The run has changed since the welcome, or no seed node responds.
             _examined = null;
             return false;
         }

@@ -3,8 +3,8 @@ using System.Text.Json.Nodes;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The part of the <see cref="SiteExit"/> that stands between a client and its session. It checks each task against what the site
-/// has accepted, filters each message, and logs both.
+/// The part of the <see cref="SiteExit"/> between a client and its session. It validates each task against what the site
+/// accepted, filters each outgoing message, and logs both.
 /// </summary>
 internal sealed class ExitSession(
     NodeLink link, RunGate gate, MetricsPolicy metrics, SumRelease? sum, SiteExit exit, TimeProvider time)
@@ -12,16 +12,16 @@ internal sealed class ExitSession(
 {
     private volatile ClientMessage.TrainTask? _task;
 
-    // What was logged last of each kind: the client repeats itself until it is answered.
+    // The last logged message of each kind. The client resends messages until they are answered, and repeats are not logged.
     private (SiteRun? Part, TaskKey Key, string? Reason) _answered;
     private (SiteRun? Part, TaskKey Key, Sha256Digest Body) _uploaded;
     private (SiteRun? Part, TaskKey Key, SecAggStage Stage) _secured;
     private (SiteRun? Part, long Examples) _greeted;
 
-    /// <summary>What the site allows beside updates, for as many rows as it has.</summary>
+    /// <summary>The metrics that the site may disclose in addition to updates, given its number of rows.</summary>
     public MetricsPolicy Metrics => metrics;
 
-    /// <summary>Gets what passes from the seed.</summary>
+    /// <summary>Receives the seed node's messages that pass validation.</summary>
     public IInbox<ClientInput>? Client { get; set; }
 
     public void Start(IInbox<ClientInput> client)
@@ -30,7 +30,7 @@ internal sealed class ExitSession(
         link.Start(this);
     }
 
-    /// <summary>Takes what comes from the seed.</summary>
+    /// <summary>Validates a message from the seed node and forwards it to the client.</summary>
     public TellResult Tell(ClientInput message)
     {
         if (message is ClientInput.FromAggregator { Message: ClientMessage.TrainTask task })
@@ -78,17 +78,17 @@ internal sealed class ExitSession(
 
     public void Cancel(TaskKey key) => link.Cancel(key);
 
-    /// <summary>A model that is still here from the last task; null if it is not.</summary>
+    /// <summary>Returns a model that is still cached from the last task, or null if it is not.</summary>
     public ModelVector? Held(Sha256Digest model) => link.Held(model);
 
     public Task<ModelVector> ModelAsync(Sha256Digest model, CancellationToken cancellation) =>
         link.ModelAsync(model, cancellation);
 
-    /// <summary>Asks which model a run exports.</summary>
+    /// <summary>Asks the seed nodes which model a run exports.</summary>
     public Task<ModelPlace> PlaceAsync(string run, CancellationToken cancellation) =>
         exit.ModelAsync(run, link.Seeds, cancellation);
 
-    /// <summary>Reports how good a model of the run of that task is here.</summary>
+    /// <summary>Reports this site's evaluation of a model of the task's run.</summary>
     public Task ReportAsync(ClientMessage.TrainTask asked, CentreReport found, CancellationToken cancellation) =>
         gate.Part is { } part && part.Run == asked.Terms?.RunId
             ? exit.ReportAsync(part, metrics.Within(asked.MayBeTold), found, link.Seeds, cancellation) : Task.CompletedTask;
@@ -99,7 +99,7 @@ internal sealed class ExitSession(
         exit.Record(null);
     }
 
-    /// <summary>The session's run while the site accepts it. Once it does not, the session ends.</summary>
+    /// <summary>Returns the session's run if the site still accepts it. Otherwise ends the session and returns null.</summary>
     private SiteRun? Admitted()
     {
         if (gate.Part is { IsAccepted: true } part)
@@ -109,15 +109,17 @@ internal sealed class ExitSession(
 
         if (link.Interrupt())
         {
-            exit.Record(exit.Release(gate.Part!, "message", "said goodbye to the seed, because the approval is withdrawn"));
-            Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from it")));
+            exit.Record(exit.Release(gate.Part!, "message", "notified the seed node that the site is leaving, because the "
+                + "approval was withdrawn"));
+            Client!.Tell(new ClientInput.FromAggregator(new ClientMessage.RunEnded("this site has withdrawn from the run")));
         }
 
         return null;
     }
 
     /// <summary>
-    /// The policy checks each task in any case; a description is binding if it has analyses or a person has approved it.
+    /// Returns how a task violates the accepted run, or null. The description is binding if it has analyses or was approved
+    /// manually. The policy checks every task separately.
     /// </summary>
     private string? Violation(SiteRun part, ClientMessage.TrainTask task) =>
         exit.IsConcurrent && link.Terms is { } session && task.Terms is { } terms && terms.RunId != session.RunId
@@ -133,15 +135,16 @@ internal sealed class ExitSession(
         exit.Record(Request(part, task.Key, "declined", $"the task is outside what the site has accepted: {violation}"));
         link.Send(new AggregatorMessage.TaskDeclined(task.Key, Reason));
 
-        // If the run's description has changed, the next welcome says so.
+        // Reconnect: if the run's description has changed, the next welcome carries the new digest.
         if (link.Interrupt())
         {
             Client!.Tell(
-                new ClientInput.FromAggregator(new ClientMessage.RunEnded("its tasks are not what this site has accepted")));
+                new ClientInput.FromAggregator(new ClientMessage.RunEnded("the run's tasks differ from what this site has "
+                    + "accepted")));
         }
     }
 
-    /// <returns>Whether the message may leave.</returns>
+    /// <returns>Whether the message may be sent.</returns>
     private bool Record(SiteRun part, AggregatorMessage message)
     {
         switch (message)
@@ -157,7 +160,7 @@ internal sealed class ExitSession(
                     sum?.Decline();
                 }
 
-                return exit.Record(Request(part, declined.Key, "declined", $"told the seed: {declined.Reason}"));
+                return exit.Record(Request(part, declined.Key, "declined", $"reported to the seed node: {declined.Reason}"));
             case AggregatorMessage.Hello hello when _greeted != (part, hello.Examples):
                 bool isWritten = exit.Record(exit.Release(part, "presence", ReleaseText.Of(hello)));
                 _greeted = isWritten ? (part, hello.Examples) : default;
@@ -178,7 +181,7 @@ internal sealed class ExitSession(
         }
     }
 
-    /// <param name="update">Null for an offer, whose body has left before or stays at the site for now.</param>
+    /// <param name="update">Null for an offer, whose body was already sent or is being kept at the site.</param>
     private bool Record(SiteRun part, TaskKey key, UpdateNote note, LocalUpdate.Ready? update)
     {
         if (_uploaded == (part, key, note.Body))

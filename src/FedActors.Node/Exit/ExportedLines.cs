@@ -1,7 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// What a telemetry collector gets of a node's log. Most lines may quote the site's data, so only their event and position leave.
+/// Filters a node's log for telemetry collectors. Most lines can quote the site's data, so only their event name and
+/// identifying fields are exported.
 /// </summary>
 internal static class ExportedLines
 {
@@ -17,7 +18,8 @@ internal static class ExportedLines
     private const string ExportTrouble = "export-trouble";
 
     /// <summary>
-    /// A log for exporters that gets the filtered lines of the node's own, and passes the exporters' own trouble back to it.
+    /// Returns a log for exporters. It receives the node's filtered lines and forwards the exporters' own failures to the
+    /// node's log.
     /// </summary>
     public static HostLog Of(HostLog log)
     {

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Where a run trains only some tensors, each node needs the others: one that lacks the file in <c>model.from</c> takes it from
-/// the seeds.
+/// Downloads the initial model from the seed nodes if the file in <c>model.from</c> is missing. A run that trains only some
+/// tensors needs it for the remaining tensors.
 /// </summary>
 internal static class FirstModelFetch
 {
@@ -23,7 +23,7 @@ internal static class FirstModelFetch
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
                 long bytes =
                     seeds.ExportAsync(place with { Digest = place.Whole ?? place.Digest }, path).GetAwaiter().GetResult();
-                log.Event(LogLevel.Information, "first-model", $"the first model of run {run} is here: {path}, {bytes} bytes",
+                log.Event(LogLevel.Information, "first-model", $"downloaded the first model of run {run}: {path}, {bytes} bytes",
                     ("run", run), ("file", path));
                 return;
             }
@@ -32,8 +32,8 @@ internal static class FirstModelFetch
                 if (error.Message != said)
                 {
                     said = error.Message;
-                    log.Event(LogLevel.Information, "first-model", $"{path} is not there, and the seeds do not give the first "
-                        + $"model of run {run} yet: {said}", ("run", run), ("reason", said));
+                    log.Event(LogLevel.Information, "first-model", $"{path} does not exist, and the first model of run {run} is "
+                        + $"not yet available from the seed nodes: {said}", ("run", run), ("reason", said));
                 }
             }
         }

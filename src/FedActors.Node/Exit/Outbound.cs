@@ -3,12 +3,12 @@ using System.Text.RegularExpressions;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Builds each session message again from the fields that a site's policy allows. A field that is not named here stays at the
-/// site, and a message that is not named here is an error.
+/// Rebuilds each outgoing session message from an allowlist of fields that the site's policy permits. Unlisted fields are
+/// dropped, and an unlisted message type is an error.
 /// </summary>
 internal static partial class Outbound
 {
-    /// <param name="metrics">What the site allows for as many rows as it has.</param>
+    /// <param name="metrics">The metrics that the site may disclose, given its number of rows.</param>
     public static AggregatorMessage Of(AggregatorMessage message, MetricsPolicy metrics) => message switch
     {
         AggregatorMessage.Hello hello => new AggregatorMessage.Hello(metrics.Release(hello.Examples), hello.Working,
@@ -19,11 +19,12 @@ internal static partial class Outbound
             new AggregatorMessage.TaskDeclined(declined.Key, WithoutException(declined.Reason)),
         AggregatorMessage.Secured secured => new AggregatorMessage.Secured(secured.Key, secured.Reply),
         AggregatorMessage.UpdateReady ready => new AggregatorMessage.UpdateReady(ready.Key, Of(ready.Note, metrics)),
-        _ => throw new InvariantBrokenException($"The exit has no rule for {message.GetType().Name}."),
+        _ => throw new InvariantBrokenException($"The site's outbound filter has no rule for {message.GetType().Name}."),
     };
 
     /// <summary>
-    /// The client has bounded and noised the figures by the same policy already, because its receipt signs them.
+    /// Filters an update's note. The client has already bounded the values and added noise under the same policy, because its
+    /// receipt signs them.
     /// </summary>
     public static UpdateNote Of(UpdateNote note, MetricsPolicy metrics) => new(
         note.Body,
@@ -57,10 +58,13 @@ internal static partial class Outbound
         };
     }
 
-    /// <summary>An exception from outside the trainer, such as one of a user's strategy, may quote a row too.</summary>
+    /// <summary>
+    /// Removes exception text from a reason. Exceptions from outside the trainer, such as a user's strategy, can also quote a
+    /// row.
+    /// </summary>
     private static string WithoutException(string reason) =>
         Exception().Match(reason) is { Success: true } found
-            ? $"{found.Groups["what"].Value}; the node's own log says why." : reason;
+            ? $"{found.Groups["what"].Value}; the node's own log has the reason." : reason;
 
     [GeneratedRegex(@"^(?<what>Training of \S+ in round [0-9]+ broke|the client failed): ")]
     private static partial Regex Exception();

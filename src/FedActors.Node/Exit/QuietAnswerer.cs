@@ -1,6 +1,8 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>Logs why a query is not answered. Only a refusal's text leaves the site: an exception may quote a row.</summary>
+/// <summary>
+/// Logs why a query was not answered. Only the text of a refusal is sent, because an exception can quote a row.
+/// </summary>
 internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQueryAnswerer
 {
     public long[] Answer(ReadOnlyMemory<byte> query, CancellationToken cancellation)
@@ -17,14 +19,14 @@ internal sealed class QuietAnswerer(IQueryAnswerer answerer, ILogger log) : IQue
         }
         catch (Exception error) when (error is not OperationCanceledException || !cancellation.IsCancellationRequested)
         {
-            throw new QueryRefusedException($"the answer has failed at the site: {Withhold(error, log)}");
+            throw new QueryRefusedException($"the query failed at the site: {Withhold(error, log)}");
         }
     }
 
-    /// <summary>Logs an exception, and returns the words that leave instead.</summary>
+    /// <summary>Logs an exception locally and returns the generic text to send instead.</summary>
     public static string Withhold(Exception error, ILogger log)
     {
         log.Event(LogLevel.Warning, "query-failed", $"a query has failed: {error}", ("reason", error.Message));
-        return "the node's own log says why";
+        return "the node's own log has the reason";
     }
 }

@@ -1,8 +1,10 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>Keeps in the node's own log why training has failed: a trainer's reason may quote a row.</summary>
+/// <summary>
+/// Logs training failures locally and sends a generic reason instead, because a trainer's message can quote a row.
+/// </summary>
 /// <param name="tellsReasons">
-/// Whether the reasons that the trainer gives by itself may leave the site. Its exceptions never do.
+/// Whether failure reasons returned by the trainer may leave the site. Exception text never does.
 /// </param>
 internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReasons) : ITrainer
 {
@@ -27,10 +29,10 @@ internal sealed class QuietTrainer(ITrainer trainer, ILogger log, bool tellsReas
     {
         log.Event(LogLevel.Warning, "trainer-trouble", reason, ("reason", reason));
 
-        // Only the operator can fix this one.
+        // Divergence is still reported, because only the run's operator can fix it.
         string what = $"Training of {task.Client} in round {task.Round}";
         return new TrainingOutcome.Failed(reason.StartsWith($"{what} diverged", StringComparison.Ordinal)
-            ? $"{what} diverged. Lower the learning rate ({task.Local.LearningRate} now); the node's own log says more."
-            : $"{what} failed; the node's own log says why.");
+            ? $"{what} diverged. Lower the learning rate ({task.Local.LearningRate} now); the node's own log has the details."
+            : $"{what} failed; the node's own log has the reason.");
     }
 }

@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Node.Exit;
 
-/// <summary>The figures of session messages in words, for the site's log.</summary>
+/// <summary>Describes the values in session messages for the site's log.</summary>
 internal static class ReleaseText
 {
     public static string Of(AggregatorMessage.Hello hello) => $"joined with weight {hello.Examples}"
@@ -18,9 +18,9 @@ internal static class ReleaseText
         note.WithinClip is { } isWithin ? (isWithin ? ", within the clip bound" : ", clipped") : null,
         note.Score is { } score ? $", test {score.By.Name()} {score.Value}" : null,
         note.Metrics is { } metrics ? $", metrics {string.Join(", ", metrics.Select(metric => metric.Label))}" : null,
-        note.HasMetricProblem ? ", that a metric could not be computed" : null);
+        note.HasMetricProblem ? ", a notice that a metric could not be computed" : null);
 
-    /// <summary>Named metrics for the values of a log entry.</summary>
+    /// <summary>Converts named metrics to the values of a log entry.</summary>
     public static JsonObject Of(IEnumerable<NamedMetric> metrics) =>
         new(metrics.DistinctBy(metric => metric.Label).Select(metric =>
         KeyValuePair.Create(metric.Label, (JsonNode?)new JsonObject

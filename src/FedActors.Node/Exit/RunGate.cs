@@ -1,15 +1,15 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>Lets a session begin only for a run that the site has accepted.</summary>
+/// <summary>Allows a session to start only for a run that the site has accepted.</summary>
 internal abstract class RunGate : ISessionGate
 {
     private readonly TaskCompletionSource _closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>The run of the present session; null before the first.</summary>
+    /// <summary>The run of the current session; null before the first session.</summary>
     public SiteRun? Part { get; protected set; }
 
     /// <summary>
-    /// Completes if the node has to prepare again, because another run is led or this one is not accepted any longer.
+    /// Completes when the node must prepare again, because another run has started or this run is no longer accepted.
     /// </summary>
     public Task Closed => _closed.Task;
 
@@ -20,10 +20,10 @@ internal abstract class RunGate : ISessionGate
     protected void Close() => _closed.TrySetResult();
 }
 
-/// <summary>The gate of a node that has prepared for one run, and asks the seeds itself what comes next.</summary>
+/// <summary>The gate of a node that has prepared for one run and polls the seed nodes for the next step.</summary>
 internal sealed class SingleRunGate : RunGate
 {
-    /// <param name="part">Null admits nothing.</param>
+    /// <param name="part">The run to admit; null to admit none.</param>
     public SingleRunGate(SiteRun? part) => Part = part;
 
     public override Task<bool> AdmitsAsync(Uri seed, WelcomeTerms terms, CancellationToken cancellation) =>

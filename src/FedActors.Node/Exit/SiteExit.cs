@@ -4,11 +4,11 @@ using System.Text.Json.Serialization.Metadata;
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// The one way from a node to the seeds. It lets nothing about the site's data out before the site has accepted the run, applies
-/// the policy and the disclosure threshold, and writes what leaves into the site's log first. Sessions go through its
-/// <see cref="ExitSession"/>s. Each lane has an instance; all write to the same log.
+/// The only path from a node to the seed nodes. It discloses nothing about the site's data until the site has accepted the run,
+/// applies the policy and the disclosure threshold, and logs each disclosure before sending it. Sessions use its
+/// <see cref="ExitSession"/>s. Each lane has its own instance, and all write to the same log.
 /// </summary>
-/// <param name="lane">The concurrent run; empty for the queue.</param>
+/// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
 internal sealed class SiteExit(
     PeerTransport transport, IReadOnlyList<string> seeds, SiteLog record, ILogger log, TimeProvider time, string lane = "")
 {
@@ -18,15 +18,15 @@ internal sealed class SiteExit(
     private (string? Text, long At) _trouble;
     private (string Run, SiteDecision Decision)? _told;
 
-    /// <summary>The exit of a concurrent run. It begins with the seed that leads.</summary>
+    /// <summary>Creates the exit for a concurrent run. It contacts the current leader first.</summary>
     public SiteExit ForLane(string run, ILogger runLog)
     {
         Uri[] known = _seeds.Leader is { } leader ? [.. _seeds.Seeds.Prepend(leader).Distinct()] : [.. _seeds.Seeds];
         return new(transport, [.. known.Select(seed => seed.GetLeftPart(UriPartial.Authority))], record, runLog, time, run);
     }
 
-    /// <param name="sum">What the session's updates are if they are sums; null if it trains.</param>
-    /// <param name="examples">How many rows the site trains on.</param>
+    /// <param name="sum">Describes the session's updates if they are sums of statistics; null for training.</param>
+    /// <param name="examples">The number of rows that the site trains on.</param>
     public ExitSession Open(
         NodeLinkOptions options, RunGate gate, DataSetRules rules, long examples, SumRelease? sum, Action<LinkEvent> observe) =>
         new(new NodeLink(options with { Seeds = seeds, Gate = gate, Lane = lane }, transport, observe), gate,
@@ -34,36 +34,40 @@ internal sealed class SiteExit(
 
     public bool IsConcurrent => lane.Length > 0;
 
-    /// <summary>Changes if the seed that leads was away or is another one, so that it may be of another release now.</summary>
+    /// <summary>Changes when the leader was unreachable or was replaced, in which case it may now run another release.</summary>
     public (int Misses, Uri? Leader) SeedsSeen => (transport.Contact.Misses, _seeds.Leader);
 
-    /// <summary>Asks which runs are led beside the queue.</summary>
-    /// <param name="known">The version of the last answer, which makes the seed wait a moment for another; -1 for none.</param>
-    /// <exception cref="NoSeedException">None answered.</exception>
-    /// <exception cref="ProblemException">One refused.</exception>
+    /// <summary>Requests the list of concurrent runs.</summary>
+    /// <param name="known">
+    /// The version of the last response, which makes the seed node wait briefly for a change; -1 for none.
+    /// </param>
+    /// <exception cref="NoSeedException">No seed node responded.</exception>
+    /// <exception cref="ProblemException">A seed node refused the request.</exception>
     public Task<ConcurrentRunList> ConcurrentRunsAsync(int known, CancellationToken cancellation) =>
         _seeds.ConcurrentRunsAsync(known, cancellation);
 
-    /// <summary>Asks what the leading seed wants; null if none answers now.</summary>
-    /// <param name="known">The version of the last answer; -1 for none.</param>
-    /// <exception cref="ProblemException">The seeds refuse this node, or are of a release that has no such question.</exception>
+    /// <summary>Requests the current brief from the leader. Returns null if no seed node responds.</summary>
+    /// <param name="known">The version of the last response; -1 for none.</param>
+    /// <exception cref="ProblemException">The seed nodes refuse this node, or their release does not support briefs.</exception>
     public Task<RunBrief?> AskAsync(int known, CancellationToken cancellation) => BriefAsync(null, known, cancellation);
 
-    /// <summary>Sends the site's decision on a run that it does not take part in yet, and asks again.</summary>
+    /// <summary>Sends the site's decision on a run that it has not joined yet, and returns the next brief.</summary>
     public Task<RunBrief?> TellAsync(SiteDecision decision, SiteRun? part, CancellationToken cancellation)
     {
         var told = new SiteDecision { Decision = decision.Decision, Run = part?.Description?.Run, Flaw = decision.Flaw };
         if (part is not null && told.Flaw is not null && _told != (part.Run, told))
         {
             _told = (part.Run, told);
-            Record(Release(part, "message", $"told the seed why the site does not take part: {told.Flaw}"));
+            Record(Release(part, "message", $"reported to the seed node why the site does not take part: {told.Flaw}"));
         }
 
         return BriefAsync(JsonSerializer.SerializeToUtf8Bytes(told, AgreementJson.Default.SiteDecision), -1, cancellation);
     }
 
-    /// <summary>Says which columns, categories and classes the site has, or that it does not say so, and asks again.</summary>
-    /// <param name="withSums">False if the site has declined to add up columns for this run.</param>
+    /// <summary>
+    /// Sends the site's columns, categories and classes, or a notice that it withholds them, and returns the next brief.
+    /// </summary>
+    /// <param name="withSums">False if the site has declined to contribute column statistics to this run.</param>
     public Task<RunBrief?> DescribeAsync(SiteRun part, bool withSums, CancellationToken cancellation)
     {
         bool hasOwnData = part.HasOwnData || (IsConcurrent && part.Data is { IsDescribed: false });
@@ -87,7 +91,7 @@ internal sealed class SiteExit(
         return mayLeave ? SendAsync(table!, AgreementJson.Default.SiteTable, cancellation) : Task.FromResult<RunBrief?>(null);
     }
 
-    /// <summary>What a site may say of its data before a run; null for nothing.</summary>
+    /// <summary>Returns the table description that the site may disclose before a run, or null if it may disclose none.</summary>
     private static SiteTable? DescriptionOf(SiteRun part, bool withSums)
     {
         DataSetRules rules = part.Rules;
@@ -115,7 +119,7 @@ internal sealed class SiteExit(
         && part.Description is not { AgreesOnColumns: false } && part.Rules.Policy?.PrivacyRequired is null or PrivacyUnit.None
         && part.Rules.Metrics.Allows(SiteMetrics.Columns | SiteMetrics.ColumnSums);
 
-    /// <summary>The site's part in the column statistics.</summary>
+    /// <summary>Prepares the site's contribution to the column statistics.</summary>
     public static (NodeTask Task, SumRelease Release) ColumnSums(SiteRun part, SchemaDraft draft, RowHistory history)
     {
         bool isMasked = part.Description?.Protection.IsMasked == true;
@@ -123,7 +127,7 @@ internal sealed class SiteExit(
         (SiteRows rows, int cellMin) = (part.Data!.Rows!, part.Rules.CellMin);
         Table table = rows.Table.By(draft.Schema, isReadNext: false);
 
-        // A site that could not train afterwards must have no part in the others' scales.
+        // A site that could not train afterwards must not influence the scaling of the other sites.
         table.RequireFits(draft.Schema);
         TableProfile profile = table.ProfileBy(draft.Schema);
         var sums = new ColumnSums(layout, cellMin == 1 ? profile : history.Steady(rows.Fingerprints, profile), cellMin, isMasked);
@@ -132,25 +136,26 @@ internal sealed class SiteExit(
         return (new NodeTask(trainer, trainer.Shape), release);
     }
 
-    /// <summary>The site's part in the masked sum of a run's test scores.</summary>
+    /// <summary>Prepares the site's contribution to the masked sum of a run's test scores.</summary>
     public static (NodeTask Task, SumRelease Release) TestScores(SiteRun part, SiteScores scores)
     {
         ScoreCounts? counts = scores.Counts;
         bool tellsStep = part.Rules.Metrics.Allows(SiteMetrics.TestAccuracy) && counts?.Examples >= part.Rules.CellMin;
         string summary = counts is null ? "the script's metrics of the model on the test data"
-            : "counts of the model's answers on the test rows";
+            : "counts of the model's predictions on the test rows";
         var release = new SumRelease(ScoresKind, summary, needsMasks: true) { Values = counts is null ? null : Readable(counts) };
         AddingTrainer trainer = ScoresRun.PartOf(scores, tellsStep);
         return (new NodeTask(trainer, trainer.Shape), release);
     }
 
     /// <summary>
-    /// Says that the run's model is evaluated here, and whether the site has scores to add up; nothing of how good they are.
+    /// Reports that the site has evaluated the run's model and whether it has scores to sum. The scores themselves are not
+    /// sent.
     /// </summary>
     public Task<RunBrief?> ReportEvaluatedAsync(SiteRun? part, SiteScores? scores, CancellationToken cancellation)
     {
         bool hasScores = scores is not null && part is { IsAccepted: true }
-            && Record(Release(part, "message", "told the seed that the site has test scores for the masked sum"));
+            && Record(Release(part, "message", "reported to the seed node that the site has test scores for the masked sum"));
         JudgedModel report = !hasScores ? new JudgedModel(0, 0)
             : new JudgedModel(scores!.Counts?.Classes ?? 0, scores.Counts?.Outputs ?? 0)
         {
@@ -159,8 +164,8 @@ internal sealed class SiteExit(
         return SendAsync(report, AgreementJson.Default.JudgedModel, cancellation);
     }
 
-    /// <summary>Reports how good a model is on the site's test rows, as far as that may leave.</summary>
-    /// <param name="metrics">What the site and the run allow.</param>
+    /// <summary>Reports a model's performance on the site's test rows, as far as the policy allows.</summary>
+    /// <param name="metrics">The metrics that both the site and the run allow.</param>
     public async Task ReportAsync(
         SiteRun part, MetricsPolicy metrics, CentreReport found, IReadOnlyList<Uri> known, CancellationToken cancellation)
     {
@@ -173,7 +178,8 @@ internal sealed class SiteExit(
             values["scores"] = Readable(scores);
         }
 
-        SiteLogEntry entry = Release(part, "test-figures", $"how the model of round {told.Round} does on the test rows") with
+        SiteLogEntry entry = Release(part, "test-figures", $"the performance of the model of round {told.Round} on the test "
+            + "rows") with
         {
             Round = told.Round, Values = ElementOf(values),
         };
@@ -183,7 +189,7 @@ internal sealed class SiteExit(
         }
     }
 
-    /// <summary>Asks which model a run exports.</summary>
+    /// <summary>Asks the seed nodes which model a run exports.</summary>
     public Task<ModelPlace> ModelAsync(string run, IReadOnlyList<Uri> known, CancellationToken cancellation) =>
         SeedsAt(known).ModelAsync(run, cancellation: cancellation);
 
@@ -194,7 +200,10 @@ internal sealed class SiteExit(
     internal SiteLogEntry Release(SiteRun part, string kind, string summary) =>
         new(time.GetUtcNow(), SiteLogEvent.Release, kind, summary) { Run = part.Run, DataSet = part.DataSet };
 
-    /// <summary>Writes an entry, or only those that wait; false if the log cannot be written, and nothing may leave.</summary>
+    /// <summary>
+    /// Writes an entry, or only flushes queued entries if it is null. Returns false if the log cannot be written, in which case
+    /// nothing may be sent.
+    /// </summary>
     internal bool Record(SiteLogEntry? entry, bool isDurable = false, Action? first = null)
     {
         try
@@ -218,10 +227,10 @@ internal sealed class SiteExit(
         }
     }
 
-    /// <summary>Adds an entry that releases nothing; it is written with the next one.</summary>
+    /// <summary>Queues an entry that does not describe a disclosure. It is written together with the next entry.</summary>
     internal void Note(SiteLogEntry entry) => record.Add(entry);
 
-    /// <summary>The same trouble is logged again only after a while.</summary>
+    /// <summary>Logs a warning. Repeats of the same warning are rate-limited.</summary>
     internal void Warn(string happened, string text)
     {
         lock (_seeds)
@@ -236,7 +245,7 @@ internal sealed class SiteExit(
 
     internal static JsonElement ElementOf(JsonNode values) => JsonElement.Parse(values.ToJsonString());
 
-    /// <summary>The figures that follow from the counts, and the counts of rows themselves.</summary>
+    /// <summary>Formats score counts for the log: the derived metrics and the underlying row counts.</summary>
     private static JsonObject Readable(ScoreCounts scores)
     {
         var found = new JsonObject { ["rows"] = scores.Examples, ["figures"] = MetricText.Line(ModelMetrics.Of(scores)) };
@@ -291,6 +300,6 @@ internal sealed class SiteExit(
         }
     }
 
-    /// <summary>That seed has welcomed the node, so it leads. The node's own settings need not name it.</summary>
+    /// <summary>Records the seed node that welcomed this node as the leader. It need not be in the node's own settings.</summary>
     internal void WelcomedBy(Uri seed) => _seeds.Leader = seed;
 }

@@ -1,20 +1,20 @@
 namespace FedActors.Node.Exit;
 
 /// <summary>
-/// Checks each query of a study against the accepted description and against the site's earlier answers, and records the study
-/// before its first counts and before its first sums leave.
+/// Validates each query of a study against the accepted description and the site's earlier answers. It records the study before
+/// the first counts are sent, and again before the first sums.
 /// </summary>
-/// <param name="sites">The sites that the seed has announced for the run.</param>
+/// <param name="sites">The sites that the seed node announced for the run.</param>
 internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, StudyHistory history, ILogger log)
 {
     private readonly Lock _gate = new();
     private readonly SiteStudy _study = part.Data!.Study!;
     private AnsweredStudy? _admitted;
 
-    /// <summary>The place of this site's region in the study; null if the site takes part itself.</summary>
+    /// <summary>The place of this site's region in the study; null if the site takes part directly.</summary>
     public RegionPlacement? Region { get; init; }
 
-    /// <summary>Whose answers are summed with this site's, in its region and above.</summary>
+    /// <summary>The sites whose answers are summed with this site's, in its region and in the parent run.</summary>
     private IReadOnlyList<string> Summed => field ??= Region is null ? sites : [.. sites, .. Region.Sites.Where(site => site != Region.Name)];
 
     private AnsweredStudy Entry => _study.Entry with { Sites = Summed };
@@ -22,13 +22,14 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
     private bool MayChangeSites => part.Approval is not null || part.Rules.Permissions.HasFlag(SitePermissions.ChangedSites);
 
     /// <summary>
-    /// The client counts the signed cohorts of each subject, which also binds a seed that misnames the sites.
+    /// The approved terms for the client. The client counts the signed cohorts per subject, which protects the site even if the
+    /// seed node misreports the sites.
     /// </summary>
     public QuerySite Approved => new(Entry.IsMasked, Sha256Digest.Of(Encoding.UTF8.GetBytes(
         string.Join('\n', [Entry.Rows, .. Entry.Columns, .. MayChangeSites ? sites : []]))));
 
-    /// <param name="analysed">The analysed rows of all sites; null for the query that counts them.</param>
-    /// <exception cref="QueryRefusedException">The site does not answer.</exception>
+    /// <param name="analysed">The number of analysed rows across all sites; null for the query that counts them.</param>
+    /// <exception cref="QueryRefusedException">The site refuses to answer.</exception>
     public void Admit(Study study, long? analysed, long? incomplete)
     {
         if (!study.Sites.SequenceEqual(Region?.Sites ?? sites) || !part.Description!.Admits(sites))
@@ -63,7 +64,7 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
             return;
         }
 
-        string danger = $"the difference between this run and run {earlier.Run} reveals the masked part of "
+        string danger = $"the difference between this run and run {earlier.Run} reveals the masked contribution of "
             + string.Join(" and ", entry.ExposedBeside(earlier));
         if (!MayChangeSites)
         {
@@ -87,8 +88,8 @@ internal sealed class StudyGuard(SiteRun part, IReadOnlyList<string> sites, Stud
         {
             throw new QueryRefusedException(
                 $"the analysed rows differ by fewer than {part.Rules.CellMin} from those of an earlier run "
-                + "(node.policy.cell-min), and the difference would reveal them. Start the study again under another name: "
-                + "the site then holds back a few rows, and the result says so");
+                + "(node.policy.cell-min), and the difference would reveal them. Start the study again under another name: the "
+                + "site then holds back a few rows, and the result reports that");
         }
     }
 }

@@ -2,12 +2,12 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Node.Exit;
 
-/// <summary>Tells the exit that a session's updates are sums of statistics, which the site's log shows as values.</summary>
+/// <summary>Marks a session's updates as sums of statistics, whose values are written to the site's log.</summary>
 /// <param name="kind">See <see cref="SiteLogEntry.Kind"/>.</param>
-/// <param name="needsMasks">Whether the values have small cells, so that they may leave only under masks.</param>
+/// <param name="needsMasks">Whether the values can contain small cells and may therefore be sent only masked.</param>
 internal sealed class SumRelease(string kind, string summary, bool needsMasks)
 {
-    /// <summary>The kind of the answers to the queries of analyses.</summary>
+    /// <summary>The log entry kind for answers to analysis queries.</summary>
     public const string AnswerKind = "sums";
 
     private readonly TaskCompletionSource _declined = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -19,7 +19,7 @@ internal sealed class SumRelease(string kind, string summary, bool needsMasks)
 
     public bool NeedsMasks => needsMasks;
 
-    /// <summary>The values of the part that was made last.</summary>
+    /// <summary>The values of the most recently computed contribution.</summary>
     public JsonNode? Values { get => _values; set => _values = value; }
 
     /// <summary>Completes if the site's policy declines a task of the session.</summary>

@@ -1,13 +1,11 @@
 namespace FedActors.Node.Exit;
 
-/// <summary>
-/// Gives no measure or metric of a round's model if it would rest on too few test rows, in all or of one class.
-/// </summary>
+/// <summary>Withholds the evaluation of a round's model if it is based on too few test rows, overall or in one class.</summary>
 internal sealed class TestRowGuard(IEvaluator tests, int cellMin) : IEvaluator
 {
     private readonly MetricsPolicy _policy = new() { CellMin = cellMin };
 
-    /// <summary>Told why a script's metrics stay at the site; null if no script evaluates.</summary>
+    /// <summary>Called with the reason why a script's metrics are withheld; null if the evaluator is not a script.</summary>
     public Action<string>? Withheld { get; init; }
 
     public Evaluation Evaluate(ReadOnlyMemory<float> model)

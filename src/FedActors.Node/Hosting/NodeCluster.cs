@@ -1,15 +1,17 @@
 namespace FedActors.Node.Hosting;
 
-/// <summary>This node's part in the cluster, with its log.</summary>
+/// <summary>Sets up this node's cluster membership and its logging.</summary>
 internal static class NodeCluster
 {
-    /// <summary>A membership that begins with the first connection; null for a guest.</summary>
+    /// <summary>
+    /// Creates the membership, which joins the cluster on the first connection. Returns null for a non-member node.
+    /// </summary>
     public static CentreMembership? Of(NodeOptions options, SiteKit kit, ILogger log, IOwnActors? actors)
     {
         if (options.Membership != NodeMembership.Member)
         {
-            return actors is null ? null : throw new ArgumentException("node.membership is guest, and this program has actors of "
-                + "its own, which only members can have. Set node.membership = member.");
+            return actors is null ? null : throw new ArgumentException("node.membership is guest, but this program has its own "
+                + "actors, which require cluster membership. Set node.membership = member.");
         }
 
         var member = new MemberOptions { Akka = options.Akka, Actors = actors };
@@ -17,7 +19,8 @@ internal static class NodeCluster
     }
 
     /// <summary>
-    /// Its way into the cluster, which has not begun. A newer process of the site ends this one, as it does in a run.
+    /// Creates the node's link to the cluster without starting it. As in a run, a newer process of the same site supersedes
+    /// this one.
     /// </summary>
     public static MemberLink Link(IClusterMembership membership, NodeOptions options, ILogger log, StopRequest stop)
     {

@@ -9,10 +9,12 @@ using Microsoft.Extensions.Hosting;
 
 namespace FedActors.Node.Hosting;
 
-/// <summary>Answers probes at <c>node.probes</c>. Whoever asks has no certificate, and gets one word.</summary>
+/// <summary>
+/// Serves health probes at <c>node.probes</c>. Callers are not authenticated, so each response is a single word.
+/// </summary>
 internal sealed class NodeProbes(WebApplication app) : IDisposable
 {
-    /// <exception cref="MalformedInputException">The address is in use, or is none of this machine.</exception>
+    /// <exception cref="MalformedInputException">The address is in use or does not belong to this machine.</exception>
     public static NodeProbes Start(string address, SeedContact contact, ILogger log)
     {
         WebApplicationBuilder builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
@@ -33,8 +35,8 @@ internal sealed class NodeProbes(WebApplication app) : IDisposable
         catch (Exception error) when (error is IOException or SocketException)
         {
             probes.Dispose();
-            throw new MalformedInputException("node.probes", $"{address} cannot be listened on: "
-                + $"{error.GetBaseException().Message.TrimEnd('.')}. Name a free port and an address of this machine.");
+            throw new MalformedInputException("node.probes", $"cannot listen on {address}: "
+                + $"{error.GetBaseException().Message.TrimEnd('.')}. Specify a free port and an address of this machine.");
         }
 
         log.Event(LogLevel.Information, "probes", $"probes are answered at {app.Urls.Single()}/livez and /readyz",

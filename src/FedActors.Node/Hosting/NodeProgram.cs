@@ -3,33 +3,34 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Hosting;
 
-/// <summary><c>fedactors node</c>: from the command line to the exit code.</summary>
+/// <summary>The entry point of <c>fedactors node</c>.</summary>
 internal static class NodeProgram
 {
     private const string ConfigurationName = "node.conf";
     private const string Help = """
-        Runs the worker node of a data centre: it dials out to the seeds, trains on its own data, and sends updates.
+        Runs a site's node: it connects to the seed nodes, trains on the site's data, and sends updates.
 
         Usage:
           fedactors node --config FILE | --kit DIR [--seed URL ...] [--set path=value ...]
 
-          --config FILE      The configuration; hocon/node.conf explains every setting.
-          --kit DIR          The node.conf in that kit, as fedactors provision makes it.
-          --seed URL         A seed's https address instead of the file's. Can be given several times.
-          --set path=value   Changes a setting, for example --set threads=2. Can be given several times.
-          --with-parent      Stops when the standard input ends: for programs that start nodes.
+          --config FILE      The configuration file; hocon/node.conf explains every setting.
+          --kit DIR          Uses the node.conf in this kit, as created by fedactors provision.
+          --seed URL         A seed node's https address; overrides the file. Can be repeated.
+          --set path=value   Changes a setting, for example --set threads=2. Can be repeated.
+          --with-parent      Stops when standard input is closed; for programs that start nodes.
 
         Example:
           fedactors node --kit kits/berlin
 
-        Ctrl-C and SIGTERM say goodbye and leave; a finished update is kept for the next start.
-        Exit codes: 0 stopped, or the run has ended; 1 something broke; 2 command line or configuration; 3 kit, data, or refused by the seeds.
+        Ctrl-C and SIGTERM stop the node gracefully; a finished update is kept for the next start.
+        Exit codes: 0 stopped, or the run has ended; 1 internal failure; 2 invalid command line or configuration;
+        3 invalid kit or data, or refused by the seed nodes.
         """;
 
-    // Each lane may hold a connection while it waits for a brief, and no transfer may wait behind those.
+    // Each lane can hold a connection while it long-polls for a brief, and transfers must not queue behind these.
     private const int ConnectionsMax = 4 * ConcurrentLanes.LanesMax;
 
-    // Leaving the cluster may take half of it.
+    // The shutdown timeout. Leaving the cluster can take half of it.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)
@@ -44,7 +45,7 @@ internal static class NodeProgram
                 return parsed.WantsHelp ? HostExit.Done : HostExit.Usage;
             }
 
-            string file = parsed.File ?? throw new ArgumentException("node wants --config FILE or --kit DIR. See --help.");
+            string file = parsed.File ?? throw new ArgumentException("node requires --config FILE or --kit DIR. See --help.");
             NodeOptions options = Read(file, parsed.Settings);
             using var stop = new StopRequest(StopMax);
             if (parsed.EndsWithParent)
@@ -65,15 +66,17 @@ internal static class NodeProgram
         }
     }
 
-    /// <param name="hasTrainer">Whether the program around it trains, so that the file only declares the run's data.</param>
+    /// <param name="hasTrainer">
+    /// Whether the host program supplies the trainer, so that the file only declares the run's data.
+    /// </param>
     public static NodeOptions Read(string file, IReadOnlyList<string> settings, bool hasTrainer = false) =>
         NodeReader.Read(ConfigurationLoader.LoadWithData(file, settings,
             "source = csv, csv { file = \"patients.csv\", label = outcome }", isForNode: true), hasTrainer);
 
-    /// <summary>Takes part until it is asked to stop, or the run has ended for this node.</summary>
-    /// <param name="actors">Actors of the program around it; null for none.</param>
-    /// <param name="trainer">The program's own trainer; null for what the file describes.</param>
-    /// <param name="contact">Told whether a seed answers, for the program's health check.</param>
+    /// <summary>Runs the node until it is asked to stop or the run has ended for this node.</summary>
+    /// <param name="actors">The host program's actors; null for none.</param>
+    /// <param name="trainer">The host program's trainer; null to use the trainer from the configuration file.</param>
+    /// <param name="contact">Tracks whether a seed node responds, for the host program's health check.</param>
     public static HostExit TakePart(NodeOptions options, ILogger log, StopRequest stop, IOwnActors? actors = null,
         ITrainer? trainer = null, SeedContact? contact = null)
     {
@@ -145,14 +148,15 @@ internal static class NodeProgram
         if (trainer is not null && options.TrainingSlots > 1)
         {
             log.Event(LogLevel.Warning, "trainer",
-                "node.training-slots has no effect: this program's trainer does one task at a time");
+                "node.training-slots has no effect: this program's trainer runs one task at a time");
         }
 
         return trainer?.TaskFor(options) ?? TryStart(options, number, log);
     }
 
     /// <summary>
-    /// Prepares the node's own work before any run is known; null if its script lacks a run's settings or a module.
+    /// Prepares the node's training before any run is known. Returns null if its script needs a run's settings or a missing
+    /// module.
     /// </summary>
     private static NodeTask? TryStart(NodeOptions options, ClientId number, ILogger log)
     {
@@ -170,14 +174,14 @@ internal static class NodeProgram
             when (error.Data[typeof(TrainerProcesses)] is TrainerException { NeedsSettings: true } cause)
         {
             log.Event(LogLevel.Information, "trainer",
-                $"the script is started when a run has sent its settings and arguments. Without them: {cause.Message}");
+                $"the script will start when a run sends its settings and arguments. Without them it failed: {cause.Message}");
             return null;
         }
     }
 
     /// <summary>
-    /// Each run reads its data again. A default file that cannot be read ends the start; a database or a further data set may be
-    /// there later.
+    /// Checks the data at startup. An unreadable default file is fatal, but a database or an additional data set may become
+    /// available later, because each run reads its data again.
     /// </summary>
     private static void CheckData(NodeOptions options, ILogger log, bool hasTrainer)
     {
@@ -185,7 +189,7 @@ internal static class NodeProgram
             .Where(set => set.Data.Source == DataSource.Csv && !Path.Exists(set.Data.Csv.PathIn(null))))
         {
             log.Event(LogLevel.Warning, "data", $"data set {set.Name}: there is no file {set.Data.Csv.PathIn(null)}; runs that "
-                + "choose it are declined until there is");
+                + "use it are declined until the file exists");
         }
 
         DataOptions data = options.Federation.Data;
@@ -209,7 +213,7 @@ internal static class NodeProgram
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
             throw new MalformedInputException(SiteLog.PathIn(state),
-                $"{error.Message.TrimEnd('.')}. A node records there what leaves its site, and does not start without it.");
+                $"{error.Message.TrimEnd('.')}. The node logs all disclosures in this file and does not start without it.");
         }
     }
 }

@@ -1,9 +1,11 @@
 namespace FedActors.Node.Hosting;
 
-/// <summary>Memory that a process needs to start and no longer: settings are read and code is compiled once.</summary>
+/// <summary>
+/// Returns memory to the operating system that was needed only at startup, for reading settings and JIT compilation.
+/// </summary>
 internal static partial class StartMemory
 {
-    // Of a larger heap most is the centre's data, and looking through it costs more than it gives back.
+    // A larger heap is mostly the site's data, so a compacting collection would cost more than it frees.
     private const int HeapBytesMax = 1 << 26;
 
     private static readonly TimeSpan StartMax = TimeSpan.FromSeconds(15);
@@ -23,7 +25,7 @@ internal static partial class StartMemory
         }
         catch (Exception error) when (error is EntryPointNotFoundException or DllNotFoundException)
         {
-            // Only the GNU library keeps what was freed.
+            // Only glibc has malloc_trim, and only glibc retains freed memory.
         }
     }
 

@@ -1,11 +1,14 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>A node's part in one concurrent run, from its directory's creation to its removal. Its failures stay here.</summary>
+/// <summary>
+/// A node's participation in one concurrent run, from creating its directory to removing it. Failures do not affect other
+/// lanes.
+/// </summary>
 internal sealed class ConcurrentLane
 {
     private readonly NodeContext _node;
 
-    /// <param name="queue">The queue's lane, from which this one takes what the node shares.</param>
+    /// <param name="queue">The run queue's lane, which supplies the node's shared state.</param>
     public ConcurrentLane(NodeContext queue, string run)
     {
         ILogger log = queue.Log.ForRun(run);
@@ -16,11 +19,11 @@ internal sealed class ConcurrentLane
         };
     }
 
-    /// <summary>Takes part until the run has ended, the node stops, or a moment after a failure.</summary>
-    /// <param name="closing">Cancelled when the node stops; the lane then says goodbye and keeps its files.</param>
+    /// <summary>Takes part until the run ends or the node stops. After a failure, it returns following a short delay.</summary>
+    /// <param name="closing">Cancelled when the node stops. The lane then leaves the run and keeps its files.</param>
     public void Follow(CancellationToken closing)
     {
-        using CancellationTokenRegistration link = closing.Register(() => _node.Stop.Ask("the node stops", HostExit.Done));
+        using CancellationTokenRegistration link = closing.Register(() => _node.Stop.Ask("the node is stopping", HostExit.Done));
         (string reason, HostExit exit) = TakePart();
         _node.Training.Forget(_node.Lane.Name);
         if (exit != HostExit.Done)
@@ -33,7 +36,9 @@ internal sealed class ConcurrentLane
         }
     }
 
-    /// <summary>For a run that an earlier process took part in: removes its files if the seeds say that it has ended.</summary>
+    /// <summary>
+    /// Removes the files that an earlier process left for this run, if the seed nodes report that the run has ended.
+    /// </summary>
     public async Task CloseIfEndedAsync(CancellationToken cancellation)
     {
         if (await _node.Exit.AskAsync(-1, cancellation) is { Stage: RunStage.Ended } ended)
@@ -66,7 +71,8 @@ internal sealed class ConcurrentLane
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _node.Log.Event(LogLevel.Warning, "not-tidied", $"files of the ended run are left in node.state: {error.Message}");
+            _node.Log.Event(LogLevel.Warning, "not-tidied", "files of the ended run could not be removed from node.state: "
+                + $"{error.Message}");
         }
 
         _node.Log.Event(LogLevel.Information, "run-ended", end, ("detail", end));

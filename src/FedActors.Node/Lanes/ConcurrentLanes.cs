@@ -1,12 +1,10 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>
-/// Asks the seeds which runs are led beside the queue, and follows each on a thread of its own. Safe for many threads.
-/// </summary>
-/// <param name="queue">The queue's lane, from which the others take what the node shares.</param>
+/// <summary>Polls the seed nodes for concurrent runs and follows each on its own thread. Thread-safe.</summary>
+/// <param name="queue">The run queue's lane, which supplies the node's shared state.</param>
 internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
 {
-    // Runs that are declined or wait need a thread too, so there are more lanes than node.runs-max.
+    // Declined and waiting runs also need a thread, so this limit is higher than node.runs-max.
     public const int LanesMax = 512;
 
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(250), AskAgainMax = TimeSpan.FromSeconds(2);
@@ -17,7 +15,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     private Task _watching = Task.CompletedTask;
     private volatile bool _hasFoundRuns;
 
-    // Seeds of earlier releases log each question that they do not know, so they are asked again only after a change.
+    // Seed nodes of earlier releases log every unknown request, so they are polled again only after the leader changes or
+    // reconnects.
     private (int Misses, Uri? Leader)? _olderSeeds;
 
     /// <summary>Whether this process has ever followed a concurrent run.</summary>
@@ -25,7 +24,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
 
     public void Begin() => _watching = Task.Run(WatchAsync);
 
-    /// <summary>Asks for the list now, and waits for it a moment at most.</summary>
+    /// <summary>Requests the list of runs immediately, with a short timeout.</summary>
     public void Refresh()
     {
         using var patience = CancellationTokenSource.CreateLinkedTokenSource(queue.Process.Token);
@@ -47,7 +46,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>Asks all lanes to say goodbye and to keep their state; does not wait for them.</summary>
+    /// <summary>Signals all lanes to leave their runs and keep their state. Does not wait for them.</summary>
     public void Stop() => _closing.Cancel();
 
     public void Dispose()
@@ -78,7 +77,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
                 continue;
             }
 
-            // If not all runs have room, the queue's comes first, as at the nodes that started earlier.
+            // If the run limit does not fit all runs, let the queued run go first, as it does on nodes that started earlier.
             await PauseAsync(isFirst && list.Runs.Count >= queue.Options.RunsMax ? QueueHeadStart : TimeSpan.Zero);
             Start(list.Runs);
             if (isFirst)
@@ -93,7 +92,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     private async Task PauseAsync(TimeSpan time) =>
         await Task.Delay(time, _closing.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
-    /// <returns>Null if no seed gives the list now.</returns>
+    /// <returns>The list, or null if no seed node currently provides it.</returns>
     private async Task<ConcurrentRunList?> AskAsync(int known, CancellationToken cancellation)
     {
         (int Misses, Uri? Leader) seeds = queue.Exit.SeedsSeen;
@@ -111,8 +110,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
         catch (Exception error)
         {
-            // The queue's lane meets the same trouble and reports it.
-            queue.Log.Event(LogLevel.Debug, "runs-unknown", $"the concurrent runs are not known: {error.Message}");
+            // The run queue's lane encounters the same failure and reports it.
+            queue.Log.Event(LogLevel.Debug, "runs-unknown", $"the list of concurrent runs is unavailable: {error.Message}");
             lock (_lanes)
             {
                 _olderSeeds = error is ProblemException { Problem.Reason: Reasons.NotFound } ? seeds : null;
@@ -123,7 +122,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
     }
 
     /// <summary>
-    /// A lane ends when its own run says so, and never because a list lacks it: a new leader may not know all runs yet.
+    /// Starts a lane for each new run. A lane is never stopped because the list omits its run: a new leader may not know all
+    /// runs yet.
     /// </summary>
     private void Start(IReadOnlyList<string> runs)
     {
@@ -144,7 +144,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>After a failure the next list starts the lane again, if the run is still led.</summary>
+    /// <summary>Follows a run. After a failure, the next list restarts the lane if the run is still active.</summary>
     private void Follow(string run)
     {
         new ConcurrentLane(queue, run).Follow(_closing.Token);
@@ -154,7 +154,7 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
     }
 
-    /// <summary>Removes what is left of runs that ended while the node was down.</summary>
+    /// <summary>Removes the files of runs that ended while the node was down.</summary>
     private async Task TidyEndedAsync(IReadOnlyList<string> led)
     {
         try
@@ -166,7 +166,8 @@ internal sealed class ConcurrentLanes(NodeContext queue) : IDisposable
         }
         catch (Exception error)
         {
-            queue.Log.Event(LogLevel.Warning, "not-tidied", $"files of ended runs are left in node.state: {error.Message}");
+            queue.Log.Event(LogLevel.Warning, "not-tidied", "files of ended runs could not be removed from node.state: "
+                + $"{error.Message}");
         }
     }
 }

@@ -2,12 +2,12 @@ using FedActors.Learning.Trainers;
 
 namespace FedActors.Node.Lanes;
 
-/// <summary>A site's part in cross-validating a trained model: it trains without a fold, or scores its held-out rows.</summary>
+/// <summary>A site's step in cross-validation: training without one fold, or scoring the held-out rows.</summary>
 internal static class FoldStep
 {
-    /// <summary>Takes part until the seed wants something else.</summary>
-    /// <param name="over">Completes when it does.</param>
-    /// <returns>The exit code if a stop was asked for; else null.</returns>
+    /// <summary>Takes part until the seed node moves on to another step.</summary>
+    /// <param name="over">Completes when the seed node moves on.</param>
+    /// <returns>The exit code if a stop was requested; otherwise null.</returns>
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, Task over)
     {
         RunDescription description = part.Description!;
@@ -42,11 +42,12 @@ internal static class FoldStep
         if (!hasSameRows)
         {
             node.Log.Event(LogLevel.Warning, "validation",
-                $"run {part.Run}: this site's rows have changed while the folds were trained, so they count in no score",
+                $"run {part.Run}: this site's rows have changed while the folds were trained, so they are excluded from all "
+                + "scores",
                     ("run", part.Run));
         }
 
-        // A run that masks its updates promises that nothing of a single site leaves.
+        // A masked run guarantees that no per-site figures are disclosed.
         var site = new SiteData(0, new Dictionary<string, double[]>())
         {
             CellMin = rules.CellMin, IsMasked = isMasked,
@@ -72,7 +73,10 @@ internal static class FoldStep
         models.Folds.Count == description.Validation!.Count && models.Alone.Local.Epochs <= description.Method.Epochs
         && models.Folds.All(model => model is null || model.Rounds <= description.Method.Rounds);
 
-    /// <summary>Other rows make other folds, so that a fold's model may have seen rows that are now held out.</summary>
+    /// <summary>
+    /// Whether the rows are unchanged. Changed rows produce different folds, so a fold's model may have been trained on rows
+    /// that are now held out.
+    /// </summary>
     private static bool HasSameRows(NodeOptions options, string validation, SiteRun part)
     {
         string directory = Directory.CreateDirectory(Path.Combine(options.State, "folds")).FullName;

@@ -1,11 +1,11 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>What a lane does after a failure that does not end the node.</summary>
+/// <summary>Handles a lane failure that does not stop the node.</summary>
 internal static class LaneFailure
 {
     private static readonly TimeSpan Rest = TimeSpan.FromSeconds(10);
 
-    /// <summary>Returns when the lane may be followed again, or the node stops.</summary>
+    /// <summary>Logs the failure and waits until the lane may be retried or the node stops.</summary>
     public static void LogAndRest(NodeContext node, string reason, CancellationToken stopping)
     {
         node.Log.Event(LogLevel.Error, "run-trouble",

@@ -6,9 +6,9 @@ internal static class LocalSchema
     private const int NamedMax = 5;
 
     /// <summary>
-    /// The run's schema with this site's name for the label, and with the classes that are too rare here to have been named.
+    /// Returns the run's schema with this site's name for the label, plus the local classes that were too rare to disclose.
     /// </summary>
-    /// <exception cref="DataRequestException">It uses a column that the site has not offered to the run.</exception>
+    /// <exception cref="DataRequestException">The schema uses a column that the site has not offered to the run.</exception>
     public static Schema Of(Schema agreed, SiteRun part)
     {
         if (part.Data?.Rows is not { Table: var table } rows)
@@ -30,8 +30,8 @@ internal static class LocalSchema
         return schema;
     }
 
-    /// <summary>The node's options for training in that run.</summary>
-    /// <exception cref="DataRequestException">The brief goes beyond what a person has approved.</exception>
+    /// <summary>Returns the node's options for training in the run.</summary>
+    /// <exception cref="DataRequestException">The brief requests more than was approved.</exception>
     public static NodeOptions ForTraining(RunBrief brief, SiteRun part, ILogger log)
     {
         if (part.Approval is not null && brief.Model is { } asked && TextOf(asked) != TextOf(part.Description!.Method.Model))
@@ -49,7 +49,7 @@ internal static class LocalSchema
         if (table is not null && schema is null)
         {
             log.Event(LogLevel.Information, "columns",
-                "the run has no schema: columns are taken by position, and scaled by this node's own rows");
+                "the run has no schema: columns are matched by position and scaled by this node's own rows");
         }
         else if (table is not null && brief.IsUnscaled)
         {
@@ -75,8 +75,10 @@ internal static class LocalSchema
         };
     }
 
-    /// <summary>Why the site's data do not fit a run, as a clause for the seed. What the data hold stays at the site.</summary>
-    /// <param name="agreed">What the run asks for; null if that is not known yet.</param>
+    /// <summary>
+    /// Returns a clause for the seed node that explains why the site's data do not fit a run. It contains no data values.
+    /// </summary>
+    /// <param name="agreed">The run's schema; null if it is not known yet.</param>
     public static string WhyMisfit(Schema? agreed, SiteRun part, MalformedInputException error)
     {
         Table? table = part.Data?.Rows?.Table;
@@ -86,7 +88,8 @@ internal static class LocalSchema
         bool namesColumns = part.Rules.Metrics.Allows(SiteMetrics.Columns);
         return namesColumns && error is DataRequestException refused ? refused.ForOperator.TrimEnd('.')
             : namesColumns && missing.Length > 0 ? $"its file has no column {string.Join(", ", missing)}"
-            : $"{(part.Data?.Pictures is null ? "its file does" : "its pictures do")} not fit the run, and its own log says why";
+            : $"{(part.Data?.Pictures is null ? "its file does" : "its images do")} not fit the run; the site's log has the "
+                + "reason";
     }
 
     private static string TextOf(ModelTerms model) => JsonSerializer.Serialize(model, AgreementJson.Default.ModelTerms);

@@ -1,11 +1,11 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>Runs all lanes of a node, the queue's on the caller's thread, and decides when the node ends.</summary>
+/// <summary>Runs all lanes of a node and decides when the node exits. The run queue's lane uses the caller's thread.</summary>
 internal sealed class NodeLanes(NodeContext node)
 {
     private static readonly TimeSpan LeaveMax = TimeSpan.FromSeconds(1);
 
-    /// <param name="prepared">The work for the queue's first run, if it does not depend on the run.</param>
+    /// <param name="prepared">The task for the first queued run, if it could be prepared without knowing the run.</param>
     public HostExit Run(NodeTask? prepared)
     {
         Task announced;
@@ -37,7 +37,7 @@ internal sealed class NodeLanes(NodeContext node)
     }
 
     /// <summary>
-    /// A failure in the queue's run ends a node that has no other runs. Any other node follows the queue again.
+    /// Follows the run queue. A failure stops the node if it has no concurrent runs; otherwise the node retries.
     /// </summary>
     private (string Reason, HostExit Exit) FollowQueue(NodeTask? prepared, ConcurrentLanes concurrent)
     {
@@ -73,7 +73,8 @@ internal sealed class NodeLanes(NodeContext node)
     private (string Reason, HostExit Exit) FollowQueueOnce(NodeTask? prepared, bool hasServed)
     {
         using var stop = new StopRequest();
-        using CancellationTokenRegistration link = node.Process.Token.Register(() => stop.Ask("the node stops", HostExit.Done));
+        using CancellationTokenRegistration link = node.Process.Token.Register(() => stop.Ask(
+            "the node is stopping", HostExit.Done));
         using var admission = new RunAdmission(node.Site, node.Lane.Name, node.Log, TimeProvider.System);
         NodeContext queue = node with { Stop = stop };
         _ = prepared is null ? new RunFollower(queue, admission, hasServed).Run()

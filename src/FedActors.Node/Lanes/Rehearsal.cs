@@ -4,14 +4,14 @@ using FedActors.Hocon;
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Does what a run asks of a node once before the run, while the node waits for other sites: dials, and trains or analyses.
-/// The code is compiled then when all sites are there; on a machine that they share they would otherwise all compile at that
-/// moment. It changes nothing, and a failure costs only time.
+/// Warms up the JIT compiler while the node waits for other sites, by connecting and then training or analysing once.
+/// Otherwise, nodes that share a machine would all compile when the run starts. The warm-up has no side effects, and a failure
+/// costs only time.
 /// </summary>
 /// <param name="isMasked">Whether the run masks updates.</param>
 internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
 {
-    // A run of this name is never led, so that no seed takes the node in for it.
+    // No run has this name, so no seed node admits the warm-up session.
     private const string Name = "rehearsal";
 
     private const string Play = $$"""
@@ -22,10 +22,10 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
     private const string Masked =
         "aggregation { encryption = secagg-plus, dropout-rate = 0.2, corruption-rate = 0 }, training.clip-norm = 1";
 
-    // A long table takes longer to read than code takes to compile.
+    // Larger tables are skipped, because reading them takes longer than the JIT compilation that is saved.
     private const int RowsMax = 10_000, QueriesMax = 4;
 
-    // Where the last site comes within this time there is nothing to be gained.
+    // The warm-up starts after this delay. It gains nothing if the last site arrives sooner.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(300), DialMax = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource _ending = new();
@@ -39,8 +39,8 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
     });
 
     /// <summary>
-    /// The run begins: returns when the seed has no connection of the rehearsal any more, which would take the place of the
-    /// node's own.
+    /// Ends the warm-up and waits until its connection is closed. That connection would otherwise supersede the node's real
+    /// session.
     /// </summary>
     public void End()
     {
@@ -61,17 +61,18 @@ internal sealed class Rehearsal(NodeContext node, SiteRun part, bool isMasked)
         }
         catch (Exception error)
         {
-            node.Log.Event(LogLevel.Debug, "not-rehearsed", $"the first round may take a moment longer: {error.Message}",
+            node.Log.Event(LogLevel.Debug, "not-rehearsed", "the warm-up failed, so the first round may be slightly slower: "
+                + $"{error.Message}",
                 ("reason", error.Message));
         }
     }
 
-    /// <summary>The seed sends the node away, because sites have to agree first.</summary>
+    /// <summary>Opens a session that the seed node refuses, because the sites have not yet agreed on a schema.</summary>
     private void Dial()
     {
         using var silent = new HostLog(new LogOptions { Level = LogVerbosity.Error }, TextWriter.Null, TimeProvider.System);
 
-        // Nothing of the site's: a seed that took the node in all the same would learn nothing from it.
+        // Use synthetic data, so that nothing is disclosed even if a seed node admits the session.
         var task = new NodeTask(new SyntheticTrainer(1), ModelShape.Flat(1));
         NodeOptions own = node.Options with { State = Path.Combine(node.Options.State, Name), ExitWhenRunEnds = false };
         var run = new HostedRun(Name) { Over = Task.Delay(DialMax, _ending.Token) };

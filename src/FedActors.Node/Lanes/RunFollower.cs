@@ -3,9 +3,8 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Lanes;
 
 /// <summary>
-/// Follows the briefs of one lane, step by step: it decides on the run, describes the site's data, adds up columns, trains on
-/// rows that are read as the run's schema says, and adds up scores. Seeds of the first release give no briefs: there columns are
-/// taken by position.
+/// Follows the briefs of one lane: decides on the run, describes the site's data, sums column statistics, trains with the run's
+/// schema, and sums test scores. Seed nodes of the first release send no briefs, in which case columns are matched by position.
 /// </summary>
 internal sealed class RunFollower(
     NodeContext node, RunAdmission admission, bool hasServed = false, (SiteRun? Part, SiteScores? Scores) evaluated = default)
@@ -13,7 +12,8 @@ internal sealed class RunFollower(
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500), TryAgain = TimeSpan.FromSeconds(10),
         MisfitPatience = TimeSpan.FromSeconds(3);
 
-    // A site that reads for longer says so, or a run that has enough other sites would begin without it.
+    // A site that takes longer to read its data notifies the seed node. Otherwise, a run with enough other sites would start
+    // without it.
     private static readonly TimeSpan ReadQuietly = TimeSpan.FromMilliseconds(40);
 
     private readonly SiteExit _exit = node.Exit;
@@ -45,25 +45,26 @@ internal sealed class RunFollower(
             when (error.Problem.Reason == Reasons.NotFound && node is { Lane.IsQueue: true, Options.HasDefaultDataSet: true })
         {
             _log.Event(LogLevel.Warning, "columns",
-                "the seeds are of an earlier release: this node's columns are taken by position, and scaled by its own rows");
+                "the seed nodes are of an earlier release: this node's columns are matched by position and scaled by its own "
+                + "rows");
             return SessionFollower.Run(node, admission, node.TaskFor(node.Options));
         }
         finally
         {
-            // In a program that starts the node again, a late dial would supersede the new session.
+            // If the host program restarts the node, a late warm-up connection would supersede the new session.
             _rehearsal?.End();
         }
 
         return _end ?? _stop.Wait().Exit;
     }
 
-    /// <summary>Does what a brief asks, and gives the next one; null if no seed answers.</summary>
+    /// <summary>Executes a brief and returns the next one, or null if no seed node responds.</summary>
     private RunBrief? Follow(RunBrief brief)
     {
-        // The session has logged the end of the run.
+        // The end of the run is not logged here, because the session has already logged it.
         if (brief is { Detail: { } detail, Stage: not RunStage.Ended })
         {
-            _exit.Warn("columns", brief.IsRefused ? $"nothing is trained yet: {detail}" : detail);
+            _exit.Warn("columns", brief.IsRefused ? $"training cannot start yet: {detail}" : detail);
         }
 
         if (brief.Stage is RunStage.Ended or RunStage.Judge or RunStage.AddScores)
@@ -79,7 +80,7 @@ internal sealed class RunFollower(
         SiteRun part = Consider(brief);
         if (Objection(part) is { } objection)
         {
-            // Seeds of earlier releases would take a decision for a description of the table.
+            // Seed nodes of earlier releases would misread a decision as a table description.
             (_described, _hasDeclined) = (null, part.Description is not null);
             RunBrief? next = _hasDeclined ? Await(token => _exit.TellAsync(objection, part, token)) : Next(brief);
             _stop.Wait(next?.Version == brief.Version ? AskAgain : TimeSpan.Zero);
@@ -118,7 +119,7 @@ internal sealed class RunFollower(
         return reading.GetAwaiter().GetResult();
     }
 
-    /// <summary>Why the site does not take part at present; null if it does.</summary>
+    /// <summary>Returns the reason why the site is not currently taking part, or null if it is.</summary>
     private SiteDecision? Objection(SiteRun part)
     {
         if (_misfit is var (failed, reason, at) && failed == part)
@@ -140,7 +141,8 @@ internal sealed class RunFollower(
     {
         switch (brief.Stage)
         {
-            // Seeds of earlier releases may know only what an earlier process of this node has said.
+            // Seed nodes of earlier releases may still have the description from this node's previous process, so send it
+            // again.
             case RunStage.Describe:
             case RunStage.Wait when _described != part:
                 return Describe(part);
@@ -184,9 +186,9 @@ internal sealed class RunFollower(
 
         if (!part.HasOwnData && !part.Rules.Metrics.Allows(SiteMetrics.Columns))
         {
-            _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not let out the names of columns: this node reads "
-                + "its table by what the other sites agree on. Add columns, and column-sums for its part in means and "
-                + "deviations.");
+            _log.Event(LogLevel.Warning, "columns", "node.policy.metrics does not allow disclosing column names, so this node "
+                + "reads its table with the schema that the other sites agree on. Add columns to that setting, and column-sums "
+                + "to contribute to the means and deviations.");
         }
 
         _described = part;
@@ -220,7 +222,8 @@ internal sealed class RunFollower(
     }
 
     /// <summary>
-    /// The node's options for a step that adds up statistics. The policy's rules on models and rounds apply to training only.
+    /// Returns the node's options for a step that sums statistics. The policy's rules on models and rounds apply only to
+    /// training.
     /// </summary>
     private static NodeOptions ForSums(SiteRun part, string trainerKind, RunBrief step)
     {
@@ -236,7 +239,7 @@ internal sealed class RunFollower(
         };
     }
 
-    /// <summary>Takes part in adding up columns until the seed wants something else.</summary>
+    /// <summary>Contributes to the column statistics until the seed node moves on to another step.</summary>
     private void Sum(RunBrief brief, SiteRun part)
     {
         var draft = new SchemaDraft(LocalSchema.Of(brief.Schema!, part), brief.RowsUnit);
@@ -247,7 +250,9 @@ internal sealed class RunFollower(
         (_hasSummed, _withoutSums) = release.Declined.IsCompleted ? (false, part) : (_end is null, _withoutSums);
     }
 
-    /// <summary>Takes part in a sub-run, with a task that completes when the seed wants something else.</summary>
+    /// <summary>
+    /// Takes part in a sub-run. The callback receives a task that completes when the seed node moves on to another step.
+    /// </summary>
     private HostExit? While(RunBrief brief, Func<Task, HostExit?> takePart)
     {
         using var watching = new CancellationTokenSource();
@@ -280,7 +285,7 @@ internal sealed class RunFollower(
                 : "the columns of all sites are added up; the run begins");
         }
 
-        // Generated and divided data, and those of a program's own trainer, are the same in every run.
+        // Generated data, partitioned data and the data of a host program's trainer are the same in every run.
         bool dependsOnRun = RunData.DependsOnRun(node.Options, node.Site.HasTrainer) || node.Options.Federation.Model.IsOfScript;
         NodeOptions own = dependsOnRun ? LocalSchema.ForTraining(brief, part, _log) : node.Options;
         var run = new HostedRun(brief.Run)
@@ -293,7 +298,8 @@ internal sealed class RunFollower(
     }
 
     /// <summary>
-    /// A node whose own file fits no run ends. One that has served, or whose data the run has chosen, stays for the next run.
+    /// Handles data that do not fit a run. The node exits if its own configuration can fit no run. It stays for the next run if
+    /// it has served one before or if this run selected the data.
     /// </summary>
     private void Misfit(RunBrief brief, SiteRun part, MalformedInputException error)
     {
@@ -301,30 +307,34 @@ internal sealed class RunFollower(
         bool hasInputs = own.Model.IsOfScript && part.Description?.Method.Script is not null;
         bool isOfScript = part.HasOwnData || (own.Model.IsOfScript && error.Data.Contains(typeof(TrainerProcesses)));
         string reason = isOfScript
-            ? "its script does not start for this run, and its own log says why. Check model.settings and model.arguments"
+            ? "its script failed to start for this run; the site's log has the reason. Check model.settings and model.arguments"
             : LocalSchema.WhyMisfit(brief.Schema, part, error);
         bool nextRunMayFit = _hasServed || hasInputs || (isOfScript && own.Data.Source == DataSource.None)
             || node.Options.DataSets.Count > 0 || part.Description?.Data.IsEmpty == false || part.Approval is not null;
         if (!nextRunMayFit)
         {
             using var patience = new CancellationTokenSource(MisfitPatience);
-            string fix = part.Data?.Pictures is null ? "the file or data.csv" : "them or data.pictures";
-            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason}. Correct {fix} there, and start the node again" },
+            string fix = part.Data?.Pictures is null ? "the file or data.csv" : "the images or data.pictures";
+            Task told = _exit.TellAsync(new SiteDecision { Flaw = $"{reason}. Correct {fix} at that site, and start the node "
+                + "again" },
                 part, patience.Token);
 
-            // The node's own log has the error in any case.
+            // Ignore a failure to send: the error is also in the node's own log.
             told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing).GetAwaiter().GetResult();
             throw error;
         }
 
         _misfit = (part, reason, TimeProvider.System.GetTimestamp());
-        _exit.Warn("passed-over", $"run {part.Run} is passed over: {error.Message}");
+        _exit.Warn("passed-over", $"run {part.Run} is skipped: {error.Message}");
     }
 
-    /// <summary>Waits a moment for a brief that differs from that one.</summary>
+    /// <summary>Long-polls for a brief that differs from the given one.</summary>
     private RunBrief? Next(RunBrief brief) => _end is null ? Await(token => _exit.AskAsync(brief.Version, token)) : null;
 
-    /// <summary>The present brief. No brief has version 0, and -1 would say that this process has just started.</summary>
+    /// <summary>
+    /// Requests the current brief without waiting. No brief has version 0, whereas -1 would signal that this process has just
+    /// started.
+    /// </summary>
     private RunBrief? Now() => _end is null ? Await(token => _exit.AskAsync(0, token)) : null;
 
     private RunBrief? Await(Func<CancellationToken, Task<RunBrief?>> ask)

@@ -1,12 +1,12 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>The queue's lane at a node whose data need no schema: it stays in whichever run the site accepts.</summary>
+/// <summary>Follows the run queue on a node whose data need no schema. The node joins whichever run the site accepts.</summary>
 internal static class SessionFollower
 {
-    /// <param name="first">The work for the first run.</param>
+    /// <param name="first">The task for the first run.</param>
     public static HostExit Run(NodeContext node, RunAdmission admission, NodeTask first)
     {
-        // Generated data do not change, and a program's own trainer reads when it likes.
+        // Generated data never change, and a host program's trainer decides for itself when to read its data.
         FederationOptions own = node.Options.Federation;
         bool hasScript = node.Trainer is null && own.Model.IsOfScript;
         bool rereads = node.Trainer is null && !own.DrawsUpdates && (own.Model.IsOfScript || own.Data.IsOfFiles);
@@ -20,7 +20,7 @@ internal static class SessionFollower
                 return exit;
             }
 
-            // An open gate means that the seeds want the masked sum of test scores.
+            // If the gate is still open, the seed nodes are requesting the masked sum of test scores.
             if (gate.NeedsOtherScript || (hasScript && !gate.Closed.IsCompleted))
             {
                 // From now on the script is started only after the site has accepted a run.

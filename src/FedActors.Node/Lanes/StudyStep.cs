@@ -1,10 +1,10 @@
 namespace FedActors.Node.Lanes;
 
-/// <summary>A site's part in the compute step of a run of analyses. It needs no training slot.</summary>
+/// <summary>A site's participation in the compute step of a run of analyses. It needs no training slot.</summary>
 internal static class StudyStep
 {
     /// <summary>Answers queries until the run is over for this node.</summary>
-    /// <returns>The exit code if a stop was asked for; else null.</returns>
+    /// <returns>The exit code if a stop was requested; otherwise null.</returns>
     public static HostExit? Run(NodeContext node, RunBrief brief, SiteRun part, bool hasServed)
     {
         NodeOptions options = part.Options;

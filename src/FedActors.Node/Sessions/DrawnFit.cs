@@ -1,13 +1,13 @@
 namespace FedActors.Node.Sessions;
 
-/// <summary>A node's model that can take the tensors of a run in place of its own.</summary>
+/// <summary>A node's model that can adopt the tensors of a run instead of its own.</summary>
 internal interface IFollowingFit : IModelFit
 {
-    /// <summary>Completes with the run's vector if the node has to prepare again for it.</summary>
+    /// <summary>Completes with the run's model shape if the node must prepare again for that shape.</summary>
     Task<ModelShape> Wanted { get; }
 }
 
-/// <summary>A node that draws its updates can do so for a model of any size.</summary>
+/// <summary>The fit of a node that generates synthetic updates, which works for a model of any size.</summary>
 internal sealed class DrawnFit : IFollowingFit
 {
     private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);

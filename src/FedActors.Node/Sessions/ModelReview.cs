@@ -1,16 +1,15 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// Evaluates a run's models at this site, beside the rounds: now and then the one that the last task brought, and the exported
-/// one when the run has ended. No round waits for it. The results are reported to the seeds as far as the site's policy allows.
+/// Evaluates a run's models at this site in the background: periodically the model of the latest task, and the exported model
+/// when the run ends. Rounds never wait for it. Results are reported to the seed nodes as far as the site's policy allows.
 /// </summary>
 internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger log, TimeProvider time) : IDisposable
 {
-    // While the run lasts, rounds have this machine for nine tenths of the time at least.
+    // Pause nine times as long as the evaluation took, so that evaluation uses at most a tenth of the time.
     private const int PauseOverWork = 9;
 
-    // Each pause is twice as long as the one before: a run's first models are much better from one to the next, and somebody is
-    // looking.
+    // The pause doubles each time, because a run's early models improve fastest and are watched most closely.
     private static readonly TimeSpan PauseFirst = TimeSpan.FromSeconds(2), PauseLast = TimeSpan.FromMinutes(1);
 
     private readonly Lock _gate = new();
@@ -21,12 +20,12 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
     private TimeSpan _pause;
 
     /// <summary>
-    /// What the run's exported model answers to this site's test rows; null until it is evaluated. No other model's scores may
-    /// enter a masked sum.
+    /// The scores of the run's exported model on this site's test rows; null until it is evaluated. Only this model's scores
+    /// may enter a masked sum.
     /// </summary>
     public SiteScores? Scores { get; private set; }
 
-    /// <summary>Follows what the client does; returns at once.</summary>
+    /// <summary>Observes a client effect without blocking.</summary>
     public void Observe(ClientEffect effect)
     {
         lock (_gate)
@@ -45,8 +44,8 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
     }
 
-    /// <summary>The run has ended: its exported model, the best or the last, is evaluated, once.</summary>
-    /// <returns>Completes when that is done, or cannot be; never fails.</returns>
+    /// <summary>Evaluates the exported model (the best or the last) of a finished run, once.</summary>
+    /// <returns>A task that completes when the evaluation has finished or failed. It never faults.</returns>
     public Task EndAsync()
     {
         lock (_gate)
@@ -79,9 +78,10 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
         catch (Exception error)
         {
-            // Seeds may end with the run. The model before the last is mostly here.
+            // The seed nodes may exit when the run ends. The previous model is usually still cached here.
             LogFailure(run,
-                $"its last model could not be had: {error.Message.TrimEnd('.')}. An earlier one stands in for it", error);
+                $"its last model could not be downloaded: {error.Message.TrimEnd('.')}. An earlier model is evaluated "
+                + "instead", error);
             if (last.MadeBy.Value > 0 && link.Held(last.Asked.TrainedFrom) is { } model)
             {
                 await EvaluateAsync(last, last.MadeBy, last.Asked.TrainedFrom, model);
@@ -106,7 +106,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
         catch (Exception error)
         {
-            // No failure here may stop the rounds.
+            // An evaluation failure must not stop the rounds.
             LogFailure(run, $"the model of round {round}: {error.Message}", error);
         }
 
@@ -118,7 +118,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         }
     }
 
-    /// <summary>That the node stops is no news.</summary>
+    /// <summary>Logs a failure, at debug level only if it was caused by the node stopping.</summary>
     private void LogFailure(string run, string what, Exception error) => log.Event(
         _stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "model-trouble", $"run {run}: {what}",
         ("run", run), ("reason", error.Message));
@@ -129,7 +129,7 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
         bool isOwn = File.Exists(path);
         string global = found.Accuracy is { } share ? $" has accuracy {Figures.Percent(share)} here"
             : found.Loss is { } loss ? $" has loss {Figures.Loss(loss)} here" : "";
-        string own = isOwn ? "; this site's own, made from it, is "
+        string own = isOwn ? "; this site's personalised model is "
             + $"{path}{(found.PersonalAccuracy is { } fit ? $" and has accuracy {Figures.Percent(fit)}" : "")}" : "";
         ModelMetrics? metrics = found.Scores?.Open() is { } counts ? ModelMetrics.Of(counts) : null;
         string rows = found.Rows is null || global.Length == 0 ? "" : $" on {MetricText.Rows("test", found.Rows)}";
@@ -143,10 +143,10 @@ internal sealed class ModelReview(SiteModels models, ExitSession link, ILogger l
             ("f1", metrics?.F1), ("meanAbsoluteError", metrics?.MeanAbsoluteError), ("r2", metrics?.R2));
     }
 
-    /// <summary>The last training that this site agreed to.</summary>
+    /// <summary>The last training task that this site accepted.</summary>
     private sealed record Trained(ClientMessage.TrainTask Asked, TrainingTask Task)
     {
-        /// <summary>The round that made the model it started from; 0 for the first model.</summary>
+        /// <summary>The round that produced the task's starting model; 0 for the initial model.</summary>
         public RoundNumber MadeBy => new(Task.Round.Value - 1);
     }
 }

@@ -1,9 +1,9 @@
 namespace FedActors.Node.Sessions;
 
-/// <summary>Makes a node's <see cref="ClientMachine"/> for one run, with the site's keys, policy and memory.</summary>
+/// <summary>Creates a node's <see cref="ClientMachine"/> for one run, with the site's keys, policy and run history.</summary>
 internal static class NodeClient
 {
-    /// <param name="metrics">What may leave the site beside updates.</param>
+    /// <param name="metrics">The metrics that the site may disclose in addition to updates.</param>
     /// <param name="task">Null if the client answers queries.</param>
     public static ClientMachine Create(NodeContext node, NodeTask? task, MetricsPolicy metrics, QuerySite? queries)
     {
@@ -22,7 +22,7 @@ internal static class NodeClient
     }
 
     /// <summary>
-    /// Where the update is kept that is trained and not yet committed. One from other settings or data is never used.
+    /// Opens the storage for a trained but uncommitted update. An update from different settings or data is never reused.
     /// </summary>
     public static FileFinishedUpdates FinishedUpdates(NodeContext node, NodeTask task)
     {
@@ -33,7 +33,9 @@ internal static class NodeClient
             node.Lane.PathOf("finished", options), setting, why => node.Log.Event(LogLevel.Warning, "finished-update", why));
     }
 
-    /// <summary>A kit that cannot sign for secure aggregation declines the tasks of such runs, and serves all others.</summary>
+    /// <summary>
+    /// Returns null if the kit cannot sign for secure aggregation. The node then declines masked tasks but serves all others.
+    /// </summary>
     private static CertificateTrust? TrustOf(NodeContext node)
     {
         CertificateTrust? trust = CertificateTrust.Of(node.Kit, TimeProvider.System, out string? problem);

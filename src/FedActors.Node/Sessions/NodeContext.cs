@@ -3,9 +3,9 @@ using FedActors.Actors;
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// What the parts of one lane share. The properties with <c>required</c> are the same for all lanes of the node.
+/// The state that the components of one lane share. The <c>required</c> properties are the same for all of the node's lanes.
 /// </summary>
-/// <param name="Stop">Ends this lane only.</param>
+/// <param name="Stop">Stops only this lane.</param>
 internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger Log, StopRequest Stop, SiteExit Exit)
 {
     public required SiteKit Kit { get; init; }
@@ -14,21 +14,21 @@ internal sealed record NodeContext(NodeOptions Options, NodeLane Lane, ILogger L
 
     public required TrainingQueue Training { get; init; }
 
-    /// <summary>Where the actors of this node's runs are started.</summary>
+    /// <summary>The actor tree that hosts this node's runs.</summary>
     public required ActorTree Tree { get; init; }
 
-    /// <summary>Null if the node trains as its file describes.</summary>
+    /// <summary>The host program's trainer; null if the node uses the trainer from its configuration file.</summary>
     public required ProgramTrainer? Trainer { get; init; }
 
-    /// <summary>Ends the whole node.</summary>
+    /// <summary>Stops the whole node.</summary>
     public required StopRequest Process { get; init; }
 
-    /// <summary>Tells this process from other processes of the site.</summary>
+    /// <summary>Distinguishes this process from other processes of the same site.</summary>
     public required Guid Boot { get; init; }
 
     public ClientId Number => Kit.Identity.Client!.Value;
 
-    /// <summary>Ends the lane if its settings want that at the end of a run.</summary>
+    /// <summary>Stops the lane if it is configured to exit when a run ends.</summary>
     public void StopIfWanted(RunBrief ended)
     {
         if (Options.ExitWhenRunEnds)

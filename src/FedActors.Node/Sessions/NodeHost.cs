@@ -2,7 +2,7 @@ using FedActors.Actors;
 
 namespace FedActors.Node.Sessions;
 
-/// <summary>A node's part in one step of a run: its client's actor, its work, and its link to whichever seed leads.</summary>
+/// <summary>Hosts one step of a run on a node: the client actor, its work, and its link to the current leader.</summary>
 internal sealed class NodeHost : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
@@ -12,7 +12,7 @@ internal sealed class NodeHost : IAsyncDisposable
     private readonly RunGate _gate;
     private readonly HostedRun _run;
 
-    // The first three are null if the step answers queries, and the last if it trains.
+    // The first three fields are null if the step answers queries. The last is null if it trains.
     private readonly RunTraining? _training;
     private readonly ModelReview? _review;
     private readonly FileFinishedUpdates? _finished;
@@ -47,7 +47,7 @@ internal sealed class NodeHost : IAsyncDisposable
         _finished = task is null || run.IsOfFolds ? null : NodeClient.FinishedUpdates(node, task);
         _receipts = node.Site.Ledgers.Receipts(node.Options);
 
-        // Sums are computed again sooner than they are written to disk.
+        // Sums are not persisted, because recomputing them is faster than writing them to disk.
         var executor = new ClientExecutor(
             NodeClient.Create(node, task, _link.Metrics, run.Queries?.Approved), _link, _training?.Service ?? _answering!,
             OnEffect, addsUp ? null : _finished, _receipts is null ? null : _receipts.Take);
@@ -57,7 +57,9 @@ internal sealed class NodeHost : IAsyncDisposable
 
     /// <summary>Takes part until the step is over for this node, its gate closes, or its lane is asked to stop.</summary>
     /// <param name="task">Null if the step answers <see cref="HostedRun.Queries"/>.</param>
-    /// <returns>The exit code if a stop was asked for, else null; and the last model's scores on the site's test rows.</returns>
+    /// <returns>
+    /// The exit code if a stop was requested (otherwise null), and the last model's scores on the site's test rows.
+    /// </returns>
     public static (HostExit? Exit, SiteScores? Scores) RunOnce(NodeContext node, NodeTask? task, RunGate gate, HostedRun run)
     {
         NodeHost host = Start(node, task, gate, run);
@@ -77,12 +79,12 @@ internal sealed class NodeHost : IAsyncDisposable
             return RunOnce(node, fit is DrawnFit ? task! with { Shape = fit.Wanted.Result } : node.TaskFor(fitted), gate, run);
         }
 
-        // No round of this run asks for it any more, and the next run has other tasks.
+        // The finished update is no longer needed: this run is over, and the next run has different tasks.
         host._finished?.Drop();
         return (null, host._review?.Scores);
     }
 
-    /// <summary>The goodbye goes out before the link ends; the threads end after their present work.</summary>
+    /// <summary>Sends the goodbye message before closing the link. Worker threads exit after their current work.</summary>
     public async ValueTask DisposeAsync()
     {
         _review?.Dispose();
@@ -109,7 +111,7 @@ internal sealed class NodeHost : IAsyncDisposable
         }
         catch
         {
-            // The node may stay for its other runs.
+            // Stop the trainer processes, because the node may keep running for its other runs.
             task?.Processes?.Dispose();
             throw;
         }
@@ -123,7 +125,10 @@ internal sealed class NodeHost : IAsyncDisposable
         return host;
     }
 
-    /// <summary>In the queue's lane a node with drawn updates keeps the size that its file gives.</summary>
+    /// <summary>
+    /// Chooses how the node adapts to the run's model. In the run queue's lane, a node with synthetic updates keeps its
+    /// configured size.
+    /// </summary>
     private static IFollowingFit? FitOf(NodeContext node, NodeTask? task) => task switch
     {
         { Processes.Tensors: { HoldsRest: true } tensors } =>
@@ -137,11 +142,11 @@ internal sealed class NodeHost : IAsyncDisposable
         _isLeaving = true;
         _client.Tell(new ClientInput.Leave());
 
-        // A stop of all actors would overtake the goodbye.
+        // Wait for the goodbye message to be sent, because stopping the actors first would drop it.
         _hasLeft.Wait(EndMax);
         if (_node.Lane.IsQueue && _node.Stop.IsRequested && _node.Process.IsRequested)
         {
-            // This session carries the cluster's messages.
+            // Leave the cluster first, because this session carries the cluster's messages.
             _node.Exit.LeaveCluster(EndMax);
         }
 
@@ -167,18 +172,18 @@ internal sealed class NodeHost : IAsyncDisposable
                 _ = EndRunAsync(ended.Detail, exits);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ScoresFirst } when isOfOneRun || _run.EndsForScores:
-                // The site's scores are asked for next.
+                // The seed node requests the site's test scores next.
                 _ = EndReviewAsync().ContinueWith(_ => _stepEnded.TrySetResult(), TaskScheduler.Default);
                 break;
             case LinkEvent.Refused { Refusal.Reason: Reasons.ColumnsFirst } when isOfOneRun:
-                // The seed has begun again, and knows nothing of this site's table.
+                // The seed node has restarted and no longer has this site's table description.
                 _stepEnded.TrySetResult();
                 break;
             case LinkEvent.GaveUp { Refusal: { Reason: Reasons.RunEnded or Reasons.UnknownRun } over }:
                 _ = EndRunAsync(over.Detail, exits || !isOfOneRun);
                 break;
             case LinkEvent.GaveUp { Refusal: var refusal }:
-                // A model that does not fit concerns this run only; all other refusals concern the node or its certificate.
+                // A model mismatch affects only this run. All other refusals concern the node or its certificate.
                 StopRequest stop = refusal.Reason == Reasons.BadTensors ? _node.Stop : _node.Process;
                 stop.Ask($"refused ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
                 break;
@@ -192,7 +197,7 @@ internal sealed class NodeHost : IAsyncDisposable
         await EndReviewAsync();
         if (_run.ReportEvaluated is { } report)
         {
-            // The seeds may have ended already.
+            // The seed nodes may already have exited.
             await report().WaitAsync(EndMax).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
 
@@ -219,7 +224,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
         if (effect is ClientEffect.Stop stop)
         {
-            // Unless it follows a goodbye of our own, a newer process of the site has taken over.
+            // Unless this node is leaving, the stop means that a newer process of the same site has taken over.
             if (!_isLeaving)
             {
                 _node.Process.Ask(stop.Reason, HostExit.Refused);
@@ -231,7 +236,7 @@ internal sealed class NodeHost : IAsyncDisposable
 
     private void OnBroken(Exception cause)
     {
-        _node.Log.Event(LogLevel.Error, "broken", $"the node has broken: {cause.Message}");
+        _node.Log.Event(LogLevel.Error, "broken", $"the node has failed: {cause.Message}");
         _node.Stop.Ask(cause.Message, HostExit.Failed);
         _hasLeft.Set();
     }
@@ -241,14 +246,14 @@ internal sealed class NodeHost : IAsyncDisposable
         FinishedUpdate? kept = _finished?.Load();
         if (kept is { Round: var round })
         {
-            string text = $"the update of round {round} was finished before; it is not trained again";
+            string text = $"the update of round {round} was already finished; it is not trained again";
             _node.Log.Event(LogLevel.Information, "resumed", text, ("round", round.Value));
         }
 
         return kept;
     }
 
-    /// <summary>Writes those that still waited when the client ended.</summary>
+    /// <summary>Writes the receipts that were still queued when the client stopped.</summary>
     private void WriteReceipts()
     {
         try
@@ -257,7 +262,7 @@ internal sealed class NodeHost : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _node.Log.Event(LogLevel.Warning, "receipt", $"the last receipts are not kept: {error.Message}",
+            _node.Log.Event(LogLevel.Warning, "receipt", $"the last receipts could not be stored: {error.Message}",
                 ("reason", error.Message));
         }
     }

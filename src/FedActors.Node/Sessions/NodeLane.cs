@@ -1,10 +1,10 @@
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// What a node follows by itself: the queue's runs one after the other, or one concurrent run. A concurrent run keeps its
-/// finished update, strategy memory and downloads in a directory of its own; the queue keeps them in the node's state directory.
+/// A sequence of runs that a node follows independently: either the run queue or one concurrent run. A concurrent run keeps its
+/// finished update, strategy state and downloads in its own directory. The queue keeps them in the node's state directory.
 /// </summary>
-/// <param name="Name">The concurrent run; empty for the queue.</param>
+/// <param name="Name">The name of the concurrent run; empty for the run queue.</param>
 /// <param name="NodeState">The node's state directory.</param>
 internal sealed record NodeLane(string Name, string NodeState)
 {
@@ -15,20 +15,21 @@ internal sealed record NodeLane(string Name, string NodeState)
 
     public bool IsQueue => Name.Length == 0;
 
-    // Names may differ in case only, or have what file names may not.
+    // The lane's directory. It includes a digest, because run names can differ only in case or contain characters that are
+    // invalid in file names.
     private string Root => Path.Combine(NodeState, Runs,
         $"{string.Concat(Name.Take(ReadableMax).Select(letter => char.IsAsciiLetterOrDigit(letter) ? letter : '-'))}-"
         + Sha256Digest.Of(Encoding.UTF8.GetBytes(Name)).ToString()[..DigestDigits]);
 
-    /// <summary>The concurrent runs that an earlier process has begun and not seen end.</summary>
+    /// <summary>Returns the concurrent runs that an earlier process joined but did not finish.</summary>
     public static IReadOnlyList<NodeLane> Unfinished(string nodeState) =>
         Path.Combine(nodeState, Runs) is var runs && Directory.Exists(runs)
         ? [.. Directory.GetDirectories(runs).Select(root => Path.Combine(root, NameFile)).Where(File.Exists)
             .Select(file => new NodeLane(File.ReadAllText(file), nodeState)).Where(lane => !lane.IsQueue)]
         : [];
 
-    /// <summary>Where this lane keeps working files of that kind.</summary>
-    /// <param name="options">The node with the run's data set, or as it adds up statistics.</param>
+    /// <summary>Returns the path of this lane's working files of the given kind.</summary>
+    /// <param name="options">The node's options for the run's data set, or for a step that sums statistics.</param>
     public string PathOf(string kind, NodeOptions options) => IsQueue ? Path.Combine(options.State, kind)
         : Path.GetFullPath(Path.Combine(Root, kind, Path.GetRelativePath(NodeState, options.State)));
 
@@ -38,7 +39,7 @@ internal sealed record NodeLane(string Name, string NodeState)
         File.WriteAllText(Path.Combine(Root, NameFile), Name);
     }
 
-    /// <param name="keepsMemory">Whether the run may be resumed, so that what its strategy keeps here is still needed.</param>
+    /// <param name="keepsMemory">Whether to keep the strategy's state because the run can be resumed.</param>
     public void DeleteDirectory(bool keepsMemory)
     {
         if (!keepsMemory || !Directory.Exists(Path.Combine(Root, Memory)))

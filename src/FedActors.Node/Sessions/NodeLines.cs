@@ -1,9 +1,10 @@
 namespace FedActors.Node.Sessions;
 
-/// <summary>Logs what a node does: one line for each task, and its connections.</summary>
+/// <summary>Logs a node's activity: one line per task, and connection changes.</summary>
 /// <param name="trainer">Null if the node answers queries.</param>
 /// <param name="omitsEnd">
-/// Whether the run's end is no news here: the run itself follows its sums, and a concurrent lane logs its own end.
+/// Whether to omit the end of the run from the log, because this is only a preparatory step or a concurrent lane logs the end
+/// itself.
 /// </param>
 internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider time, bool omitsEnd)
 {
@@ -19,7 +20,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         ("node", node.Name), ("client", node.Client?.Value),
         ("examples", task.Trainer.Examples), ("parameters", task.Shape.Dimension));
 
-    /// <summary>The link has news; called from one thread at a time.</summary>
+    /// <summary>Logs a link event. Calls must not overlap.</summary>
     public void Log(LinkEvent happened)
     {
         if (_words.Of(happened) is { } line && !(omitsEnd && line.Event == "run-ended"))
@@ -34,7 +35,7 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
         }
     }
 
-    /// <summary>A task has ended, or there is something else to tell; called on the client's turn.</summary>
+    /// <summary>Logs finished tasks and reported problems. Called on the client actor's thread.</summary>
     public void Log(ClientEffect effect)
     {
         switch (effect)
@@ -67,13 +68,13 @@ internal sealed class NodeLines(ILogger log, TimedTrainer? trainer, TimeProvider
             _ => $"not counted: {ended.Detail}",
         };
 
-        // A bound of 1 means that all sites weigh alike by design, as under differential privacy.
+        // A maximum weight of 1 means that all sites are weighted equally by design, as with differential privacy.
         if (!_hasLoggedCap && _weightMax > 1 && trainer?.Last?.Examples > _weightMax)
         {
             _hasLoggedCap = true;
             log.Event(LogLevel.Warning, "trouble",
-                $"under masks this site's {trainer.Last.Examples} examples weigh as {_weightMax}. "
-                + "To weigh it by its size, raise aggregation.weight-max in the run's file");
+                $"with masking, this site's {trainer.Last.Examples} examples get a weight of only {_weightMax}. To weight the "
+                + "site by its size, raise aggregation.weight-max in the run file");
         }
 
         bool isTrouble = ended.Answer is UpdateAnswer.RefusedInvalid;

@@ -3,8 +3,8 @@ using FedActors.Learning.Processes;
 namespace FedActors.Node.Sessions;
 
 /// <summary>
-/// What trains for one run at a node. A task waits for a training slot, is charged to the site's privacy budget, and is then
-/// trained in this process or by the run's script.
+/// The training pipeline of one run on a node. A task waits for a training slot, is charged to the site's privacy budget, and
+/// is then trained in this process or by the run's script.
 /// </summary>
 internal sealed class RunTraining : IDisposable
 {
@@ -44,7 +44,7 @@ internal sealed class RunTraining : IDisposable
             Card = task.Card, Rest = task.Rest,
         };
 
-        // One task at a time, and a second thread for the next one while a cancelled one notices.
+        // Tasks run one at a time. The second thread lets the next task start while a cancelled one is still stopping.
         _pool = new TrainingPool(_ => site, threads: 2, waitingMax: 4);
     }
 
@@ -52,10 +52,10 @@ internal sealed class RunTraining : IDisposable
 
     public TimedTrainer Trainer { get; }
 
-    /// <summary>Evaluates the run's models here, and makes the site's own.</summary>
+    /// <summary>Evaluates the run's models at this site and builds the site's personalised model.</summary>
     public SiteModels Models { get; }
 
-    /// <summary>From now on the strategy's memory is that of this run.</summary>
+    /// <summary>Switches the strategy's saved state to the given run.</summary>
     public void Enter(string run) => _memory.Enter(run);
 
     public void Dispose()

@@ -3,10 +3,12 @@ using FedActors.Learning.Processes;
 
 namespace FedActors.Node.Sessions;
 
-/// <summary>Holds the model of a site's script against the one that a seed knows from its first model file.</summary>
+/// <summary>
+/// Checks the model of a site's script against the model that the seed node loaded from its initial model file.
+/// </summary>
 internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOptions options, ILogger log) : IFollowingFit
 {
-    private const string WriteFirst = "write the seeds' model.from by \"fedactors model first\" with this script";
+    private const string WriteFirst = "create the seed nodes' model.from by running \"fedactors model first\" with this script";
 
     private readonly TaskCompletionSource<ModelShape> _wanted = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private string? _warnedFor;
@@ -17,8 +19,8 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
     public string? Advice(ModelShape run) =>
         run.Tensors.All(tensor => tensors.Find(tensor.Name)?.Shape.SequenceEqual(tensor.Dimensions) == true)
-            ? $"The run trains other tensors of the same model. Set the same training.parameters here and at the seeds, "
-                + $"or {WriteFirst}."
+            ? "The run trains other tensors of the same model. Set the same training.parameters here and on the seed nodes, or "
+                + $"{WriteFirst}."
             : null;
 
     public string? Validate(WelcomeTerms terms, ModelShape run)
@@ -29,9 +31,9 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
             (Sha256Digest? here, Sha256Digest? there) = isFrozen
                 ? (rest?.FrozenDigest, terms.Rest) : (rest!.KeptDigest, terms.Kept);
             return $"{tensors.Describe(isFrozen)} differ from those of run '{terms.RunId}': their digest is "
-                + $"{here?.Short ?? "none"} here and {there?.Short} at the seeds. Let the script load the same weights in the "
-                + "same type as the one that wrote the seeds' first model, "
-                + "or name a copy of that file in this node's model.from. Then restart the node.";
+                + $"{here?.Short ?? "none"} here and {there?.Short} on the seed nodes. Make the script load the same weights, "
+                + "with the same data type, as the script that wrote the seed nodes' first model, or name a copy of that file "
+                + "in this node's model.from. Then restart the node.";
         }
 
         if (_warnedFor != terms.RunId)
@@ -50,12 +52,13 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
                 tensor.Name)];
         if (options.Trained.Count == 0 && Sent(TrainerMessage.Tensor.Frozen) is [_, ..] frozen)
         {
-            Warn($"which tensors are frozen ({TensorPatterns.Some(frozen, 3)}), so these travel and get any noise of the run");
+            Warn($"which tensors are frozen ({TensorPatterns.Some(frozen, 3)}), so these are transmitted and receive any noise "
+                + "that the run adds");
         }
 
         if (Sent(TrainerMessage.Tensor.Buffer) is [_, ..] buffers)
         {
-            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so these take the strategy's step");
+            Warn($"which tensors are buffers ({TensorPatterns.Some(buffers, 3)}), so the strategy updates these like parameters");
         }
 
         if (terms.Rest is null && tensors.Arranged?.FrozenDigest is not null)
@@ -65,6 +68,6 @@ internal sealed class ScriptFit(TrainerTensors tensors, ModelRest? rest, ModelOp
 
         void Warn(string found) => log.Event(
             LogLevel.Warning, "tensor-roles",
-                $"the seeds of run {terms.RunId} do not know {found}. Use seeds of this release, and {WriteFirst}");
+                $"the seed nodes of run {terms.RunId} do not know {found}. Use seed nodes of this release, and {WriteFirst}");
     }
 }

@@ -1,9 +1,9 @@
 namespace FedActors.Node.Training;
 
-/// <summary>The trainer of the program that hosts the node. All runs share the one instance, so calls of it take turns.</summary>
+/// <summary>Wraps the trainer of the program that hosts the node. All runs share one instance, so calls are serialised.</summary>
 internal sealed class ProgramTrainer(ITrainer trainer) : ITrainer
 {
-    // Not disposed: it has no handle, and a cancelled task may still release it.
+    // Never disposed: it has no wait handle, and a cancelled task may still release it.
     private readonly SemaphoreSlim _turn = new(1);
 
     public long Examples => trainer.Examples;

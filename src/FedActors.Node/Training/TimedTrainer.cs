@@ -3,9 +3,10 @@ using System.Diagnostics;
 namespace FedActors.Node.Training;
 
 /// <summary>
-/// A trainer that remembers how its last training went, for the log, and notes each when debugging: none should happen twice.
+/// A trainer that records the result of its last training for the log. It logs every training at debug level, which exposes
+/// accidental repeats.
 /// </summary>
-/// <param name="metrics">What a telemetry collector may be told.</param>
+/// <param name="metrics">The metrics that may be sent to a telemetry collector.</param>
 internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider time, MetricsPolicy metrics) : ITrainer
 {
     private volatile LastTraining? _last;
@@ -14,10 +15,10 @@ internal sealed class TimedTrainer(ITrainer trainer, ILogger log, TimeProvider t
 
     public double LearningRateMax(LocalTraining local) => trainer.LearningRateMax(local);
 
-    /// <summary>The last training that ended with an update; null before the first.</summary>
+    /// <summary>The last training that produced an update; null before the first.</summary>
     public LastTraining? Last => _last;
 
-    /// <summary>Tells a collector of the work, as a part of the seed's trace.</summary>
+    /// <summary>Reports the training to a telemetry collector as part of the seed node's trace.</summary>
     public NodeTrace Trace { get; } = new();
 
     public TrainingOutcome Train(TrainingTask task, ReadOnlySpan<float> model, Span<float> update, CancellationToken cancellation)

@@ -1,8 +1,8 @@
 namespace FedActors.Node.Training;
 
 /// <summary>
-/// The node's training slots, which all its runs share. The thread of a task waits here until the <see cref="FairQueue{T}"/>
-/// gives it a slot. Safe for many threads.
+/// The training slots that all of a node's runs share. A task's thread blocks here until the <see cref="FairQueue{T}"/> grants
+/// it a slot. Thread-safe.
 /// </summary>
 internal sealed class TrainingQueue(int slots, TimeProvider time)
 {
@@ -14,7 +14,7 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
     private TimeSpan Now => time.GetElapsedTime(_began);
 
     /// <summary>Waits for a slot, which is held until the result is disposed.</summary>
-    /// <param name="waitsLong">Called once if the wait is long enough to be worth a line in the log.</param>
+    /// <param name="waitsLong">Called once if the wait is long enough to be logged.</param>
     /// <exception cref="OperationCanceledException">The task was cancelled while it waited.</exception>
     public IDisposable Enter(string lane, Action waitsLong, CancellationToken cancellation)
     {
@@ -39,7 +39,7 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
         return turn;
     }
 
-    /// <summary>The lane's run has ended.</summary>
+    /// <summary>Removes a lane whose run has ended.</summary>
     public void Forget(string lane)
     {
         lock (_queue)
@@ -49,7 +49,7 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
         }
     }
 
-    /// <returns>False if the turn has not started by then.</returns>
+    /// <returns>False if no slot was granted by the deadline.</returns>
     private bool Wait(Turn turn, TimeSpan? until, CancellationToken cancellation)
     {
         lock (_queue)
@@ -79,7 +79,9 @@ internal sealed class TrainingQueue(int slots, TimeProvider time)
         }
     }
 
-    /// <summary>Under the lock. Waiting threads are also woken if they have a new time to wait for.</summary>
+    /// <summary>
+    /// Grants free slots. The caller must hold the lock. Waiting threads are also woken if their timeout has changed.
+    /// </summary>
     private void StartTurns()
     {
         (TimeSpan? reserved, bool hasStarted) = (_queue.ReservedUntil, false);

@@ -1,20 +1,23 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>The distribution of the sum of all losses in one direction, on a grid, from the losses that matter upwards.</summary>
+/// <summary>
+/// The discretised distribution of the total privacy loss in one direction. The grid starts at the lowest loss that affects the
+/// result.
+/// </summary>
 internal sealed class ComposedLoss
 {
     private readonly double[] _mass;
     private readonly double _first, _interval, _infinite;
 
-    /// <summary>A distribution.</summary>
-    /// <param name="mass">Untilted masses at first, first + 1, ... times the interval.</param>
+    /// <param name="mass">The untilted masses at the losses first, first + 1, ... multiplied by the grid interval.</param>
     public ComposedLoss(double[] mass, long first, double interval, double infinite)
     {
         (_mass, _first, _interval, _infinite) = (mass, first, interval, infinite);
     }
 
     /// <summary>
-    /// The least epsilon, 0 or more, at which delta is not exceeded; infinity where the infinite losses alone exceed it.
+    /// Returns the smallest non-negative epsilon that satisfies delta, or infinity if the mass of infinite losses alone exceeds
+    /// delta.
     /// </summary>
     public double Epsilon(double delta)
     {
@@ -23,8 +26,8 @@ internal sealed class ComposedLoss
             return double.PositiveInfinity;
         }
 
-        // Between two losses of the grid delta(epsilon) = above + infinite - exp(epsilon - loss) * weighted; both sums are kept
-        // relative to the present loss, so that nothing overflows.
+        // Between two grid points, delta(epsilon) = above + infinite - exp(epsilon - loss) * weighted. Both sums are relative
+        // to the current loss to avoid overflow.
         double above = 0, weighted = 0, shrink = Math.Exp(-_interval);
         for (int i = _mass.Length - 1; i >= 0; i--)
         {

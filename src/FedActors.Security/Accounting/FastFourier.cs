@@ -2,15 +2,15 @@ using System.Numerics;
 
 namespace FedActors.Security.Accounting;
 
-/// <summary>Complex Fourier transforms of a length that is a power of two, in place; spectra are in bit-reversed order.</summary>
+/// <summary>In-place complex FFT for power-of-two lengths. Spectra are in bit-reversed order.</summary>
 /// <remarks>
-/// J. Cooley, J. Tukey, "An algorithm for the machine calculation of complex Fourier series", Math. Comp. 1965. Decimation in
-/// frequency there and in time back need no reordering when everything between is done value by value. Halves are transformed one
-/// after the other, so that all but the first stages work in the processor's caches.
+/// J. Cooley, J. Tukey, "An algorithm for the machine calculation of complex Fourier series", Math. Comp. 1965. The forward
+/// transform decimates in frequency and the inverse in time, so element-wise operations between them need no reordering. The
+/// recursion is depth-first, so all but the first stages run in the CPU cache.
 /// </remarks>
 internal sealed class FastFourier
 {
-    // Factors of the stage with half length h are at h - 1, ..., 2 h - 2: contiguous, for vector loads.
+    // The twiddle factors. Those for half length h are stored contiguously at h - 1, ..., 2 h - 2 to allow vector loads.
     private readonly double[] _cosines, _sines;
 
     public FastFourier(int length)
@@ -32,7 +32,7 @@ internal sealed class FastFourier
 
     public int Length { get; }
 
-    /// <summary>Where the complex conjugate's frequency of index <paramref name="index"/> is, in bit-reversed order.</summary>
+    /// <summary>Returns the bit-reversed index of the negative frequency that corresponds to <paramref name="index"/>.</summary>
     public static int Mirror(int index) => index < 2 ? index : (3 << BitOperations.Log2((uint)index)) - 1 - index;
 
     public void Forward(Span<double> real, Span<double> imaginary)
@@ -48,7 +48,7 @@ internal sealed class FastFourier
         }
     }
 
-    /// <summary>From spectrum to values, each times the length.</summary>
+    /// <summary>The unnormalised inverse transform: the results are scaled by the length.</summary>
     public void Backward(Span<double> real, Span<double> imaginary)
     {
         int half = real.Length / 2;

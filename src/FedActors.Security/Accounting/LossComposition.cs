@@ -3,16 +3,16 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Adds up the losses of all releases: one Fourier transform for each kind of release, powers of the spectrum, one transform
-/// back.
+/// Composes the privacy losses of all releases: one FFT per kind of release, a power of each spectrum, and one inverse FFT.
 /// </summary>
 /// <remarks>
-/// A. Koskela, J. Jälkö, A. Honkela, "Computing tight differential privacy guarantees using FFT", AISTATS 2020, with exponential
-/// tilting against rounding errors. Both directions are real and travel as the real and the imaginary part of one transform.
+/// A. Koskela, J. Jälkö, A. Honkela, "Computing tight differential privacy guarantees using FFT", AISTATS 2020, with
+/// exponential tilting to limit rounding errors. The distributions of both directions are real, so they are packed into the
+/// real and imaginary parts of one transform.
 /// </remarks>
 internal sealed class LossComposition
 {
-    // Powers of spectra below this are nothing, and would only slow the processor down on their way to 0.
+    // Spectrum powers below this value are flushed to zero to avoid slow subnormal arithmetic.
     private const double Negligible = 1e-280;
 
     private readonly TiltedWindow _remove, _add;
@@ -54,7 +54,7 @@ internal sealed class LossComposition
     }
 
     /// <summary>
-    /// Puts tilted masses into the ring of the transform and returns the logarithm of what they were divided by.
+    /// Adds the normalised tilted masses to the circular FFT buffer and returns the logarithm of the normalising factor.
     /// </summary>
     private double Fold(double[] mass, int first, int direction, double tilt, double logMoment, double[] ring)
     {
@@ -67,7 +67,7 @@ internal sealed class LossComposition
 
         for (int i = 0, index = first; i < mass.Length; i++, index += direction)
         {
-            // The length is a power of two: the lower bits of the index are its place, for negative ones too.
+            // The length is a power of two, so the bit mask computes the index modulo the length, also for negative indices.
             ring[index & (ring.Length - 1)] += mass[i] / sum;
         }
 
@@ -103,7 +103,7 @@ internal sealed class LossComposition
         }
     }
 
-    /// <summary>A power by squaring; 0 where nothing is left.</summary>
+    /// <summary>Exponentiation by squaring. Returns 0 if the result is negligible.</summary>
     internal static Complex Power(Complex value, long exponent)
     {
         double real = 1, imaginary = 0, squareReal = value.Real, squareImaginary = value.Imaginary;
@@ -141,7 +141,7 @@ internal sealed class LossComposition
             long index = first + i;
             double tilted = Math.Max(0, ring[(int)(index & (ring.Length - 1))] / ring.Length);
 
-            // Far below the window the weight could overflow; such losses are never asked for.
+            // The weight can overflow far below the window, so the mass is capped. Losses in that range are never queried.
             mass[i] = tilted == 0 ? 0 : Math.Min(1, tilted * Math.Exp(logMoment - (window.Tilt * index * _interval)));
         }
 

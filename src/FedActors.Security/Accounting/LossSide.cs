@@ -3,18 +3,18 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>One direction of <see cref="LossSpectra"/>.</summary>
-/// <param name="window">Its tilt; where the sum of losses lies is found again for each number of releases.</param>
-/// <param name="length">Of the ring on which losses add up, a power of two.</param>
+/// <param name="window">Supplies the tilt. The bounds of the window are recomputed for each number of releases.</param>
+/// <param name="length">The length of the circular convolution; a power of two.</param>
 internal sealed class LossSide(TiltedWindow window, double interval, int length)
 {
-    // Losses that are cut off for few releases and not for many lie this many to a bundle: they are a ten-millionth of delta.
+    // Truncated losses are approximated in bundles of this many grid cells. Their total mass is at most 1e-7 of delta.
     private const int Bundle = 64, StepsMax = 100;
 
     private readonly double _tilt = window.Tilt;
     private readonly List<Kind> _kinds = [];
     private int[] _frequencies = [];
 
-    /// <summary>Takes in the losses of one kind of release and puts them, tilted, into a ring.</summary>
+    /// <summary>Registers the losses of one kind of release and adds their tilted masses to the circular buffer.</summary>
     public void Take(SampledGaussianLoss loss, SampledReleases release, double[] ring)
     {
         bool isRemove = window.Direction == LossDirection.Remove;
@@ -30,7 +30,7 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
     }
 
     /// <summary>
-    /// Keeps the frequencies at which the least numbers of releases leave something; whether there are few enough.
+    /// Keeps the frequencies that are not negligible at the minimum release counts. Returns false if there are too many.
     /// </summary>
     public bool Keep(List<(double[] Real, double[] Imaginary)> spectra, long[] least, double lost, int most)
     {
@@ -73,8 +73,7 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
             return double.PositiveInfinity;
         }
 
-        // From Chernoff's bound downwards: far below the answer the tilted masses are rounding errors, and delta would be made of
-        // them.
+        // Search downwards from the Chernoff bound, because far below the solution the tilted masses are only rounding noise.
         double high = Math.Max(0, sum.Bound(delta - sum.Infinite)), low = high, step = 1 / _tilt, atLow;
         do
         {
@@ -88,7 +87,7 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
             return 0;
         }
 
-        // Regula falsi on the logarithm, which is nearly straight; an end that stays counts half (the Illinois rule).
+        // Regula falsi (Illinois variant) on the logarithm of delta, which is nearly linear in epsilon.
         double left = Math.Log(atLow / delta), right = Math.Log(Math.Max(sum.Delta(high), double.Epsilon) / delta);
         for (int i = 0, stayed = 0; i < StepsMax && high - low > 1e-13 * high; i++)
         {
@@ -135,7 +134,10 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         return new Sum(product, _frequencies, length, interval, _tilt, first, logScale, infinite);
     }
 
-    /// <summary>The spectrum of the losses that fewer releases take as infinite, since each of them may cut off more.</summary>
+    /// <summary>
+    /// Returns the spectrum of the tail losses that this release count treats as infinite. Fewer releases allow a larger
+    /// truncated tail for each.
+    /// </summary>
     private Complex[] CutOff(Kind kind, SampledReleases release, out double mass)
     {
         (int lowest, int highest) = SampledGaussianLoss.Cells(release, interval);
@@ -163,7 +165,9 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         return cut;
     }
 
-    /// <summary>Both directions travel as the real and the imaginary part of one transform.</summary>
+    /// <summary>
+    /// Extracts this direction's value. The two directions are packed into the real and imaginary parts of one transform.
+    /// </summary>
     private Complex Value((double[] Real, double[] Imaginary) spectrum, int index)
     {
         int mirror = FastFourier.Mirror(index);
@@ -185,7 +189,7 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         public Complex[] Spectrum { get; set; } = [];
     }
 
-    /// <summary>The sum of all losses, by its spectrum.</summary>
+    /// <summary>The total privacy loss, represented by its spectrum.</summary>
     private sealed class Sum
     {
         private readonly Complex[] _product, _flat, _steep, _atEnd;
@@ -209,10 +213,13 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
 
         public double Infinite { get; }
 
-        /// <summary>An epsilon at which finite losses cost no more than this delta.</summary>
+        /// <summary>Returns an epsilon at which the finite losses contribute at most the given delta (Chernoff bound).</summary>
         public double Bound(double delta) => (_logScale - Math.Log(delta)) / _tilt;
 
-        /// <summary>delta = sum over losses above epsilon of mass x (1 - exp(epsilon - loss)), plus the infinite ones.</summary>
+        /// <summary>
+        /// Returns delta: the sum of mass * (1 - exp(epsilon - loss)) over losses above epsilon, plus the mass of infinite
+        /// losses.
+        /// </summary>
         public double Delta(double epsilon)
         {
             long start = Math.Min(_end, (long)Math.Floor(epsilon / _interval) + 1);
@@ -234,7 +241,7 @@ internal sealed class LossSide(TiltedWindow window, double interval, int length)
         private Complex Phase(int i, long index) =>
             Complex.FromPolarCoordinates(1, 2 * Math.PI * (_frequencies[i] * index % _length) / _length);
 
-        /// <summary>1 - exp(-decay + i angle), without loss of digits near 0.</summary>
+        /// <summary>Computes 1 - exp(-decay + i angle) without cancellation near 0.</summary>
         private Complex OneLess(double decay, int frequency)
         {
             double half = Math.PI * frequency / _length, sine = Math.Sin(half), kept = Math.Exp(-decay);

@@ -3,32 +3,32 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// What many compositions of the same kinds of releases have in common: the spectra of single losses, at the few frequencies that
-/// outlast that many releases. Epsilon after one more of them then costs powers of those, and no transform.
+/// Caches the spectra of single-release losses at the few frequencies that remain significant after many compositions.
+/// Computing epsilon after one more release then needs only powers of these values and no FFT.
 /// </summary>
 /// <remarks>
-/// As <see cref="LossComposition"/>, but by Parseval's theorem: delta is the product of the loss's spectrum with that of 1 -
-/// exp(epsilon - loss), which is a geometric sum. Frequencies are left out only where all that they could add is below
-/// <see cref="Lost"/>.
+/// Equivalent to <see cref="LossComposition"/>, but uses Parseval's theorem: delta is the inner product of the loss spectrum
+/// with the spectrum of 1 - exp(epsilon - loss), which is a geometric sum. A frequency is dropped only if its contribution is
+/// below <see cref="Lost"/>.
 /// </remarks>
 internal sealed class LossSpectra
 {
-    // A spectrum's power below this, of 1, changes nothing that a double could show.
+    // A spectrum power whose relative magnitude is below this value has no effect in double precision.
     private const double Lost = 1e-20;
 
     private const int FrequenciesMax = 1 << 14;
 
-    /// <summary>More kinds have too little in common to be worth it.</summary>
+    /// <summary>The maximum number of kinds of release for which caching pays off.</summary>
     public const int KindsMax = 4;
 
     private readonly SampledReleases[] _most;
     private readonly double _delta, _interval;
     private readonly LossSide? _remove, _add;
 
-    /// <summary>For as many releases as these, and down to half as many of each kind.</summary>
-    /// <param name="most">Kinds with counts that are powers of two, without the results that are too rare.</param>
-    /// <param name="windows">Where their losses lie for that delta, in either direction.</param>
-    /// <param name="length">Of the transform, a power of two.</param>
+    /// <summary>Prepares spectra that are valid from half the given count of each kind up to the full count.</summary>
+    /// <param name="most">The kinds of release, with power-of-two counts and truncated tails.</param>
+    /// <param name="windows">The loss window of each direction for the given delta.</param>
+    /// <param name="length">The FFT length; a power of two.</param>
     public LossSpectra(
         IReadOnlyList<SampledReleases> most, double delta, double interval, (TiltedWindow Remove, TiltedWindow Add) windows,
         int length)
@@ -54,15 +54,17 @@ internal sealed class LossSpectra
         }
     }
 
-    /// <summary>The counts that stand for these: each rounded up to a power of two.</summary>
+    /// <summary>Returns the releases with each count rounded up to a power of two, which is the cache key.</summary>
     public static IReadOnlyList<SampledReleases> Most(IReadOnlyList<SampledReleases> releases) =>
         [.. releases.Select(release => release with { Count = (long)BitOperations.RoundUpToPowerOf2((ulong)release.Count) })];
 
     public bool IsFor(IReadOnlyList<SampledReleases> most, double delta, double interval) =>
         _delta == delta && _interval == interval && _most.AsSpan().SequenceEqual(most.ToArray());
 
-    /// <summary>The least epsilon of so many releases; null if too many frequencies matter.</summary>
-    /// <param name="releases">Of the kinds this was made for, without the results that are too rare for their own number.</param>
+    /// <summary>Returns the smallest epsilon for the releases, or null if too many frequencies are significant.</summary>
+    /// <param name="releases">
+    /// Releases of the kinds that this instance was built for, with tails truncated for their actual counts.
+    /// </param>
     public double? Epsilon(IReadOnlyList<SampledReleases> releases) =>
         _remove is null || _add is null ? null : Math.Max(_remove.Epsilon(releases, _delta), _add.Epsilon(releases, _delta));
 }

@@ -1,21 +1,21 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>Finds the least noise that keeps a wanted (epsilon, delta).</summary>
+/// <summary>Finds the smallest noise multiplier that satisfies a target (epsilon, delta).</summary>
 internal static class NoiseCalibration
 {
-    /// <summary>The noise multipliers among which is searched.</summary>
+    /// <summary>The search range for the noise multiplier.</summary>
     public const double NoiseMin = 1e-3, NoiseMax = 1e6;
 
-    // Each evaluation halves the bracket at the least every second time.
+    // An upper bound on the iterations; the search interleaves bisection steps, so it always converges.
     private const int EvaluationsMax = 100;
 
     /// <summary>
-    /// The noise multiplier at which releases cost at most <paramref name="epsilon"/>: never too little, and at most a millionth
-    /// more than needed.
+    /// Returns the noise multiplier at which the releases cost at most <paramref name="epsilon"/>. The result is never too
+    /// small and by default exceeds the minimum by at most one part in a million.
     /// </summary>
-    /// <param name="releases">The events for a noise multiplier; more noise must not cost more.</param>
-    /// <param name="precision">How far above the least noise the answer may be, relative to it.</param>
-    /// <exception cref="ArgumentException">No noise multiplier in the range is enough.</exception>
+    /// <param name="releases">Maps a noise multiplier to the privacy events. Their cost must not increase with the noise.</param>
+    /// <param name="precision">The relative amount by which the result may exceed the minimum.</param>
+    /// <exception cref="ArgumentException">No noise multiplier in the search range is large enough.</exception>
     public static double NoiseMultiplier(
         IPrivacyAccountant accountant, Func<double, IReadOnlyList<PrivacyEvent>> releases, double epsilon, double delta,
         double precision = 1e-6)
@@ -30,7 +30,8 @@ internal static class NoiseCalibration
             high *= 2;
             if (high > NoiseMax)
             {
-                throw new ArgumentException($"epsilon {epsilon} at delta {delta} wants a noise multiplier above {NoiseMax}; a larger epsilon or delta, or fewer releases, are wanted.");
+                throw new ArgumentException($"epsilon {epsilon} at delta {delta} requires a noise multiplier above {NoiseMax}. "
+                    + "Increase epsilon or delta, or reduce the number of releases.");
             }
 
             cost = accountant.Epsilon(releases(high), delta);
@@ -51,7 +52,9 @@ internal static class NoiseCalibration
         return Narrow(noise => accountant.Epsilon(releases(noise), delta), (low, lowCost), (high, cost), epsilon, precision);
     }
 
-    /// <summary>Regula falsi on logarithms, where the curve is nearly straight, with bisection where that is slow.</summary>
+    /// <summary>
+    /// Narrows the bracket by regula falsi on a log-log scale, where the curve is nearly linear, interleaved with bisection.
+    /// </summary>
     private static double Narrow(
         Func<double, double> cost, (double Noise, double Cost) low, (double Noise, double Cost) high, double epsilon,
         double precision)
@@ -62,7 +65,7 @@ internal static class NoiseCalibration
             double above = Math.Log(low.Cost / epsilon), below = high.Cost > 0 ? Math.Log(high.Cost / epsilon) : -1;
             if (i % 3 != 2 && double.IsFinite(above) && above > below)
             {
-                // A little to the dear side and a little to the cheap side in turn, so that both ends of the bracket move.
+                // Overshoot the estimated root in alternating directions so that both ends of the bracket move.
                 double zero = from + ((to - from) * above / (above - below)), nudge = Math.Max(precision / 3, (to - from) * 0.01);
                 at = Math.Clamp(i % 3 == 0 ? zero + nudge : zero - nudge, from + (precision / 4), to - (precision / 4));
             }
@@ -82,14 +85,14 @@ internal static class NoiseCalibration
     }
 }
 
-/// <summary>One release with Gaussian noise, exactly.</summary>
+/// <summary>The exact privacy guarantee of a single release with Gaussian noise.</summary>
 /// <remarks>B. Balle, Y.-X. Wang, "Improving the Gaussian mechanism for differential privacy", ICML 2018, Theorem 8.</remarks>
 internal static class GaussianMechanism
 {
     private const double EpsilonMax = 1e300;
 
     /// <summary>The delta of one release: Phi(1 / (2 s) - epsilon s) - exp(epsilon) Phi(-1 / (2 s) - epsilon s).</summary>
-    /// <param name="noiseMultiplier">s: standard deviation over sensitivity; positive and finite.</param>
+    /// <param name="noiseMultiplier">s, the standard deviation divided by the sensitivity; positive and finite.</param>
     public static double Delta(double noiseMultiplier, double epsilon)
     {
         double s = Check.Positive(noiseMultiplier, nameof(noiseMultiplier)), near = (Check.Epsilon(epsilon) * s) - (0.5 / s), far = (epsilon * s) + (0.5 / s);
@@ -97,7 +100,9 @@ internal static class GaussianMechanism
         return Math.Clamp(NormalTail.Above(near) - (other == 0 ? 0 : Math.Exp(epsilon + Math.Log(other))), 0, 1);
     }
 
-    /// <summary>The least epsilon, 0 or more, of one release; never below the true one by more than rounding.</summary>
+    /// <summary>
+    /// Returns the smallest non-negative epsilon of one release. The result is an upper bound except for rounding error.
+    /// </summary>
     public static double Epsilon(double noiseMultiplier, double delta)
     {
         Check.Positive(noiseMultiplier, nameof(noiseMultiplier));

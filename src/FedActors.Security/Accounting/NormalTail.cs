@@ -1,9 +1,9 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>The standard normal distribution to about 14 digits, in the far tails too.</summary>
+/// <summary>The standard normal distribution, accurate to about 14 digits even in the far tails.</summary>
 internal static class NormalTail
 {
-    // Below this many standard deviations the series has few terms; above, the continued fraction.
+    // The series is used below this many standard deviations, and the continued fraction above.
     private const double Near = 3;
 
     public static double Below(double x) => x <= 0 ? Above(-x) : 1 - Above(x);
@@ -25,7 +25,9 @@ internal static class NormalTail
         return x < Near ? 0.5 - (density * Series(x)) : density / Fraction(x);
     }
 
-    /// <summary>The x with P(X &gt; x) = <paramref name="tail"/> or a little less; for tails from 1e-300 to 1/2.</summary>
+    /// <summary>
+    /// Returns the x at which P(X &gt; x) is <paramref name="tail"/> or slightly less. Valid for tails from 1e-300 to 1/2.
+    /// </summary>
     public static double Quantile(double tail)
     {
         double low = 0, high = 38.5;
@@ -54,7 +56,7 @@ internal static class NormalTail
     /// <summary>phi(x) / (1 - Phi(x)) = x + 1 / (x + 2 / (x + 3 / (x + ...))), Laplace's continued fraction.</summary>
     private static double Fraction(double x)
     {
-        // So many terms give 16 digits from x = 3 on; far fewer do far out.
+        // This number of terms gives 16 digits for x >= 3. Larger x need fewer terms.
         int terms = (int)(20 + (300 / (x * x)));
         double value = x;
         for (int k = terms; k >= 1; k--)

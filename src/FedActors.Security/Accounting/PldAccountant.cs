@@ -3,34 +3,34 @@ using System.Numerics;
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Accounts by the distribution of the privacy loss itself: the tightest answer for sampled Gaussian releases, never below the
-/// true one but for rounding. Other kinds of events it refuses.
+/// A privacy accountant based on the privacy loss distribution (PLD). It gives the tightest bound for sampled Gaussian releases
+/// and never underestimates except for rounding error. It rejects other kinds of event.
 /// </summary>
 /// <remarks>
-/// S. Meiser, E. Mohammadi, "Tight on budget?", CCS 2018; A. Koskela, J. Jälkö, A. Honkela, AISTATS 2020. Where noise is so small
-/// or releases so many that no grid of <see cref="CellsMax"/> cells is fine enough, the answer is that of the
-/// <see cref="RdpAccountant"/>, which holds there too.
+/// S. Meiser, E. Mohammadi, "Tight on budget?", CCS 2018; A. Koskela, J. Jälkö, A. Honkela, AISTATS 2020. If the noise is so
+/// small or the releases so many that no grid of <see cref="CellsMax"/> cells is fine enough, it falls back to the
+/// <see cref="RdpAccountant"/>, whose bound is also valid.
 /// </remarks>
 internal sealed class PldAccountant : IPrivacyAccountant
 {
-    /// <summary>The most cells of a grid: memory is about 64 bytes for each.</summary>
+    /// <summary>The maximum number of grid cells. Each cell needs about 64 bytes.</summary>
     public const int CellsMax = 1 << 20;
 
-    /// <summary>The most different pairs of noise and rate: each costs a transform.</summary>
+    /// <summary>The maximum number of distinct pairs of noise multiplier and sampling rate. Each pair costs one FFT.</summary>
     public const int KindsMax = 256;
 
     public const double DeltaMin = 1e-30;
 
-    /// <summary>Between two losses of the grid where it need not be finer or coarser.</summary>
+    /// <summary>The default grid spacing.</summary>
     public const double UsualInterval = 1e-4;
 
-    // A grid as coarse as this says less than Renyi divergences do.
+    // With a coarser grid, the bound is looser than the Renyi DP bound.
     private const double IntervalMax = 0.05;
 
-    // What is cut off at the ends may add this part of delta.
+    // Truncating the tails may add at most this fraction of delta.
     private const double CutOff = 1e-7;
 
-    // With fewer releases too many frequencies matter.
+    // The minimum release count for cached spectra. With fewer releases, too many frequencies are significant.
     private const int SharedMin = 9;
 
     private readonly RdpAccountant _rdp = new();
@@ -45,7 +45,8 @@ internal sealed class PldAccountant : IPrivacyAccountant
         {
             throw new ArgumentOutOfRangeException(
                 nameof(delta), delta,
-                $"delta is {delta}; the pld accountant answers from {DeltaMin} on, the rdp accountant below too.");
+                $"delta is {delta}, but the pld accountant requires at least {DeltaMin}. Use the rdp accountant for smaller "
+                + "values.");
         }
 
         IReadOnlyList<SampledReleases> releases = Releases(events);
@@ -70,8 +71,8 @@ internal sealed class PldAccountant : IPrivacyAccountant
         Math.Max(composed.Remove.Epsilon(delta), composed.Add.Epsilon(delta));
 
     /// <summary>
-    /// The same from what compositions of about as many releases share, which a ledger asks for round after round. The answer
-    /// does not depend on what was asked before. Null if there is too little to share.
+    /// Computes epsilon from cached spectra, which speeds up a ledger's repeated queries for similar counts. The result does
+    /// not depend on earlier queries. Returns null if caching does not apply.
     /// </summary>
     private double? BySpectra(
         IReadOnlyList<SampledReleases> releases, IReadOnlyList<SampledReleases> bounded, double delta, double interval)
@@ -97,23 +98,25 @@ internal sealed class PldAccountant : IPrivacyAccountant
     {
         IReadOnlyList<SampledReleases> releases = SampledReleases.Of(events);
         return releases.Count <= KindsMax ? releases : throw new NotSupportedException(
-            $"{releases.Count} different pairs of noise multiplier and sampling rate; the pld accountant takes at most {KindsMax}. The rdp accountant takes any number.");
+            $"Found {releases.Count} different pairs of noise multiplier and sampling rate; the pld accountant supports at most "
+            + $"{KindsMax}. The rdp accountant has no such limit.");
     }
 
     /// <summary>
-    /// The grid resolves half a standard deviation of the least release, so that rounding adds little to many tiny losses.
+    /// Chooses a grid spacing of half the smallest loss standard deviation, so that discretisation adds little to many small
+    /// losses.
     /// </summary>
     private static double Interval(IReadOnlyList<SampledReleases> releases) =>
         Math.Clamp(releases.Min(release => release.LossStddev) / 2, 1e-9, UsualInterval);
 
-    /// <summary>Without the results that are too rare to matter for a delta.</summary>
+    /// <summary>Truncates the tails whose probability is negligible compared with delta.</summary>
     private static IReadOnlyList<SampledReleases> Bounded(IReadOnlyList<SampledReleases> releases, double delta)
     {
         double tail = Math.Max(1e-290, delta * CutOff / releases.Sum(release => (double)release.Count));
         return [.. releases.Select(release => release.Within(tail))];
     }
 
-    /// <summary>Between two losses of the grid; null if none is fine enough.</summary>
+    /// <summary>Returns the grid spacing, or null if no grid within the cell limit is fine enough.</summary>
     private static double? Grid(IReadOnlyList<SampledReleases> releases, TiltedWindow remove, TiltedWindow add, double interval)
     {
         double widest = Math.Max(remove.High - remove.Low, add.High - add.Low);
@@ -128,7 +131,7 @@ internal sealed class PldAccountant : IPrivacyAccountant
             interval *= 2;
         }
 
-        // Not a number where a moment is: then no window is known.
+        // The width is NaN if a moment is NaN. The window is then unknown.
         return interval <= IntervalMax && widest >= 0 ? interval : null;
     }
 

@@ -1,11 +1,12 @@
 namespace FedActors.Core.Privacy.Accounting;
 
 /// <summary>
-/// Releases of noisy results about the same people, as plain facts from which an accountant computes what they reveal in all.
+/// Describes releases of noisy results about the same population. An accountant computes the total privacy loss from these
+/// events.
 /// </summary>
 /// <remarks>
-/// Adjacency is add/remove one unit (a client, an example) throughout. A noise multiplier is the standard deviation of the noise
-/// on a sum, divided by the greatest norm that one unit adds to that sum.
+/// Adjacency is always adding or removing one unit (a client or an example). The noise multiplier is the standard deviation of
+/// the noise on a sum, divided by the maximum norm that one unit contributes to the sum.
 /// </remarks>
 public abstract record PrivacyEvent
 {
@@ -40,44 +41,43 @@ public abstract record PrivacyEvent
     }
 }
 
-/// <summary>What numbers of the accounting may be; each refusal names what was asked, found and allowed.</summary>
+/// <summary>Validates accounting parameters. Each exception names the parameter, its value and the allowed range.</summary>
 internal static class Check
 {
     public static double Positive(double value, string name) => value > 0 && double.IsFinite(value)
-        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; a positive, finite number is wanted.");
+        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; it must be a positive, finite number.");
 
     public static double Rate(double value, string name) => value is >= 0 and <= 1
-        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; a probability from 0 to 1 is wanted.");
+        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; it must be a probability from 0 to 1.");
 
     public static long Count(long value, string name) => value >= 0
-        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; a whole number, 0 or more, is wanted.");
+        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; it must be 0 or more.");
 
     public static long AtLeastOne(long value, string name) => value >= 1
-        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; a whole number, 1 or more, is wanted.");
+        ? value : throw new ArgumentOutOfRangeException(name, value, $"{name} is {value}; it must be 1 or more.");
 
     public static double Delta(double delta) => delta is > 0 and < 1
         ? delta : throw new ArgumentOutOfRangeException(
-            nameof(delta), delta, $"delta is {delta}; a number above 0 and below 1 is wanted.");
+            nameof(delta), delta, $"delta is {delta}; it must be above 0 and below 1.");
 
     public static double Epsilon(double epsilon) => epsilon >= 0 && double.IsFinite(epsilon)
         ? epsilon : throw new ArgumentOutOfRangeException(
-            nameof(epsilon), epsilon, $"epsilon is {epsilon}; a finite number, 0 or more, is wanted.");
+            nameof(epsilon), epsilon, $"epsilon is {epsilon}; it must be finite and not negative.");
 }
 
-/// <summary>
-/// Computes from a list of releases on the same data what they reveal together. Every answer is an upper bound.
-/// </summary>
+/// <summary>Computes the total privacy loss of a list of releases on the same data. Every result is an upper bound.</summary>
 public interface IPrivacyAccountant
 {
     /// <summary>The name in settings and reports: <c>rdp</c> or <c>pld</c>.</summary>
     string Name { get; }
 
     /// <summary>
-    /// The epsilon, 0 or more, at which all <paramref name="events"/> together are (epsilon, delta) differentially private.
+    /// Returns a non-negative epsilon at which all <paramref name="events"/> together are (epsilon, delta) differentially
+    /// private.
     /// </summary>
-    /// <param name="events">In any order; empty reveals nothing.</param>
+    /// <param name="events">The releases, in any order. An empty list gives epsilon 0.</param>
     /// <exception cref="NotSupportedException">
-    /// This accountant has no method for one of the events; the message names one that has.
+    /// This accountant does not support one of the events. The message names an accountant that does.
     /// </exception>
     double Epsilon(IReadOnlyList<PrivacyEvent> events, double delta);
 }

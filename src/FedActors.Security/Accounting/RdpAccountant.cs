@@ -1,18 +1,19 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Accounts by Renyi divergences, which add up over releases. Knows every kind of event, is quick, and is not the tightest.
+/// A privacy accountant based on Renyi divergences, which add up over releases. It is fast and supports every kind of event,
+/// but its bound is not the tightest.
 /// </summary>
 /// <remarks>
 /// I. Mironov, "Renyi differential privacy", CSF 2017. The divergence of the sampled Gaussian is exact at integer orders and
 /// integrated numerically at others; some libraries sum the absolute values of an alternating series there, which is larger.
 /// </remarks>
-/// <param name="orders">Each above 1 and finite; null takes the usual ones.</param>
+/// <param name="orders">The Renyi orders, each finite and above 1; null for the defaults.</param>
 internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPrivacyAccountant
 {
     private const int KnownMax = 1024;
 
-    // A run releases the same again and again, its ledger asks after each release, and whoever leads next opens the ledger again.
+    // Shared across instances, because a run repeats the same release every round and each new leader reopens the ledger.
     private static readonly ConcurrentDictionary<PrivacyEvent, double[]> s_knownAtUsualOrders = new();
 
     private readonly IReadOnlyList<double> _orders = orders ?? UsualOrders;
@@ -42,7 +43,7 @@ internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPri
         return revealsNothing ? 0 : Epsilon(_orders, divergences, delta);
     }
 
-    /// <summary>The least epsilon, 0 or more, that follows from the divergence at any of the orders.</summary>
+    /// <summary>Converts the divergences to the smallest non-negative epsilon over all orders.</summary>
     /// <remarks>
     /// B. Balle et al., "Hypothesis testing interpretations and Renyi differential privacy", AISTATS 2020, Theorem 21.
     /// </remarks>
@@ -76,10 +77,10 @@ internal sealed class RdpAccountant(IReadOnlyList<double>? orders = null) : IPri
         PrivacyEvent.SampledGaussian gaussian =>
             SampledGaussianDivergence.Divergence(order, gaussian.NoiseMultiplier, gaussian.SamplingRate),
         PrivacyEvent.Tree tree => order * square / (2 * tree.NoiseMultiplier * tree.NoiseMultiplier),
-        _ => throw new NotSupportedException($"The rdp accountant has no method for {happened.GetType().Name}."),
+        _ => throw new NotSupportedException($"The rdp accountant does not support {happened.GetType().Name}."),
     };
 
-    /// <summary>The event as if it had happened once, so that equal ones are computed once.</summary>
+    /// <summary>Normalises an event to a count of one, so that equal events are computed only once.</summary>
     private static PrivacyEvent Once(PrivacyEvent happened) => happened switch
     {
         PrivacyEvent.SampledGaussian g => new PrivacyEvent.SampledGaussian(g.NoiseMultiplier, g.SamplingRate, 1),

@@ -4,21 +4,20 @@ namespace FedActors.Security.Accounting;
 /// Moments of the likelihood ratio f of the Poisson-sampled Gaussian mechanism under noise alone: log E[f^order].
 /// </summary>
 /// <remarks>
-/// I. Mironov, K. Talwar, L. Zhang, "Renyi differential privacy of the sampled Gaussian mechanism", 2019: with x from N(0, s^2),
-/// f(x) = 1 - q + q exp((2 x - 1) / (2 s^2)). At integer orders the binomial sum is exact; elsewhere the trapezoidal rule is
-/// used, which converges exponentially on such integrands. Since E[f] = 1, the two lowest terms cancel exactly and are left out,
-/// so that tiny values keep their digits.
+/// I. Mironov, K. Talwar, L. Zhang, "Renyi differential privacy of the sampled Gaussian mechanism", 2019: with x from N(0,
+/// s^2), f(x) = 1 - q + q exp((2 x - 1) / (2 s^2)). Integer orders use the exact binomial sum. Other orders use the trapezoidal
+/// rule, which converges exponentially on such integrands. Since E[f] = 1, the two lowest terms cancel exactly and are omitted
+/// to preserve the precision of very small values.
 /// </remarks>
 internal static class SampledGaussianDivergence
 {
-    // Beyond this many standard deviations from both peaks nothing is left of the integrand in double precision.
+    // The integrand is negligible in double precision beyond this many standard deviations from both peaks.
     private const double Reach = 13;
 
-    // Steps of the trapezoidal rule in units of the standard deviation: at most 1/8; finer where the bend of f is sharp, down to
-    // 1/64.
+    // The step size of the trapezoidal rule in standard deviations: 1/8, reduced to as little as 1/64 if f bends sharply.
     private const double StepMax = 1.0 / 8, StepMin = 1.0 / 64;
 
-    // exp() of more than this could overflow: then everything is summed as logarithms.
+    // Larger exponents could overflow exp(), so the sum is then computed in log space.
     private const double ExponentMax = 600;
 
     public static double Divergence(double order, double noise, double rate)
@@ -61,9 +60,9 @@ internal static class SampledGaussianDivergence
         return sum > 30 ? sum : Stable.LogOnePlus(Math.Exp(sum));
     }
 
-    /// <summary>log E[f^order] for any real order, negative ones too.</summary>
-    /// <param name="from">What lies below so many standard deviations is left out.</param>
-    /// <param name="to">What lies above so many standard deviations is left out.</param>
+    /// <summary>Returns log E[f^order] for any real order, including negative orders.</summary>
+    /// <param name="from">The lower integration limit in standard deviations.</param>
+    /// <param name="to">The upper integration limit in standard deviations.</param>
     public static double LogMoment(
         double order, double noise, double rate, double from = double.NegativeInfinity, double to = double.PositiveInfinity)
     {
@@ -96,10 +95,10 @@ internal static class SampledGaussianDivergence
     }
 }
 
-/// <summary>Exponentials and logarithms that keep their digits where the plain ones lose them.</summary>
+/// <summary>Numerically stable exponentials and logarithms.</summary>
 internal static class Stable
 {
-    /// <summary>exp(x) - 1 without loss of digits near 0.</summary>
+    /// <summary>Computes exp(x) - 1 accurately near 0.</summary>
     public static double ExpMinusOne(double x)
     {
         if (Math.Abs(x) > 0.5)
@@ -107,22 +106,22 @@ internal static class Stable
             return Math.Exp(x) - 1;
         }
 
-        // W. Kahan's correction: the rounding error of exp is undone by that of log.
+        // W. Kahan's correction: the rounding error of log cancels that of exp.
         double u = Math.Exp(x);
         return u == 1 ? x : (u - 1) * x / Math.Log(u);
     }
 
-    /// <summary>log(1 + x) without loss of digits near 0.</summary>
+    /// <summary>Computes log(1 + x) accurately near 0.</summary>
     public static double LogOnePlus(double x)
     {
         double u = 1 + x;
         return u == 1 ? x : Math.Abs(x) > 0.5 ? Math.Log(u) : Math.Log(u) * x / (u - 1);
     }
 
-    /// <summary>log(1 - x) without loss of digits near 0.</summary>
+    /// <summary>Computes log(1 - x) accurately near 0.</summary>
     public static double LogOneMinus(double x) => LogOnePlus(-x);
 
-    /// <summary>log(exp(a) + exp(b)); minus infinity stands for 0.</summary>
+    /// <summary>Computes log(exp(a) + exp(b)). Either argument may be negative infinity.</summary>
     public static double LogAdd(double a, double b) =>
         double.IsNegativeInfinity(a)
             ? b

@@ -1,15 +1,15 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>The privacy loss of one release on a grid, in both directions, never better than the true one.</summary>
+/// <summary>A pessimistic discretisation of the privacy loss distribution of one release, in both directions.</summary>
 /// <remarks>
 /// V. Doroshenko, B. Ghazi, P. Kamath, R. Kumar, P. Manurangsi, "Connect the dots: tighter discrete approximations of privacy
-/// loss distributions", PETS 2022: the mass of each cell goes to the cell's two ends such that its probability is kept under both
-/// data sets, which keeps delta exact on the grid and above the truth between. What lies beyond the grid counts as its lowest
-/// loss or as an infinite one.
+/// loss distributions", PETS 2022. The mass of each cell is split between its two end points so that its probability is
+/// preserved under both data sets. Delta is therefore exact at grid points and an upper bound between them. Mass outside the
+/// grid is assigned to the lowest loss or to infinite loss.
 /// </remarks>
 internal sealed class SampledGaussianLoss
 {
-    // exp(loss) times the other data set's probability must neither overflow nor be made of a number that has lost its digits.
+    // Limits that keep exp(loss) times the other data set's probability from overflowing or losing precision.
     private const double LossMax = 300, OtherMin = 1e-290;
 
     private SampledGaussianLoss(int first, int cells)
@@ -28,17 +28,17 @@ internal sealed class SampledGaussianLoss
     /// <summary>Masses at -First, -First - 1, ... under noise alone.</summary>
     public double[] AddMass { get; }
 
-    /// <summary>What may have an infinite loss.</summary>
+    /// <summary>The probability mass that is treated as infinite loss in the remove direction.</summary>
     public double RemoveInfinite { get; private set; }
 
-    /// <summary>What may have an infinite loss.</summary>
+    /// <summary>The probability mass that is treated as infinite loss in the add direction.</summary>
     public double AddInfinite { get; private set; }
 
-    /// <summary>The losses of the results that are looked at.</summary>
+    /// <summary>Returns the range of losses after the tails are truncated.</summary>
     public static (double Low, double High) Span(SampledReleases release) =>
         (Loss(release, release.Noise * release.From), Loss(release, release.Noise * release.To));
 
-    /// <summary>The points of the grid between which they lie, at least one apart.</summary>
+    /// <summary>Returns the grid indices that enclose the range of losses. They are at least one apart.</summary>
     public static (int First, int Last) Cells(SampledReleases release, double interval)
     {
         (double low, double high) = Span(release);
@@ -47,7 +47,7 @@ internal sealed class SampledGaussianLoss
     }
 
     /// <summary>Discretises one release.</summary>
-    /// <param name="release">Noise, rate and which results are looked at; the count is of no matter.</param>
+    /// <param name="release">Supplies the noise, the sampling rate and the truncation limits. Its count is ignored.</param>
     public static SampledGaussianLoss Of(SampledReleases release, double interval)
     {
         (int first, int last) = Cells(release, interval);
@@ -62,7 +62,8 @@ internal sealed class SampledGaussianLoss
             double with = Edge.Between(left.With, left.WithTail, right.With, right.WithTail);
             double mixture = ((1 - q) * without) + (q * with);
 
-            // The part that goes up keeps the probability under the other data set: (P - exp(loss) Q) / (1 - exp(-interval)).
+            // The mass moved to the upper end preserves the probability under the other data set: (P - exp(loss) Q) / (1 -
+            // exp(-interval)).
             double up = IsFar(lower, without)
                 ? mixture
                 : Math.Clamp(((q * with) - ((Stable.ExpMinusOne(lower) + q) * without)) / widths, 0, mixture);
@@ -81,7 +82,8 @@ internal sealed class SampledGaussianLoss
     }
 
     /// <summary>
-    /// Whether the other data set's probability is beyond what doubles hold; then all of a cell's mass goes up.
+    /// Whether the other data set's probability is outside the range of a double. If so, the cell's whole mass goes to its
+    /// upper end.
     /// </summary>
     private static bool IsFar(double loss, double other) => loss > LossMax || other < OtherMin;
 
@@ -109,7 +111,8 @@ internal sealed class SampledGaussianLoss
     }
 
     /// <summary>
-    /// Where the loss takes a value, in standard deviations from the mean without and with the unit, and the normal tails beyond.
+    /// A cell boundary: its distance in standard deviations from the means without and with the unit, and the normal tail
+    /// probability beyond each.
     /// </summary>
     private readonly record struct Edge(double Without, double WithoutTail, double With, double WithTail)
     {
@@ -127,12 +130,12 @@ internal sealed class SampledGaussianLoss
     }
 }
 
-/// <summary>Which of two neighbouring data sets was the real one; epsilon and delta must hold both ways.</summary>
+/// <summary>Which of two neighbouring data sets is the actual one. The guarantee must hold in both directions.</summary>
 internal enum LossDirection
 {
-    /// <summary>The one with the unit: the loss is log f under the sampled mixture.</summary>
+    /// <summary>The data set that contains the unit. The loss is log f under the sampled mixture.</summary>
     Remove = 0,
 
-    /// <summary>The one without it: the loss is -log f under noise alone.</summary>
+    /// <summary>The data set without the unit. The loss is -log f under noise alone.</summary>
     Add,
 }

@@ -1,18 +1,18 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>Equal releases of the sampled Gaussian mechanism, merged.</summary>
+/// <summary>A group of identical releases of the sampled Gaussian mechanism.</summary>
 internal readonly record struct SampledReleases(double Noise, double Rate, long Count)
 {
-    /// <summary>Standard deviations of the noise between which results are looked at.</summary>
+    /// <summary>The lower truncation limit of the mechanism's output, in standard deviations of the noise.</summary>
     public double From { get; private init; } = double.NegativeInfinity;
 
-    /// <summary>Standard deviations of the noise between which results are looked at.</summary>
+    /// <summary>The upper truncation limit of the mechanism's output, in standard deviations of the noise.</summary>
     public double To { get; private init; } = double.PositiveInfinity;
 
-    /// <summary>About the standard deviation of one release's privacy loss: grids are chosen by it.</summary>
+    /// <summary>The approximate standard deviation of one release's privacy loss, used to choose the grid spacing.</summary>
     public double LossStddev => Rate == 1 ? 1 / Noise : Rate * Math.Sqrt(Stable.ExpMinusOne(Math.Min(40, 1 / (Noise * Noise))));
 
-    /// <summary>The same without the results that have, at each end, at most the probability <paramref name="tail"/>.</summary>
+    /// <summary>Returns a copy in which each tail is truncated by a probability of at most <paramref name="tail"/>.</summary>
     public SampledReleases Within(double tail) => this with
     {
         From = -NormalTail.Quantile(tail),
@@ -24,16 +24,17 @@ internal readonly record struct SampledReleases(double Noise, double Rate, long 
         Count * SampledGaussianDivergence.LogMoment(direction == LossDirection.Remove ? tilt + 1 : -tilt, Noise, Rate, From, To);
 
     /// <summary>
-    /// The events of a list by noise and rate. Releases without sampling become a single one with the noise that they have
-    /// together, which is exact.
+    /// Groups events by noise multiplier and sampling rate. Releases without sampling are merged exactly into one release with
+    /// the equivalent noise.
     /// </summary>
-    /// <exception cref="NotSupportedException">An event is of another kind.</exception>
+    /// <exception cref="NotSupportedException">An event is not a sampled Gaussian release.</exception>
     public static IReadOnlyList<SampledReleases> Of(IReadOnlyList<PrivacyEvent> events)
     {
         if (events.FirstOrDefault(happened => happened is not PrivacyEvent.SampledGaussian) is { } other)
         {
             throw new NotSupportedException(
-                $"The pld accountant has no method for {other.GetType().Name}; it knows SampledGaussian. The rdp accountant accounts for every kind of event.");
+                $"The pld accountant does not support {other.GetType().Name}, only SampledGaussian. The rdp accountant supports "
+                + "every kind of event.");
         }
 
         SampledReleases[] all = [.. events.Cast<PrivacyEvent.SampledGaussian>().Where(g => g.Count > 0 && g.SamplingRate > 0)

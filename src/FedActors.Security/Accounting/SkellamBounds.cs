@@ -1,25 +1,29 @@
 namespace FedActors.Security.Accounting;
 
-/// <summary>What sums with Skellam noise reveal, and how much of it hides as much as Gaussian noise does.</summary>
+/// <summary>
+/// Converts between the variance of Skellam noise and the Gaussian noise multiplier with the same privacy bound.
+/// </summary>
 /// <remarks>
 /// N. Agarwal, P. Kairouz, Z. Liu, "The Skellam mechanism for differentially private federated learning", NeurIPS 2021, Theorem
-/// 3.5: at every whole order a the Renyi divergence is at most a D2^2 / (2 v) + ((2 a - 1) D2^2 + 6 D1) / (4 v^2), for noise of
-/// variance v on vectors that one unit changes by whole numbers of the norms D1 and D2. That is below a (D2^2 / v + (D2^2 + 3 D1)
-/// / v^2) / 2, the divergence of Gaussian noise that is a little narrower. Between whole orders the same line is taken to hold,
-/// as numerical values show.
+/// 3.5. For noise of variance v and integer vectors with L1 and L2 sensitivities D1 and D2, the Renyi divergence at every
+/// integer order a is at most a D2^2 / (2 v) + ((2 a - 1) D2^2 + 6 D1) / (4 v^2). This is below a (D2^2 / v + (D2^2 + 3 D1) /
+/// v^2) / 2, the divergence of slightly narrower Gaussian noise. The same bound is assumed for non-integer orders, based on
+/// numerical evidence.
 /// </remarks>
 internal static class SkellamBounds
 {
-    /// <summary>The multiplier of the Gaussian noise that reveals at least as much, at every order.</summary>
-    /// <param name="variance">v; positive.</param>
+    /// <summary>Returns the multiplier of the Gaussian noise whose divergence is at least as large at every order.</summary>
+    /// <param name="variance">The variance v of the Skellam noise; positive.</param>
     public static double Multiplier(double variance, double manhattan, double euclidean)
     {
         double v = Check.Positive(variance, nameof(variance)), square = euclidean * euclidean;
         return 1 / Math.Sqrt((square / v) + ((square + (3 * manhattan)) / (v * v)));
     }
 
-    /// <summary>The least variance that reveals no more than Gaussian noise of that multiplier.</summary>
-    /// <param name="multiplier">z: standard deviation over <paramref name="euclidean"/>; positive.</param>
+    /// <summary>
+    /// Returns the smallest Skellam variance that is at least as private as Gaussian noise with the given multiplier.
+    /// </summary>
+    /// <param name="multiplier">z, the standard deviation divided by <paramref name="euclidean"/>; positive.</param>
     public static double Variance(double multiplier, double manhattan, double euclidean)
     {
         // v^2 = z^2 (D2^2 v + D2^2 + 3 D1).

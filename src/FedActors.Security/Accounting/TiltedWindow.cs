@@ -1,17 +1,17 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// Where the sum of all losses lies after tilting: its distribution, weighted with exp(tilt * loss), is concentrated near the
-/// losses that decide about epsilon, so that rounding errors there are small against the result however small delta is.
+/// The range that contains the total privacy loss after exponential tilting. Weighting by exp(tilt * loss) concentrates the
+/// distribution near the losses that determine epsilon, which keeps the relative rounding error small for any delta.
 /// </summary>
 internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double LogMoment, double Low, double High)
 {
-    // Outside the window lies at most exp(-36) of the tilted mass at each end: less than a double resolves.
+    // At most exp(-36) of the tilted mass lies beyond each end of the window, which is below double precision.
     public const double LogOutside = 36;
 
     private const int GoldenSteps = 24, Shifts = 44;
 
-    // Moments of higher orders than this, in units of the noise, say nothing more and take long to integrate.
+    // The maximum tilt per unit of noise. Higher moments do not improve the bound and are slow to integrate.
     private const double TiltPerNoiseMax = 400;
 
     public static TiltedWindow ForDelta(
@@ -27,7 +27,7 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
     {
         double moment = Moment(releases, direction, tilt), high = double.PositiveInfinity, low = double.NegativeInfinity;
 
-        // Chernoff's bound at many shifts on both sides; any of them is valid, the best is taken.
+        // Evaluate the Chernoff bound at many shifts on both sides. Each is valid, so take the tightest.
         double shift = 1.0 / 128;
         double most = TiltPerNoiseMax * releases.Min(release => release.Noise);
         for (int i = 0; i < Shifts && shift <= most; i++, shift *= 1.5)
@@ -43,12 +43,12 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
             }
         }
 
-        // The discretised loss is spread a little wider than the true one that was bounded here.
+        // Add a margin, because the discretised loss is slightly wider than the exact loss bounded above.
         double room = 0.02 * (high - low);
         return new TiltedWindow(direction, tilt, moment, low - room, high + room);
     }
 
-    /// <summary>A tilt that changes little within a cell of the grid.</summary>
+    /// <summary>Returns the largest tilt whose weight changes little within one grid cell.</summary>
     private static double Most(IReadOnlyList<SampledReleases> releases, double interval) =>
         Math.Min(0.2 / interval, TiltPerNoiseMax * releases.Min(release => release.Noise));
 
@@ -63,7 +63,9 @@ internal sealed record TiltedWindow(LossDirection Direction, double Tilt, double
         return sum;
     }
 
-    /// <summary>The minimum of a function with one valley, by doubling and golden section on the logarithm.</summary>
+    /// <summary>
+    /// Minimises a unimodal function: brackets the minimum by doubling, then runs a golden-section search on a log scale.
+    /// </summary>
     private static double Best(Func<double, double> value, double max)
     {
         double at = Math.Min(1, max), there = value(at);

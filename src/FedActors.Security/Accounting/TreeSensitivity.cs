@@ -1,25 +1,22 @@
 namespace FedActors.Security.Accounting;
 
 /// <summary>
-/// How much one unit can move all nodes of an aggregation tree together: the greatest sum of squared counts over its complete
-/// nodes.
+/// The squared sensitivity of tree aggregation: the maximum sum, over all complete nodes, of one unit's squared participation
+/// counts.
 /// </summary>
 /// <remarks>
 /// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021, appendix. A unit that
-/// takes part once is in one node of each level. For several participations a dynamic programme over the tree finds the worst
-/// positions; where that would take too long, each level is bounded by participations times the most of them that fit into one of
-/// its nodes, which is never less.
+/// participates once appears in one node per level. For several participations, dynamic programming over the tree finds the
+/// worst positions. If that would take too long, an upper bound is used for each level: the participations times the maximum
+/// number that fit in one node.
 /// </remarks>
 internal static class TreeSensitivity
 {
-    /// <summary>The most elementary steps that the exact search may take; beyond, the bound is used.</summary>
+    /// <summary>The maximum number of elementary steps for the exact search. Larger problems use the upper bound.</summary>
     public const double WorkMax = 2e8;
 
-    /// <summary>
-    /// The greatest sum, over all complete nodes of a tree of that many leaves, of the squared number of a unit's participations
-    /// in it.
-    /// </summary>
-    /// <param name="separation">The fewest leaves between two participations, 0 or more.</param>
+    /// <summary>Returns the squared sensitivity for a tree with the given number of leaves.</summary>
+    /// <param name="separation">The minimum number of leaves between two participations; 0 or more.</param>
     public static double SquareSum(long steps, int participations = 1, long separation = 0)
     {
         Check.Count(steps, nameof(steps));
@@ -54,8 +51,8 @@ internal static class TreeSensitivity
     }
 
     /// <summary>
-    /// Best sums for complete trees: the first participation at least a leaves from the left end, the last at least b from the
-    /// right end, exactly k in all.
+    /// The dynamic programme. Entry [a, b, k] is the maximum sum for a complete tree with exactly k participations, the first
+    /// at least a leaves from the left end and the last at least b from the right end.
     /// </summary>
     private sealed class Search(int gap, int participations)
     {
@@ -69,7 +66,7 @@ internal static class TreeSensitivity
                 trees[level] = level == 0 ? Leaf() : Joined(trees[level - 1], 1L << (level - 1));
             }
 
-            // The leaves are the complete trees of the binary digits of their number, the largest on the left.
+            // The leaves form one complete tree per set bit of their count, with the largest tree on the left.
             double[,]? forest = null;
             for (int level = levels - 1; level >= 0; level--)
             {

@@ -1,7 +1,8 @@
 namespace FedActors.Security.Budget;
 
 /// <summary>
-/// The entries of all populations' ledgers in memory, and the rules that every ledger keeps. One caller at a time.
+/// The in-memory privacy ledgers of all populations, with the append rules that every ledger implementation shares. Not
+/// thread-safe.
 /// </summary>
 internal sealed class DrawChain
 {
@@ -11,15 +12,15 @@ internal sealed class DrawChain
         _populations.TryGetValue(population, out List<PrivacyDraw>? draws) ? [.. draws] : [];
 
     /// <summary>
-    /// What an append would be answered; null if the entry must first be made durable and then <see cref="Add"/>ed.
+    /// Returns the outcome of appending the entry, or null if the caller must persist it and then call <see cref="Add"/>.
     /// </summary>
-    /// <param name="leads">Whether its epoch holds the lease.</param>
+    /// <param name="leads">Whether the entry's epoch holds the lease.</param>
     public CommitOutcome? Judge(PrivacyDraw draw, bool leads)
     {
         IReadOnlyList<PrivacyDraw> draws = _populations.GetValueOrDefault(draw.Population) ?? [];
         if (draw.Version >= 1 && draw.Version <= draws.Count)
         {
-            // The same entry again comes from someone who did not hear the first answer.
+            // An identical entry is a retry by a caller that missed the first response.
             return draws[(int)draw.Version - 1] == draw ? CommitOutcome.Committed : CommitOutcome.Fenced;
         }
 
@@ -37,7 +38,9 @@ internal sealed class DrawChain
         draws.Add(draw);
     }
 
-    /// <summary>Whether the entry that a record names is there: without it the record is not committed.</summary>
+    /// <summary>
+    /// Whether the ledger contains the entry that the record references. A record cannot be committed without it.
+    /// </summary>
     public bool Covers(RoundRecord record) => record.Privacy is not { } charge
         || (_populations.TryGetValue(charge.Population, out List<PrivacyDraw>? draws)
             && charge.LedgerVersion >= 1 && charge.LedgerVersion <= draws.Count

@@ -1,8 +1,8 @@
 namespace FedActors.Security.Budget;
 
 /// <summary>
-/// What has been spent of a population's budget, by all runs that were ever written into its ledger, and what one more round of
-/// this run would cost. Computing epsilon may take milliseconds: not for an actor's turn.
+/// Tracks how much of a population's privacy budget all runs have spent, and what this run's next round would cost. Computing
+/// epsilon can take milliseconds, so do not call it on an actor's thread.
 /// </summary>
 internal sealed class PrivacyLedger
 {
@@ -12,8 +12,8 @@ internal sealed class PrivacyLedger
     private readonly IPrivacyAccountant _accountant;
     private readonly Dictionary<(double Multiplier, double Rate), long> _spent = [];
 
-    /// <summary>The ledger as it stands in the store.</summary>
-    /// <exception cref="MalformedInputException">The entries have a gap, or are another population's.</exception>
+    /// <summary>Builds the ledger from its stored entries.</summary>
+    /// <exception cref="MalformedInputException">The entries have a gap or belong to another population.</exception>
     public PrivacyLedger(ClientPrivacy options, int cohort, string runId, IReadOnlyList<PrivacyDraw> draws)
     {
         (_options, _cohort, _runId) = (options, cohort, runId);
@@ -24,7 +24,8 @@ internal sealed class PrivacyLedger
             {
                 throw new MalformedInputException(
                     $"privacy ledger of population \"{options.Population}\"",
-                    $"found entry {draw.Version} of \"{draw.Population}\" where entry {Budget.Version + 1} belongs: what was spent is not known. Restore the store from a copy.");
+                    $"found entry {draw.Version} of \"{draw.Population}\" instead of entry {Budget.Version + 1}, so the spent "
+                    + "budget is unknown. Restore the store from a backup.");
             }
 
             Count(draw);
@@ -35,7 +36,7 @@ internal sealed class PrivacyLedger
 
     public PrivacyStanding Budget { get; private set; } = new(0, 0, 0);
 
-    /// <summary>The next entry, for noise that is about to be drawn.</summary>
+    /// <summary>Creates the next entry, for noise that is about to be drawn.</summary>
     public PrivacyDraw Next(RoundNumber round, int attempt, Epoch epoch) => new(
         _options.Population, Budget.Version + 1, _runId, round, attempt, epoch, _options.NoiseMultiplier,
         _options.AccountedRate(_cohort));
@@ -47,7 +48,7 @@ internal sealed class PrivacyLedger
             && draw.SamplingRate == _options.AccountedRate(_cohort);
         Count(draw);
 
-        // What this entry would cost was computed with the last one.
+        // The cost of an expected entry was already computed when the previous entry was added.
         Budget = Budget with { Epsilon = isForeseen ? Budget.EpsilonNext : EpsilonOf(_spent) };
         Budget = Budget with { EpsilonNext = EpsilonOf(WithNext()) };
     }
@@ -70,7 +71,7 @@ internal sealed class PrivacyLedger
         return next;
     }
 
-    /// <summary>Sorted by multiplier, so that the same ledger gives the same bits in any order of entries.</summary>
+    /// <summary>Computes epsilon. The releases are sorted so that the result is bit-identical for any order of entries.</summary>
     private double EpsilonOf(Dictionary<(double Multiplier, double Rate), long> spent)
     {
         PrivacyEvent[] releases = [.. spent.OrderBy(kind => kind.Key)

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Privacy;
 
-/// <summary>Derives accountant and noise from a run's <see cref="ClientPrivacy"/>.</summary>
+/// <summary>Derives the accountant and the noise level from a run's <see cref="ClientPrivacy"/>.</summary>
 public static class PrivacyPlanning
 {
     public static PrivacyEvent.SampledGaussian Releases(this ClientPrivacy privacy, int cohort, long rounds) =>
@@ -10,9 +10,10 @@ public static class PrivacyPlanning
         privacy.Accountant == AccountantKind.Rdp ? new RdpAccountant() : new PldAccountant();
 
     /// <summary>
-    /// The same options with the least noise that keeps <see cref="ClientPrivacy.EpsilonMax"/> over so many rounds.
+    /// Returns a copy with the smallest noise multiplier that stays within <see cref="ClientPrivacy.EpsilonMax"/> over the
+    /// given number of rounds.
     /// </summary>
-    /// <exception cref="ArgumentException">No noise is enough.</exception>
+    /// <exception cref="ArgumentException">No noise multiplier is large enough.</exception>
     public static ClientPrivacy Calibrated(this ClientPrivacy privacy, int cohort, long rounds) => privacy with
     {
         NoiseMultiplier = NoiseCalibration.NoiseMultiplier(
@@ -22,7 +23,10 @@ public static class PrivacyPlanning
             privacy.Delta),
     };
 
-    /// <summary>The multiplier of the noise on the sum. It is above the run's if the count takes a part of the budget.</summary>
+    /// <summary>
+    /// Returns the noise multiplier for the sum. It exceeds the run's multiplier if adaptive clipping spends part of the budget
+    /// on its count.
+    /// </summary>
     /// <remarks>z_delta = (z^-2 - (2 sigma_b)^-2)^(-1/2), Andrew et al. 2021, theorem 1.</remarks>
     public static double SumMultiplier(this ClientPrivacy privacy, int cohort) => privacy.AdaptiveClip.Enabled
         ? AdaptiveClip.SumNoiseMultiplier(privacy.NoiseMultiplier, privacy.CountNoise(cohort))

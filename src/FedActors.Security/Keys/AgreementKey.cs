@@ -2,15 +2,15 @@ using System.Runtime.Intrinsics.X86;
 
 namespace FedActors.Security.Keys;
 
-/// <summary>A P-256 key pair that is made for one attempt at one round and then forgotten.</summary>
+/// <summary>An ephemeral P-256 key pair, used for one attempt at one round.</summary>
 internal sealed class AgreementKey : IDisposable
 {
     public const int SecretLength = 32;
 
-    /// <summary>The length of what two keys agree on in bytes.</summary>
+    /// <summary>The length of a shared secret in bytes.</summary>
     public const int AgreementLength = 32;
 
-    // A random number is out of range once in 2^32 tries; sixteen in a row mean a broken generator.
+    // A random scalar is out of range once in 2^32 draws, so 16 consecutive failures indicate a broken generator.
     private const int DrawsMax = 16;
 
     private static readonly byte[] GroupOrder =
@@ -36,7 +36,7 @@ internal sealed class AgreementKey : IDisposable
 
     public AgreementPoint Point { get; }
 
-    // Without Q the library computes the public point itself, so that the two halves always belong together.
+    // Q is omitted so that the library derives the public point, which therefore always matches the private key.
     private ECDiffieHellman Pair =>
         _pair ??= ECDiffieHellman.Create(new ECParameters { Curve = ECCurve.NamedCurves.nistP256, D = _secret });
 
@@ -56,24 +56,24 @@ internal sealed class AgreementKey : IDisposable
         }
 
         throw new InvalidOperationException(
-            $"The source of secret randomness gave {DrawsMax} numbers outside the group in a row: it is broken.");
+            $"The secure random number generator is broken: it returned {DrawsMax} consecutive numbers outside the group.");
     }
 
-    /// <summary>The pair of a reconstructed secret number; null if the number is none of the group.</summary>
+    /// <summary>Creates the key pair for a reconstructed private key, or returns null if the scalar is out of range.</summary>
     public static AgreementKey? FromSecret(ReadOnlySpan<byte> secret) =>
         secret.Length == SecretLength && IsInRange(secret) ? new AgreementKey(secret.ToArray()) : null;
 
-    /// <summary>The same pair, to be disposed of by itself.</summary>
+    /// <summary>Returns a copy that can be disposed independently.</summary>
     internal AgreementKey Copy() => new(this);
 
     /// <summary>
-    /// What this pair and the owner of the point, and nobody else, can compute: the input of a key derivation, not a key.
+    /// Computes the raw ECDH shared secret. Pass it through a key derivation function before using it as a key.
     /// </summary>
     public byte[] Agree(AgreementPoint other) => Pair.DeriveRawSecretAgreement(other.Key);
 
     /// <summary>
-    /// The same with each of many. Four at a time take this code less than one does the library, which checks a point, already
-    /// checked here, three times more.
+    /// Computes the shared secret with each peer. The SIMD code computes four faster than the library computes one, because the
+    /// library revalidates each point three times.
     /// </summary>
     public byte[][] Agree(IReadOnlyList<AgreementPoint> others)
     {
@@ -101,7 +101,7 @@ internal sealed class AgreementKey : IDisposable
             return [.. others.Select(Agree)];
         }
 
-        // What lanes the last four leave over repeat its last point.
+        // Unused lanes of the last batch repeat the last point.
         IEnumerable<byte[]> agreed = Enumerable.Range(0, (others.Count + FieldLanes.Count - 1) / FieldLanes.Count)
             .SelectMany(
                 four => CurveLanes.Agree(_secret, lane => others[Math.Min((four * FieldLanes.Count) + lane, others.Count - 1)]));
@@ -114,21 +114,21 @@ internal sealed class AgreementKey : IDisposable
         _pair?.Dispose();
     }
 
-    /// <summary>The secret number, for sharing it; gone after <see cref="Dispose"/>.</summary>
+    /// <summary>The private scalar, exposed for secret sharing. <see cref="Dispose"/> zeroes it.</summary>
     internal ReadOnlySpan<byte> Secret => _secret;
 
     private static bool IsInRange(ReadOnlySpan<byte> secret) =>
         secret.ContainsAnyExcept((byte)0) && secret.SequenceCompareTo(GroupOrder) < 0;
 }
 
-/// <summary>What a derived key is for; keys of different purposes have nothing to do with each other.</summary>
+/// <summary>The purpose of a derived key. Keys for different purposes are cryptographically independent.</summary>
 internal enum KeyPurpose : byte
 {
-    /// <summary>Sealing shares on their way from one client to another.</summary>
+    /// <summary>Encrypting the shares that one client sends to another.</summary>
     Share = 1,
     PairMask = 2,
     SelfMask = 3,
 
-    /// <summary>The tags by which a holder of a Paillier key knows whose cipher texts are in a sum.</summary>
+    /// <summary>Deriving the tags with which a Paillier key holder verifies whose ciphertexts are in a sum.</summary>
     SumTag = 4,
 }

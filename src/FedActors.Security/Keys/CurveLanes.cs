@@ -2,11 +2,11 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Security.Keys;
 
-/// <summary>Four points of P-256 at once, one a lane: x = X / Z and y = Y / Z.</summary>
+/// <summary>Four P-256 points, one per SIMD lane, in projective coordinates: x = X / Z and y = Y / Z.</summary>
 /// <remarks>
 /// J. Renes, C. Costello, L. Batina, "Complete addition formulas for prime order elliptic curves", EUROCRYPT 2016, algorithms 4
-/// and 6: they hold for every pair of points, so that there is no case to tell apart by a branch. Deviation: a difference that
-/// would be subtracted is computed both ways round.
+/// and 6. The formulas hold for every pair of points, so no branches are needed. Unlike in the paper, a difference that would
+/// itself be subtracted is computed in both orders.
 /// </remarks>
 [SkipLocalsInit]
 internal struct CurveLanes
@@ -18,7 +18,7 @@ internal struct CurveLanes
 
     private FieldLanes _x, _y, _z;
 
-    /// <summary>What the owner of the secret agrees on with each of four others.</summary>
+    /// <summary>Computes the ECDH shared secrets of one private key with four public points.</summary>
     public static byte[][] Agree(ReadOnlySpan<byte> secret, Func<int, AgreementPoint> pointOf)
     {
         CurveLanes points;
@@ -44,7 +44,7 @@ internal struct CurveLanes
         return sum;
     }
 
-    /// <summary>Each point added to itself as often as the secret says.</summary>
+    /// <summary>Multiplies each point by the secret scalar.</summary>
     private readonly CurveLanes Times(ReadOnlySpan<byte> secret)
     {
         Span<CurveLanes> multiples = stackalloc CurveLanes[Multiples];
@@ -78,7 +78,7 @@ internal struct CurveLanes
         return doubled;
     }
 
-    /// <summary>Reads every multiple, so that the digit shows in no address.</summary>
+    /// <summary>Constant-time table lookup: reads every entry so that memory addresses do not leak the digit.</summary>
     private static CurveLanes Choose(Span<CurveLanes> multiples, int digit)
     {
         Span<Vector256<ulong>> limbs = MemoryMarshal.Cast<CurveLanes, Vector256<ulong>>(multiples);
@@ -87,7 +87,7 @@ internal struct CurveLanes
         Span<Vector256<ulong>> target = MemoryMarshal.Cast<CurveLanes, Vector256<ulong>>(new Span<CurveLanes>(ref chosen));
         for (int i = 0; i < Multiples; i++)
         {
-            // All ones where i is the digit.
+            // All bits are set if i equals the digit.
             Vector256<ulong> mask = Vector256.Create((ulong)(((long)(i ^ digit) - 1) >> 63));
             for (int j = 0; j < length; j++)
             {

@@ -5,12 +5,13 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Security.Keys;
 
 /// <summary>
-/// Four numbers modulo the prime of P-256, one a lane, in ten limbs of 28 bits and times 2^280, so that a product needs no
-/// division.
+/// Four elements of the P-256 prime field, one per SIMD lane. Each has ten 28-bit limbs and is in Montgomery form (multiplied
+/// by 2^280).
 /// </summary>
 /// <remarks>
-/// Products and differences have limbs below 2^28. Sums are not carried: up to four of either may be added before they are
-/// multiplied, and up to four products before they are subtracted. No branch and no address depends on a number.
+/// Products and differences have limbs below 2^28. Addition does not propagate carries: a sum of up to four products or
+/// differences may be multiplied, and a sum of up to four products may be subtracted. No branch or memory address depends on a
+/// value.
 /// </remarks>
 [InlineArray(Limbs)]
 [SkipLocalsInit]
@@ -23,7 +24,7 @@ internal struct FieldLanes
     private static readonly byte[] Prime =
         Convert.FromHexString("FFFFFFFF00000001000000000000000000000000FFFFFFFFFFFFFFFFFFFFFFFF");
 
-    // 2^560 modulo the prime: the product with it is the number times 2^280.
+    // 2^560 modulo the prime. Multiplying by it converts a number to Montgomery form.
     private static readonly FieldLanes Entry =
         Raw(Convert.FromHexString("0002FFFFFFFAFFFFFFFEFFFFFFFBFFFFFFFA0000000000000003000000050000"));
 
@@ -31,12 +32,12 @@ internal struct FieldLanes
 
     public static FieldLanes One { get; } = Same([.. new byte[NumberLength - 1], 1]);
 
-    /// <summary>A number in every lane.</summary>
+    /// <summary>Broadcasts a number to all lanes.</summary>
     /// <param name="number">32 bytes, big-endian, below the prime.</param>
     public static FieldLanes Same(ReadOnlySpan<byte> number) => Raw(number) * Entry;
 
-    /// <summary>A number for each lane.</summary>
-    /// <param name="numberOf">Gives 32 bytes, big-endian, below the prime.</param>
+    /// <summary>Loads a separate number into each lane.</summary>
+    /// <param name="numberOf">Returns the number for a lane: 32 bytes, big-endian, below the prime.</param>
     public static FieldLanes Each(Func<int, ReadOnlySpan<byte>> numberOf)
     {
         var lanes = default(FieldLanes);
@@ -52,13 +53,15 @@ internal struct FieldLanes
         return lanes * Entry;
     }
 
-    /// <summary>Limb by limb. Inlined, a sum is copied once more, which costs an agreement a quarter of its time.</summary>
+    /// <summary>Adds limb by limb. Inlining causes an extra copy that costs a quarter of the key agreement time.</summary>
     [MethodImpl(MethodImplOptions.NoInlining)]
     public static FieldLanes operator +(in FieldLanes a, in FieldLanes b) => Of(
         a[0] + b[0], a[1] + b[1], a[2] + b[2], a[3] + b[3], a[4] + b[4], a[5] + b[5], a[6] + b[6], a[7] + b[7], a[8] + b[8],
         a[9] + b[9]);
 
-    /// <summary>Adds 64 times the prime, in limbs none of which is less than that of four products.</summary>
+    /// <summary>
+    /// Subtracts after adding 64 times the prime, whose limbs are chosen to be at least those of a sum of four products.
+    /// </summary>
     public static FieldLanes operator -(in FieldLanes a, in FieldLanes b)
     {
         Vector256<ulong> most = Vector256.Create(0x4FFFFFFBUL);
@@ -70,8 +73,9 @@ internal struct FieldLanes
     }
 
     /// <summary>
-    /// a * b / 2^280 by Montgomery: after each limb of <paramref name="a"/>, a multiple of the prime clears the lowest limb of
-    /// the sum, and the others move down by one. The prime is 2^256 - 2^224 + 2^192 + 2^96 - 1, so that its multiples are shifts.
+    /// Montgomery multiplication, a * b / 2^280. After each limb of <paramref name="a"/>, a multiple of the prime clears the
+    /// lowest limb of the sum and the other limbs shift down. The prime is 2^256 - 2^224 + 2^192 + 2^96 - 1, so its multiples
+    /// need only shifts.
     /// </summary>
     public static FieldLanes operator *(in FieldLanes a, in FieldLanes b)
     {
@@ -98,7 +102,7 @@ internal struct FieldLanes
         return Carried(s0, s1, s2, s3, s4, s5, s6, s7, s8, s9);
     }
 
-    /// <summary>1 / number, by Fermat; nought of nought.</summary>
+    /// <summary>Returns the inverse by Fermat's little theorem. Zero maps to zero.</summary>
     public readonly FieldLanes Inverse()
     {
         FieldLanes power = this;
@@ -106,7 +110,7 @@ internal struct FieldLanes
         {
             power *= power;
 
-            // The exponent is the prime less two, and no secret: bit 1 is the only one in which they differ.
+            // The exponent p - 2 is public. It differs from the prime p only in bit 1.
             if (bit != 1 && ((Prime[NumberLength - 1 - (bit / 8)] >> (bit % 8)) & 1) == 1)
             {
                 power *= this;
@@ -116,7 +120,7 @@ internal struct FieldLanes
         return power;
     }
 
-    /// <summary>The numbers, products, of all lanes: 32 bytes each, big-endian.</summary>
+    /// <summary>Converts each lane to 32 big-endian bytes. The value must be the result of a multiplication.</summary>
     public readonly byte[][] ToArrays()
     {
         FieldLanes plain = default;
@@ -136,7 +140,7 @@ internal struct FieldLanes
             Array.Reverse(numbers[lane]);
             if (numbers[lane].AsSpan().SequenceEqual(Prime))
             {
-                // Nought is the one number that this form may leave at the prime.
+                // Zero is the only value that can come out unreduced, as the prime itself.
                 Array.Clear(numbers[lane]);
             }
         }
@@ -154,7 +158,7 @@ internal struct FieldLanes
         var raw = default(FieldLanes);
         for (int i = 0; i < Limbs; i++)
         {
-            // A limb begins with a byte or in the middle of one.
+            // A limb starts on a byte boundary or in the middle of a byte.
             uint bits = BinaryPrimitives.ReadUInt32LittleEndian(read[(i * LimbBits / 8)..]) >> (i * LimbBits % 8);
             raw[i] = Vector256.Create((ulong)(bits & ((1U << LimbBits) - 1)));
         }

@@ -3,23 +3,23 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Keys;
 
 /// <summary>
-/// What pairs of simulated sites have agreed on. Both ends compute the same, and an agreement is the dearest step of a simulated
-/// masked round: the first end leaves it here for the second. Only for keys whose secrets anybody can compute from the run's
-/// seed. Safe for many threads.
+/// A thread-safe cache of the shared secrets of simulated sites. Key agreement is the most expensive step of a simulated masked
+/// round, and both ends compute the same value, so the first end caches it for the second. Use it only for keys derived from
+/// the run's random seed.
 /// </summary>
 /// <param name="keysPerCentre">
-/// Where many small worlds follow each other: so many key pairs a site uses in turn, in all of them, so that each two agree only
-/// once. 0 for a fresh pair each time.
+/// The number of key pairs that each site reuses in rotation across simulations, so that each agreement is computed only once;
+/// 0 for a fresh pair every time.
 /// </param>
 internal sealed class KnownAgreements(int keysPerCentre = 0)
 {
-    // What nobody fetches was for a site that died.
+    // Bounds the cache, because entries for crashed sites are never fetched.
     private const int PairsMax = 1 << 16;
 
     private readonly ConcurrentDictionary<(UInt128, UInt128), byte[]> _left = new();
     private readonly ConcurrentDictionary<(int Centre, int Turn), AgreementKey> _keys = new();
 
-    /// <summary>The next key pair of a simulated site: fresh, or the one whose turn it is.</summary>
+    /// <summary>Returns the next key pair of a simulated site: a fresh pair, or the next one in the rotation.</summary>
     internal AgreementKey NextKeyOf(SimulatedKeys centre)
     {
         if (keysPerCentre == 0)
@@ -27,12 +27,12 @@ internal sealed class KnownAgreements(int keysPerCentre = 0)
             return AgreementKey.Generate(centre, this);
         }
 
-        // Whatever else the site draws is the same as after a fresh pair.
+        // Consume the same random bytes as a fresh key would, so that the site's later draws are unchanged.
         centre.Fill(stackalloc byte[AgreementKey.SecretLength]);
         return _keys.GetOrAdd((centre.Site, centre.CountKey() % keysPerCentre), KeyOf).Copy();
     }
 
-    /// <summary>What the other end has left; null if it left nothing.</summary>
+    /// <summary>Returns the shared secret that the other end cached, or null if there is none.</summary>
     internal byte[]? Take(AgreementPoint one, AgreementPoint other)
     {
         if (keysPerCentre > 0)
@@ -53,11 +53,11 @@ internal sealed class KnownAgreements(int keysPerCentre = 0)
         _left[PairOf(one, other)] = [.. agreement];
     }
 
-    /// <summary>The same pair in every process, so that a world repeats wherever it runs.</summary>
+    /// <summary>Derives the same key pair in every process, which keeps simulations reproducible.</summary>
     private AgreementKey KeyOf((int Centre, int Turn) place) =>
         AgreementKey.Generate(new SeededSecrets(0, place.Turn, place.Centre, RandomPurpose.Keys), this);
 
-    /// <summary>Half a coordinate names a random point.</summary>
+    /// <summary>Returns the cache key. Half of the x coordinate is enough to identify a random point.</summary>
     private static (UInt128, UInt128) PairOf(AgreementPoint one, AgreementPoint other)
     {
         UInt128 a = BinaryPrimitives.ReadUInt128BigEndian(one.X), b = BinaryPrimitives.ReadUInt128BigEndian(other.X);

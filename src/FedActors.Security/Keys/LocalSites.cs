@@ -3,9 +3,9 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Keys;
 
 /// <summary>
-/// The identities of sites that live in one process: each has a key, made when first needed, and everybody knows everybody's. A
-/// certificate is the site's number, and a signature a keyed hash: nobody outside could check either, and in here it proves as
-/// much for a hundredth of the time. Safe for many threads.
+/// Thread-safe identities for sites that share one process. Each site gets a key on first use. A certificate is just the site's
+/// number and a signature is an HMAC, which is a hundred times faster than a real signature but cannot be verified outside the
+/// process.
 /// </summary>
 internal sealed class LocalSites : IDisposable
 {
@@ -14,7 +14,7 @@ internal sealed class LocalSites : IDisposable
     private readonly ConcurrentDictionary<ClientId, byte[]> _keys = new();
 
     /// <summary>
-    /// What stands in the place of that site's certificate: nobody can check its signatures once the process has ended.
+    /// Returns the placeholder for a site's certificate. Its signatures cannot be verified after the process exits.
     /// </summary>
     public static byte[] CertificateOf(ClientId client)
     {
@@ -55,14 +55,15 @@ internal sealed class LocalSites : IDisposable
         {
             if (certificate.Length != sizeof(int))
             {
-                refusal = $"the certificate has {certificate.Length} bytes; within one process it is the site's number, {sizeof(int)} bytes";
+                refusal = $"the certificate has {certificate.Length} bytes; an in-process certificate must be the site's number "
+                    + $"in {sizeof(int)} bytes";
                 return default;
             }
 
             var client = new ClientId(BinaryPrimitives.ReadInt32LittleEndian(certificate));
             if (_slots.TryGetValue(slot, out ClientId known) ? known != client : _slots.ContainsValue(client))
             {
-                refusal = $"site {client} sits in another slot, or slot {slot} is another site's";
+                refusal = $"site {client} already has another slot, or slot {slot} belongs to another site";
                 return default;
             }
 

@@ -1,6 +1,8 @@
 namespace FedActors.Security.Keys;
 
-/// <summary>The seeded secrets of a simulated site. Keys drawn from them leave their agreements for the other end.</summary>
+/// <summary>
+/// The deterministic random source of a simulated site. Keys generated from it cache their shared secrets for the peer.
+/// </summary>
 internal sealed class SimulatedKeys(ulong seed, int incarnation, int site, KnownAgreements agreements)
     : SeededSecrets(seed, incarnation, site, RandomPurpose.Keys)
 {
@@ -10,6 +12,6 @@ internal sealed class SimulatedKeys(ulong seed, int incarnation, int site, Known
 
     public int Site { get; } = site;
 
-    /// <summary>How many key pairs were drawn before this one.</summary>
+    /// <summary>Counts a new key pair and returns the number generated before it.</summary>
     public int CountKey() => _keys++;
 }

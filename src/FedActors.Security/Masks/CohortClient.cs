@@ -1,15 +1,15 @@
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>
-/// One client's part in one attempt at one round in which only the sum of updates is seen. Stages are taken in order and once:
-/// <see cref="Advertise"/>, <see cref="Share"/>, <see cref="Hide"/>, <see cref="Sign"/>, <see cref="Reveal"/>. A message that
-/// breaks a rule is refused with a <see cref="SecAggException"/> and changes nothing. A client that restarts has lost its secrets
-/// and stays out until the next attempt, which is the point.
+/// The client side of one secure aggregation attempt. The stages run once each, in this order: <see cref="Advertise"/>,
+/// <see cref="Share"/>, <see cref="Hide"/>, <see cref="Sign"/>, <see cref="Reveal"/>. An invalid message causes a
+/// <see cref="SecAggException"/> and leaves the state unchanged. By design, a restarted client has lost its secrets and cannot
+/// rejoin until the next attempt.
 /// </summary>
 /// <remarks>
-/// The stages are those of K. Bonawitz et al., "Practical secure aggregation for privacy-preserving machine learning", CCS 2017,
-/// figure 4, the version against an active server. Deviation: the model's digest and all sizes are part of what is signed (D.
-/// Pasquini et al., "Eluding secure aggregation", CCS 2022).
+/// The stages follow K. Bonawitz et al., "Practical secure aggregation for privacy-preserving machine learning", CCS 2017,
+/// figure 4, in the variant for an actively malicious server. In addition, the signatures cover the model's digest and all
+/// sizes (D. Pasquini et al., "Eluding secure aggregation", CCS 2022).
 /// </remarks>
 public abstract class CohortClient : IDisposable
 {
@@ -37,7 +37,7 @@ public abstract class CohortClient : IDisposable
 
     private protected ISecretRandomness Randomness { get; }
 
-    /// <summary>What keys and seals are bound to, from stage 1 on.</summary>
+    /// <summary>The context that derived keys and encrypted shares are bound to. Set in stage 1.</summary>
     private protected CohortContext Cohort { get; private set; }
 
     private protected AgreementKey? ShareKey { get; private set; }
@@ -46,13 +46,13 @@ public abstract class CohortClient : IDisposable
 
     private protected IReadOnlyList<int> Survivors => _survivors;
 
-    /// <summary>Stage 0: draws the keys of this attempt and signs them.</summary>
+    /// <summary>Stage 0: generates and signs the keys for this attempt.</summary>
     public KeyAdvertisement Advertise()
     {
         if (Stage != SecAggStage.Advertising || ShareKey is not null)
         {
             throw new InvalidOperationException(
-                $"{Setting.RunId} round {Setting.Round}: keys are advertised once; the stage is {Stage}.");
+                $"{Setting.RunId} round {Setting.Round}: keys can be advertised only once; the current stage is {Stage}.");
         }
 
         ShareKey = AgreementKey.Generate(Randomness);
@@ -62,9 +62,7 @@ public abstract class CohortClient : IDisposable
         return keys with { Signature = _signer.Sign(CohortContext.AdvertisementText(keys)) };
     }
 
-    /// <summary>
-    /// Stage 1: accepts the cohort's keys, and shares what secrets have to be shared with the clients it deals with.
-    /// </summary>
+    /// <summary>Stage 1: validates the cohort's keys and shares this client's secrets with its peers.</summary>
     public SealedShares Share(NeighbourKeys keys)
     {
         RequireMessage(SecAggStage.Sharing, keys.Context);
@@ -88,15 +86,19 @@ public abstract class CohortClient : IDisposable
     }
 
     /// <summary>
-    /// Stage 2: accepts what its neighbours shared, and makes of this client's vector what only the whole sum opens.
+    /// Stage 2: accepts the neighbours' shares and masks or encrypts this client's vector, so that only the sum can be
+    /// recovered.
     /// </summary>
-    /// <param name="ring">The encoded vector, <see cref="SecAggSetting.RingLength"/> bytes; of no use afterwards.</param>
+    /// <param name="ring">
+    /// The encoded vector of <see cref="SecAggSetting.RingLength"/> bytes. Its content is undefined afterwards.
+    /// </param>
     /// <param name="body">
-    /// What is sent, <see cref="SecAggSetting.BodyLength"/> bytes. Where updates are masked it is <paramref name="ring"/> itself.
+    /// Receives the <see cref="SecAggSetting.BodyLength"/> bytes to send. With masking, it must be the same buffer as
+    /// <paramref name="ring"/>.
     /// </param>
     public abstract void Hide(ShareInbox inbox, Span<byte> ring, Span<byte> body);
 
-    /// <summary>Stage 3: signs the list of survivors, the only one this client will ever sign in this attempt.</summary>
+    /// <summary>Stage 3: signs the list of survivors. A client signs only one list per attempt.</summary>
     public SurvivorSignature Sign(SurvivorList list)
     {
         RequireMessage(SecAggStage.Signing, list.Context);
@@ -108,8 +110,8 @@ public abstract class CohortClient : IDisposable
     }
 
     /// <summary>
-    /// Stage 4: reveals its part of what opens the sum, once enough clients have signed the same survivors. The client keeps no
-    /// secret afterwards.
+    /// Stage 4: reveals the shares needed to unmask the sum, provided that enough clients signed the same list of survivors.
+    /// All secrets are erased afterwards.
     /// </summary>
     public RevealedShares Reveal(UnmaskRequest request)
     {
@@ -137,22 +139,22 @@ public abstract class CohortClient : IDisposable
         GC.SuppressFinalize(this);
     }
 
-    /// <summary>The key under which sums are encrypted for this client; null if it holds none.</summary>
+    /// <summary>Returns this client's Paillier public key, or null if it is not a key holder.</summary>
     private protected virtual PaillierPublicKey? SumKey() => null;
 
-    /// <summary>With whom this client deals: their signatures are checked, and nobody else's.</summary>
+    /// <summary>Returns the slots of this client's peers. Only their signatures are verified.</summary>
     private protected abstract IEnumerable<int> PeersAmong(int[] slots, CohortContext cohort);
 
-    /// <summary>Takes in the keys of those clients, and seals what each is to keep.</summary>
-    /// <returns>The digest by which a secret of this client is known again; all zeros for none.</returns>
+    /// <summary>Stores the peers' keys and encrypts a share for each peer.</summary>
+    /// <returns>The digest that commits to this client's self-mask secret; all zeros if there is none.</returns>
     private protected abstract Sha256Digest MeetPeers(KeyAdvertisement[] peers, out SealedShare[] sealedShares);
 
-    /// <summary>Whether a client can have survived as far as this one knows.</summary>
+    /// <summary>Whether the given slot completed the sharing stage, as far as this client knows.</summary>
     private protected virtual bool HasSharedWith(int slot) => true;
 
     private protected abstract void RequireAsked(UnmaskRequest request);
 
-    /// <summary>Does what an accepted request asks; where it cannot, the attempt is over for this client.</summary>
+    /// <summary>Answers a validated unmask request. A failure ends the attempt for this client.</summary>
     private protected abstract RevealedShares Open(UnmaskRequest request);
 
     private protected abstract void Forget();
@@ -161,7 +163,8 @@ public abstract class CohortClient : IDisposable
     {
         SecAggRule.WrongStage.Require(Stage == stage, $"The message belongs to stage {stage}; slot {Slot} is at {Stage}.");
         SecAggRule.ForeignMessage.Require(
-            context == _context, $"The message is bound to {context.Short}; round {Setting.Round} attempt {Setting.Attempt} with this model and setting is {_context.Short}.");
+            context == _context, $"The message is bound to context {context.Short}, but the context of round {Setting.Round} "
+                + $"attempt {Setting.Attempt} with this model and these settings is {_context.Short}.");
     }
 
     private protected RevealedShares Answer(RevealedShare[] alive, RevealedShare[] dropped, byte[]? sum = null) =>
@@ -172,7 +175,7 @@ public abstract class CohortClient : IDisposable
         SlotList.Require([.. advertised.Select(one => one.Slot)], Setting.CohortMax, "The list of keys");
         SecAggRule.TooFew.Require(
             advertised.Count >= Setting.ParticipantsMin,
-            $"{advertised.Count} clients advertised keys; at least {Setting.ParticipantsMin} must.");
+            $"Only {advertised.Count} clients advertised keys; at least {Setting.ParticipantsMin} are required.");
         var seen = new HashSet<Sha256Digest>(2 * advertised.Count);
         foreach (KeyAdvertisement one in advertised)
         {
@@ -180,7 +183,7 @@ public abstract class CohortClient : IDisposable
                 one.Context == _context, $"The keys of slot {one.Slot} were advertised for another round or setting.");
             SecAggRule.Duplicate.Require(
                 seen.Add(Sha256Digest.Of(one.ShareKey.Bytes)) && seen.Add(Sha256Digest.Of(one.MaskKey.Bytes)),
-                $"A key of slot {one.Slot} stands in the list twice; every key is fresh.");
+                $"A key of slot {one.Slot} appears in the list twice; all keys must be distinct.");
         }
 
         KeyAdvertisement? own = advertised.FirstOrDefault(one => one.Slot == Slot);
@@ -196,13 +199,13 @@ public abstract class CohortClient : IDisposable
         SlotList.Require(survivors, Setting.CohortMax, "The list of survivors");
         SecAggRule.TooFew.Require(
             survivors.Count >= Setting.SurvivorsMin,
-            $"{survivors.Count} clients survived; a sum over fewer than {Setting.SurvivorsMin} is not revealed.");
+            $"Only {survivors.Count} clients survived; a sum over fewer than {Setting.SurvivorsMin} is not revealed.");
         int stranger = survivors.FirstOrDefault(slot => Array.BinarySearch(_advertised, slot) < 0 || !HasSharedWith(slot), -1);
         SecAggRule.Survivors.Require(
-            stranger < 0, $"Slot {stranger} is said to have survived, but never shared its secrets with slot {Slot}.");
+            stranger < 0, $"Slot {stranger} is listed as a survivor, but never shared its secrets with slot {Slot}.");
         SecAggRule.Survivors.Require(
             survivors.Contains(Slot),
-            $"Slot {Slot} is not among the survivors; its body is not in the sum, so it reveals nothing.");
+            $"Slot {Slot} is not among the survivors; its update is not in the sum, so it reveals no shares.");
     }
 
     private void RequireSignatures(IReadOnlyList<SurvivorSignature> signatures)
@@ -211,19 +214,21 @@ public abstract class CohortClient : IDisposable
         HashSet<int> survivors = [.. _survivors], signed = [];
         byte[] text = Cohort.SurvivorText(_survivors);
 
-        // What is beyond what is needed is not looked at, so that a long list costs nothing.
+        // Verify only the required number of signatures, so that a long list adds no cost.
         foreach (SurvivorSignature one in signatures.Take(signers))
         {
             SecAggRule.UnknownSlot.Require(
                 survivors.Contains(one.Slot) && one.Context == _context,
-                $"Slot {one.Slot} signed, but is no survivor of this attempt.");
+                $"Slot {one.Slot} signed, but is not a survivor of this attempt.");
             SecAggRule.Duplicate.Require(signed.Add(one.Slot), $"Slot {one.Slot} signed twice; each survivor counts once.");
             SecAggRule.BadSignature.Require(
                 _verifier.Verify(one.Slot, text, one.Signature),
-                $"Slot {one.Slot} did not sign the list of {_survivors.Count} survivors that slot {Slot} signed: the server shows different lists.");
+                $"Slot {one.Slot} did not sign the list of {_survivors.Count} survivors that slot {Slot} signed: the server "
+                + "sent different lists to different clients.");
         }
 
         SecAggRule.TooFew.Require(
-            signed.Count == signers, $"{signed.Count} survivors signed the list; {signers} of {_advertised.Length} must.");
+            signed.Count == signers, $"Only {signed.Count} survivors signed the list; {signers} of {_advertised.Length} are "
+                + "required.");
     }
 }

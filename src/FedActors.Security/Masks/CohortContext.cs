@@ -3,8 +3,8 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// What every key, seal and signature of one attempt is bound to: the setting (run, round, attempt, model, sizes, threshold) and,
-/// once keys are advertised, the whole list of keys.
+/// The context that all keys, encrypted shares and signatures of one attempt are bound to: the settings (run, round, attempt,
+/// model, sizes, threshold) and the full list of advertised keys.
 /// </summary>
 internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest Cohort)
 {
@@ -41,7 +41,7 @@ internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest
         return [.. "fedactors/secagg/1/survivors"u8, .. Bytes(Setting), .. Bytes(Cohort), .. Bytes(survivors.Count), .. hash.GetHashAndReset()];
     }
 
-    /// <summary>The label of a key and the associated text of a seal.</summary>
+    /// <summary>Returns the label for key derivation, which is also the associated data of an encrypted share.</summary>
     public byte[] Label(KeyPurpose purpose, int from, int to) =>
         [.. "fedactors/secagg/1/key"u8, (byte)purpose, .. Bytes(Setting), .. Bytes(Cohort), .. Bytes(from), .. Bytes(to)];
 
@@ -53,12 +53,15 @@ internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest
         return key;
     }
 
-    /// <summary>The key of the mask that two slots have in common: the lower one adds it, the higher one subtracts it.</summary>
+    /// <summary>
+    /// Derives the key of the pairwise mask of two slots. The lower slot adds the mask and the higher slot subtracts it.
+    /// </summary>
     public byte[] PairKey(ReadOnlySpan<byte> agreement, int slot, int other) =>
         Key(agreement, KeyPurpose.PairMask, Math.Min(slot, other), Math.Max(slot, other));
 
     /// <summary>
-    /// By which the server knows a reconstructed own mask: the secret has 256 random bits, so its digest tells nothing.
+    /// Returns the commitment with which the server verifies a reconstructed self-mask secret. The secret has 256 random bits,
+    /// so the digest discloses nothing.
     /// </summary>
     public Sha256Digest SelfMaskDigest(ReadOnlySpan<byte> secret, int slot) =>
         Sha256Digest.Of([.. "fedactors/secagg/1/self"u8, .. Bytes(Setting), .. Bytes(Cohort), .. Bytes(slot), .. secret]);
@@ -80,15 +83,16 @@ internal readonly record struct CohortContext(Sha256Digest Setting, Sha256Digest
 
 internal static class SlotList
 {
-    /// <summary>Refuses all but a strictly rising list within {0, ..., end - 1}.</summary>
+    /// <summary>Throws unless the list is strictly ascending and within {0, ..., end - 1}.</summary>
     public static void Require(IReadOnlyList<int> slots, int end, string what)
     {
         int last = -1;
         foreach (int slot in slots)
         {
-            SecAggRule.UnknownSlot.Require(slot >= 0 && slot < end, $"{what} names slot {slot}; there are slots 0 to {end - 1}.");
+            SecAggRule.UnknownSlot.Require(slot >= 0 && slot < end, $"{what} names slot {slot}; valid slots are 0 to {end - 1}.");
             SecAggRule.Duplicate.Require(slot != last, $"{what} names slot {slot} twice.");
-            SecAggRule.Unordered.Require(slot > last, $"{what} names slot {slot} after {last}; slots stand in rising order.");
+            SecAggRule.Unordered.Require(slot > last, $"{what} names slot {slot} after {last}; slots must be in ascending "
+                + "order.");
             last = slot;
         }
     }

@@ -3,13 +3,14 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Who is whose neighbour: a Harary graph over the slots in a random order. Everybody computes it from the digest of all
-/// advertised keys, so that the server does not choose neighbours.
+/// The neighbour graph: a Harary graph over a random permutation of the slots. Every party derives it from the digest of all
+/// advertised keys, so the server cannot choose the neighbours.
 /// </summary>
 /// <remarks>
-/// J. Bell et al., "Secure single-server aggregation with (poly)logarithmic overhead", CCS 2020, section 4. Deviation: the order
-/// comes from a hash over all keys instead of the server's coins. A server that holds clients of its own can still try other keys
-/// for them until it likes the graph: 2^g tries cost g of the sigma bits of <see cref="GraphParameters"/>.
+/// J. Bell et al., "Secure single-server aggregation with (poly)logarithmic overhead", CCS 2020, section 4. Unlike in the
+/// paper, the permutation comes from a hash of all keys instead of the server's randomness. A server that controls some clients
+/// can still try different keys to obtain a favourable graph: 2^g tries cost g of the sigma bits of
+/// <see cref="GraphParameters"/>.
 /// </remarks>
 internal sealed class CohortGraph
 {
@@ -21,10 +22,11 @@ internal sealed class CohortGraph
 
     public IReadOnlyList<int> NeighboursOf(int slot) => _neighbours[slot];
 
-    /// <summary>The graph of that cohort.</summary>
-    /// <param name="slots">Distinct, in rising order, 2 or more.</param>
+    /// <summary>Builds the graph for a cohort.</summary>
+    /// <param name="slots">At least two distinct slots in ascending order.</param>
     /// <param name="degree">
-    /// Neighbours wanted; complete where there are no more others than that, and one more where degree and cohort are both odd.
+    /// The requested number of neighbours. It is increased by one if both it and the cohort size are odd, and capped at the
+    /// complete graph.
     /// </param>
     /// <param name="seed">The digest of all advertised keys.</param>
     public static CohortGraph Build(IReadOnlyList<int> slots, int degree, Sha256Digest seed)
@@ -46,7 +48,7 @@ internal sealed class CohortGraph
         return graph;
     }
 
-    /// <summary>Distances around the ring of a Harary graph.</summary>
+    /// <summary>Returns the offsets of a vertex's neighbours on the circle of a Harary graph.</summary>
     private static IEnumerable<int> Offsets(int degree, int count)
     {
         if (degree == count - 1)
@@ -58,7 +60,7 @@ internal sealed class CohortGraph
         return degree % 2 == 0 ? near : near.Append(count / 2);
     }
 
-    /// <summary>Fisher and Yates with numbers from SHA-256 in counter mode, without bias.</summary>
+    /// <summary>An unbiased Fisher-Yates shuffle that takes its random numbers from SHA-256 in counter mode.</summary>
     private static void Shuffle(Span<int> order, Sha256Digest seed)
     {
         Span<byte> block = stackalloc byte[SHA256.HashSizeInBytes + sizeof(int)];

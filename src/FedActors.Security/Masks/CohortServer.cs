@@ -1,10 +1,9 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The aggregator's part in one attempt at one round in which only the sum of updates is seen: collects each stage's messages,
-/// adds bodies, and opens the sum. What peers send and breaks a rule is refused with a <see cref="SecAggException"/> and changes
-/// nothing. Each stage is closed by the host, when all have answered or the deadline has passed; with too few answers the attempt
-/// is aborted and its sum forgotten.
+/// The aggregator side of one secure aggregation attempt: collects each stage's messages, adds the bodies and unmasks the sum.
+/// An invalid message causes a <see cref="SecAggException"/> and leaves the state unchanged. The host closes each stage when
+/// all clients have replied or the deadline has passed. With too few replies, the attempt is aborted and its sum discarded.
 /// </summary>
 internal abstract class CohortServer
 {
@@ -22,17 +21,17 @@ internal abstract class CohortServer
 
     public int Answers => Participants.Values.Count(one => one.Reached > Stage);
 
-    /// <summary>Whether what was revealed opens the sum.</summary>
+    /// <summary>Whether enough shares have been revealed to unmask the sum.</summary>
     public abstract bool CanUnmask { get; }
 
     /// <summary>
-    /// Whether stage 3 or 4 can end with what has come: who signed can open the sum, or what was revealed does.
+    /// Whether stage 3 or 4 can end now, because the signers hold enough shares or enough shares have been revealed.
     /// </summary>
     public bool HasEnough => Stage == SecAggStage.Signing
         ? _isOpenable || (_isOpenable = Answers >= Setting.SignersMin(Participants.Count) && CanBeOpenedBySigners())
         : CanUnmask;
 
-    /// <summary>How many updates the body of each slot is the sum of; null if each is one.</summary>
+    /// <summary>The number of site updates summed in each slot's body; null if every body is a single update.</summary>
     public IReadOnlyList<int>? Centres { get; init; }
 
     private protected SecAggSetting Setting { get; }
@@ -41,15 +40,15 @@ internal abstract class CohortServer
 
     private protected SortedDictionary<int, Participant> Participants { get; } = [];
 
-    /// <summary>What keys and seals are bound to, from stage 1 on.</summary>
+    /// <summary>The context that derived keys and encrypted shares are bound to. Set in stage 1.</summary>
     private protected CohortContext Cohort { get; private set; }
 
-    /// <summary>Whose bodies are in the sum, in rising order.</summary>
+    /// <summary>The slots whose bodies are in the sum, in ascending order.</summary>
     private protected int[] Survivors { get; private set; } = [];
 
     private protected SurvivorSignature[] Signatures { get; private set; } = [];
 
-    /// <summary>Stage 0: takes a client's keys.</summary>
+    /// <summary>Stage 0: accepts a client's keys.</summary>
     public void Take(KeyAdvertisement keys)
     {
         RequireMessage(SecAggStage.Advertising, keys.Context);
@@ -57,7 +56,7 @@ internal abstract class CohortServer
         Sha256Digest share = Sha256Digest.Of(keys.ShareKey.Bytes), mask = Sha256Digest.Of(keys.MaskKey.Bytes);
         SecAggRule.Duplicate.Require(
             !Participants.ContainsKey(keys.Slot) && share != mask && !_keys.Contains(share) && !_keys.Contains(mask),
-            $"Slot {keys.Slot} has advertised already, or a key of its was advertised before.");
+            $"Slot {keys.Slot} has already advertised keys, or one of its keys is a duplicate.");
         Setting.RequireSumKey(keys);
         SecAggRule.BadSignature.Require(
             _verifier.Verify(keys.Slot, CohortContext.AdvertisementText(keys), keys.Signature),
@@ -67,7 +66,7 @@ internal abstract class CohortServer
         Participants.Add(keys.Slot, new Participant(keys) { Reached = SecAggStage.Sharing });
     }
 
-    /// <summary>Ends stage 0; the keys go to everybody who advertised.</summary>
+    /// <summary>Ends stage 0 and returns the list of keys to send to every client that advertised.</summary>
     public NeighbourKeys CloseAdvertising()
     {
         KeyAdvertisement[] advertised = [.. Participants.Values.Select(one => one.Keys)];
@@ -79,7 +78,7 @@ internal abstract class CohortServer
         return new NeighbourKeys(Context, advertised);
     }
 
-    /// <summary>Stage 1: takes a client's sealed shares.</summary>
+    /// <summary>Stage 1: accepts a client's encrypted shares.</summary>
     public void Take(SealedShares shares)
     {
         Participant participant = RequireSender(shares.Slot, SecAggStage.Sharing, shares.Context);
@@ -88,14 +87,15 @@ internal abstract class CohortServer
         IReadOnlyList<int> neighbours = ReceiversOf(shares.Slot);
         SecAggRule.UnknownSlot.Require(
             shares.Shares.Select(share => share.Slot).SequenceEqual(neighbours),
-            $"Slot {shares.Slot} sent {shares.Shares.Count} shares; one for each of its {neighbours.Count} neighbours, in rising order, is wanted.");
+            $"Slot {shares.Slot} sent {shares.Shares.Count} shares; expected one for each of its {neighbours.Count} neighbours, "
+            + "in ascending order.");
         SecAggRule.WrongLength.Require(
             shares.Shares.All(share => share.Bytes.Length == SealedShare.Length),
-            $"A sealed share of slot {shares.Slot} has not the {SealedShare.Length} bytes that are wanted.");
+            $"An encrypted share of slot {shares.Slot} does not have the required {SealedShare.Length} bytes.");
         (participant.Shares, participant.Reached) = (shares, SecAggStage.Masking);
     }
 
-    /// <summary>Ends stage 1; <see cref="InboxOf"/> says what goes to each client that shared.</summary>
+    /// <summary>Ends stage 1. <see cref="InboxOf"/> then returns the message for each client that shared its secrets.</summary>
     public void CloseSharing()
     {
         Close(
@@ -105,7 +105,8 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// What the neighbours of a client sealed for it; null if the client has not shared itself, and in other stages.
+    /// Returns the shares that a client's neighbours encrypted for it, or null if the client has not sent its own shares or
+    /// this is not stage 2.
     /// </summary>
     public ShareInbox? InboxOf(int slot)
     {
@@ -122,34 +123,35 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// Stage 2: adds a body from where it lies. Where reading fails, what was added is taken out before the failure is rethrown.
+    /// Stage 2: streams a body into the sum. If reading fails, the partial addition is undone before the exception is rethrown.
     /// </summary>
-    /// <param name="body">Travels as floats do, four bytes each; what they mean as floats is of no interest.</param>
+    /// <param name="body">The body, transported as four-byte floats. Only their bit patterns matter.</param>
     public void Fold(int slot, IUpdateSource body)
     {
         SecAggRule.Late.Require(
             Stage <= SecAggStage.Masking,
-            $"The body of slot {slot} came at stage {Stage}; the survivors are settled, and its secrets may be asked for as those of a drop-out.");
+            $"The update of slot {slot} arrived too late, at stage {Stage}; the list of survivors is final, and the slot is "
+            + "treated as a drop-out.");
         Participant participant = RequireSender(slot, SecAggStage.Masking, Context);
         long length = (long)body.Length * sizeof(float), wanted = (long)Setting.BodyValues * sizeof(float);
         SecAggRule.WrongLength.Require(
-            length == wanted, $"The body of slot {slot} has {length} bytes; the setting says {wanted}.");
+            length == wanted, $"The body of slot {slot} has {length} bytes; expected {wanted}.");
         AddBody(body);
         participant.Reached = SecAggStage.Signing;
     }
 
-    /// <summary>Ends stage 2; the list goes to all survivors. From now on no body is taken any more.</summary>
+    /// <summary>Ends stage 2 and returns the list to send to all survivors. Later bodies are rejected.</summary>
     public SurvivorList CloseBodies()
     {
         int[] survivors = [.. Participants.Values.Where(one => one.Reached == SecAggStage.Signing).Select(one => one.Keys.Slot)];
         Close(
             SecAggStage.Masking, survivors.Length, Math.Max(Setting.SurvivorsMin, Setting.SignersMin(Participants.Count)),
-            "bodies came");
+            "masked updates arrived");
         Survivors = survivors;
         return new SurvivorList(Context, survivors);
     }
 
-    /// <summary>Stage 3: takes a survivor's signature of the list of survivors.</summary>
+    /// <summary>Stage 3: accepts a survivor's signature of the list of survivors.</summary>
     public void Take(SurvivorSignature signature)
     {
         Participant participant = RequireSender(signature.Slot, SecAggStage.Signing, signature.Context);
@@ -159,24 +161,27 @@ internal abstract class CohortServer
         (participant.Signature, participant.Reached) = (signature, SecAggStage.Revealing);
     }
 
-    /// <summary>Ends stage 3; <see cref="RequestFor"/> says what goes to each client that signed.</summary>
+    /// <summary>Ends stage 3. <see cref="RequestFor"/> then returns the request for each client that signed.</summary>
     public void CloseSigning()
     {
         SurvivorSignature[] signatures = [.. Participants.Values.Select(one => one.Signature).OfType<SurvivorSignature>()];
         int signers = Setting.SignersMin(Participants.Count);
         bool isOpenable = HasEnough;
 
-        // Asked all the same, they would reveal shares for nothing, and a client does so only twice for a round.
+        // Do not request shares that cannot unmask the sum: a client reveals its shares at most twice per round.
         Close(SecAggStage.Signing, signatures.Length, signers, "survivors signed", () => SecAggRule.TooFew.Require(
             isOpenable,
-            $"{signatures.Length} survivors signed in round {Setting.Round} attempt {Setting.Attempt}, and do not hold enough shares to open the sum. The attempt is given up, nothing was revealed."));
+            $"{signatures.Length} survivors signed in round {Setting.Round} attempt {Setting.Attempt}, but they do not hold "
+            + "enough shares to unmask the sum. The attempt was aborted; nothing was revealed."));
         Signatures = signatures[..signers];
     }
 
-    /// <summary>What a client is asked to reveal; null for clients that are asked nothing, and in other stages.</summary>
+    /// <summary>
+    /// Returns the unmask request for a client, or null if there is none for that client or this is not stage 4.
+    /// </summary>
     public UnmaskRequest? RequestFor(int slot) => Stage == SecAggStage.Revealing && HasSigned(slot) ? AskOf(slot) : null;
 
-    /// <summary>Stage 4: takes what a client reveals.</summary>
+    /// <summary>Stage 4: accepts a client's revealed shares.</summary>
     public void Take(RevealedShares shares)
     {
         Participant participant = RequireSender(shares.Slot, SecAggStage.Revealing, shares.Context);
@@ -185,10 +190,10 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// Ends stage 4: opens the sum over the survivors and hands it over; aborts where too little was revealed, where it is false,
-    /// or where the weight is impossible. Happens at most once.
+    /// Ends stage 4 and returns the unmasked sum over the survivors. Aborts the attempt if shares are missing or invalid, or if
+    /// the total weight is out of range. Can be called only once.
     /// </summary>
-    /// <param name="runner">Lends threads; the sum does not depend on how many.</param>
+    /// <param name="runner">Provides worker threads. The sum does not depend on their number.</param>
     public SecAggSum Unmask(IRangeRunner runner)
     {
         RequireMessage(SecAggStage.Revealing, Context);
@@ -198,13 +203,14 @@ internal abstract class CohortServer
             long updates = Survivors.Sum(slot => (long)(Centres?[slot] ?? 1));
             SecAggRule.Weight.Require(
                 sum.TotalWeight >= Survivors.Length && sum.TotalWeight <= updates * (Int128)Setting.Encoding.WeightMax,
-                $"The weights of {updates} updates add up to {sum.TotalWeight}; each is from 1 to {Setting.Encoding.WeightMax}. A client has sent what it must not; the sum is thrown away.");
+                $"The weights of {updates} updates add up to {sum.TotalWeight}, but each must be from 1 to "
+                + $"{Setting.Encoding.WeightMax}. A client sent an invalid update, so the sum was discarded.");
             Stage = SecAggStage.Done;
             return sum;
         });
     }
 
-    /// <summary>Gives the attempt up: the sum is forgotten, and nothing more is taken.</summary>
+    /// <summary>Aborts the attempt: discards the sum and rejects all further messages.</summary>
     public void Abort()
     {
         ForgetSum();
@@ -212,15 +218,15 @@ internal abstract class CohortServer
     }
 
     /// <summary>
-    /// Adds a body of the right length from a client that may send one. Where reading fails the sum is as it was, or the attempt
-    /// is given up.
+    /// Adds a body whose length and sender are validated. If reading fails, the implementation restores the sum or aborts the
+    /// attempt.
     /// </summary>
     private protected abstract void AddBody(IUpdateSource body);
 
-    /// <summary>All keys are there.</summary>
+    /// <summary>Called when the list of advertised keys is final.</summary>
     private protected abstract void Meet(int[] slots);
 
-    /// <summary>With whom a client shares secrets, in rising order.</summary>
+    /// <summary>Returns the slots with which a client shares its secrets, in ascending order.</summary>
     private protected abstract IReadOnlyList<int> ReceiversOf(int slot);
 
     private protected abstract void OpenSum();
@@ -231,10 +237,10 @@ internal abstract class CohortServer
 
     private protected abstract UnmaskRequest? AskOf(int slot);
 
-    /// <summary>Whether those that have signed can open the sum, if all of them reveal what they are asked for.</summary>
+    /// <summary>Whether the clients that have signed hold enough shares to unmask the sum.</summary>
     private protected abstract bool CanBeOpenedBySigners();
 
-    /// <summary>Gives the sum over the survivors back, as the ring's elements.</summary>
+    /// <summary>Recovers the sum over the survivors as ring elements.</summary>
     private protected abstract float[] Open(IRangeRunner runner);
 
     private protected bool HasSigned(int slot) => Participants.GetValueOrDefault(slot)?.Signature is not null;
@@ -245,7 +251,8 @@ internal abstract class CohortServer
         OrAbort(() =>
         {
             SecAggRule.TooFew.Require(
-                count >= least, $"{count} {what} in round {Setting.Round} attempt {Setting.Attempt}; at least {least} must. The attempt is given up, nothing was revealed.");
+                count >= least, $"Only {count} {what} in round {Setting.Round} attempt {Setting.Attempt}; at least {least} are "
+                    + "required. The attempt was aborted; nothing was revealed.");
             further?.Invoke();
             return Stage = stage + 1;
         });
@@ -266,9 +273,10 @@ internal abstract class CohortServer
 
     private void RequireMessage(SecAggStage stage, Sha256Digest context)
     {
-        SecAggRule.WrongStage.Require(Stage == stage, $"This belongs to stage {stage}; the attempt is at {Stage}.");
+        SecAggRule.WrongStage.Require(Stage == stage, $"The message belongs to stage {stage}; the attempt is at {Stage}.");
         SecAggRule.ForeignMessage.Require(
-            context == Context, $"The message is bound to {context.Short}; round {Setting.Round} attempt {Setting.Attempt} with this model and setting is {Context.Short}.");
+            context == Context, $"The message is bound to context {context.Short}, but the context of round {Setting.Round} "
+                + $"attempt {Setting.Attempt} with this model and these settings is {Context.Short}.");
     }
 
     private Participant RequireSender(int slot, SecAggStage stage, Sha256Digest context)
@@ -277,13 +285,13 @@ internal abstract class CohortServer
         Participant? participant = Participants.GetValueOrDefault(slot);
         RequireSlot(slot, participant?.Reached >= stage);
         SecAggRule.Duplicate.Require(
-            participant!.Reached == stage, $"Slot {slot} has answered in stage {stage} already; the first answer counts.");
+            participant!.Reached == stage, $"Slot {slot} has already replied in stage {stage}; only the first reply counts.");
         return participant;
     }
 
     private void RequireSlot(int slot, bool takesPart) =>
         SecAggRule.UnknownSlot.Require(
-            takesPart, $"Slot {slot} takes no part in stage {Stage}: it is none of the cohort, or has missed a stage.");
+            takesPart, $"Slot {slot} takes no part in stage {Stage}: it is not in the cohort, or it missed an earlier stage.");
 
     private protected sealed class Participant(KeyAdvertisement keys)
     {

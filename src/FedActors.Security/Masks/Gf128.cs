@@ -4,8 +4,8 @@ using System.Runtime.Intrinsics.X86;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The field GF(2^128) with the polynomial x^128 + x^7 + x^2 + x + 1; bit i of an element is the coefficient of x^i. Addition is
-/// exclusive or. No path branches on, or looks up by, an element's bits.
+/// The field GF(2^128) with the polynomial x^128 + x^7 + x^2 + x + 1. Bit i of an element is the coefficient of x^i, and
+/// addition is XOR. No branch or table lookup depends on an element's value.
 /// </summary>
 internal static class Gf128
 {
@@ -16,10 +16,10 @@ internal static class Gf128
     public static UInt128 Multiply(UInt128 a, UInt128 b) =>
         Pclmulqdq.IsSupported ? MultiplyHardware(a, b) : MultiplyPortable(a, b);
 
-    /// <summary>The inverse, a^(2^128 - 2); of zero it is zero.</summary>
+    /// <summary>Returns the inverse, a^(2^128 - 2). Zero maps to zero.</summary>
     public static UInt128 Inverse(UInt128 a)
     {
-        // 2^128 - 2 has 127 ones and a zero: square and multiply without looking at the element.
+        // Constant-time square-and-multiply: in binary, 2^128 - 2 is 127 ones followed by a zero.
         UInt128 power = a, result = 1;
         for (int i = 1; i < ElementBits; i++)
         {
@@ -30,7 +30,7 @@ internal static class Gf128
         return result;
     }
 
-    /// <summary>The value at zero of the polynomial of least degree through the points (Lagrange).</summary>
+    /// <summary>Evaluates the Lagrange interpolating polynomial of the points at zero.</summary>
     public static UInt128 ValueAtZero(ReadOnlySpan<UInt128> xs, ReadOnlySpan<UInt128> ys)
     {
         Invariant.Require(xs.Length == ys.Length);
@@ -43,7 +43,7 @@ internal static class Gf128
         return value;
     }
 
-    /// <summary>By how much the point of that index counts in the value at zero.</summary>
+    /// <summary>Returns the Lagrange coefficient at zero of the point with the given index.</summary>
     public static UInt128 CoefficientAtZero(ReadOnlySpan<UInt128> xs, int index)
     {
         UInt128 numerator = 1, denominator = 1;
@@ -67,7 +67,7 @@ internal static class Gf128
         low ^= middle << 64;
         high ^= middle >> 64;
 
-        // x^128 is x^7 + x^2 + x + 1; what that pushes over the top again is at most seven bits.
+        // Reduce with x^128 = x^7 + x^2 + x + 1. The reduction itself overflows by at most seven bits.
         UInt128 over = (high >> 121) ^ (high >> 126) ^ (high >> 127);
         return low ^ Folded(high) ^ Folded(over);
     }

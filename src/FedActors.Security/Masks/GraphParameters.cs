@@ -1,30 +1,32 @@
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>How many neighbours each client has and how many of their shares give a secret back.</summary>
-/// <param name="Degree">Neighbours of each client; all others where the cohort is small.</param>
-/// <param name="Threshold">Shares that give a secret back.</param>
+/// <summary>The degree of the neighbour graph and the secret-sharing threshold.</summary>
+/// <param name="Degree">The number of neighbours of each client. In a small cohort, all other clients are neighbours.</param>
+/// <param name="Threshold">The number of shares needed to reconstruct a secret.</param>
 /// <remarks>
-/// J. Bell et al., CCS 2020, section 4, as union bounds over n clients: with probability 1 - 2^-sigma nobody has as many corrupt
-/// neighbours as the threshold, and the graph without corrupt and dropped clients is connected; with probability 1 - 2^-eta
-/// everybody keeps enough living neighbours.
+/// J. Bell et al., CCS 2020, section 4, using union bounds over n clients. With probability 1 - 2^-sigma, every client has
+/// fewer corrupt neighbours than the threshold, and the graph stays connected without corrupt and dropped clients. With
+/// probability 1 - 2^-eta, every client keeps enough surviving neighbours.
 /// </remarks>
 public readonly record struct GraphParameters(int Degree, int Threshold)
 {
-    /// <summary>The security parameter that is used where none is given.</summary>
+    /// <summary>The default security parameter.</summary>
     public const int SigmaDefault = 40;
 
-    /// <summary>The correctness parameter that is used where none is given.</summary>
+    /// <summary>The default correctness parameter.</summary>
     public const int EtaDefault = 30;
 
-    // An attempt that fails for this is made again, and nothing was revealed.
+    // The correctness parameter for key holders. It can be low, because a failed attempt reveals nothing and is retried.
     private const int HolderEta = 10;
 
-    /// <summary>The smallest even degree that meets the conditions, or the complete graph.</summary>
-    /// <param name="dropoutRate">The share of clients that may drop out, 0 to below 1.</param>
-    /// <param name="corruptionRate">The share of clients that may collude with the server, 0 to below 1.</param>
-    /// <param name="sigma">Security: failure at most 2^-sigma.</param>
-    /// <param name="eta">Correctness: failure at most 2^-eta.</param>
-    /// <exception cref="ArgumentException">No graph over so many clients meets the conditions.</exception>
+    /// <summary>
+    /// Returns the smallest even degree that meets the security and correctness bounds, or else the complete graph.
+    /// </summary>
+    /// <param name="dropoutRate">The fraction of clients that may drop out, from 0 to below 1.</param>
+    /// <param name="corruptionRate">The fraction of clients that may collude with the server, from 0 to below 1.</param>
+    /// <param name="sigma">The security parameter: security fails with probability at most 2^-sigma.</param>
+    /// <param name="eta">The correctness parameter: unmasking fails with probability at most 2^-eta.</param>
+    /// <exception cref="ArgumentException">No graph for this cohort size meets the bounds.</exception>
     public static GraphParameters For(
         int cohort, double dropoutRate, double corruptionRate, int sigma = SigmaDefault, int eta = EtaDefault)
     {
@@ -47,11 +49,11 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
     }
 
     /// <summary>
-    /// How many clients hold a Paillier key, and how many of them open a sum: more than collude, and so many more that an attempt
-    /// fails for want of living holders at most once in 2^10.
+    /// Returns the number of Paillier key holders and the number needed to decrypt a sum. The threshold exceeds the number of
+    /// colluders, and there are enough holders that drop-outs fail at most one attempt in 2^10.
     /// </summary>
-    /// <param name="dropoutRate">The share of clients that may drop out, 0 to below 1.</param>
-    /// <exception cref="ArgumentException">The cohort has not enough clients.</exception>
+    /// <param name="dropoutRate">The fraction of clients that may drop out, from 0 to below 1.</param>
+    /// <exception cref="ArgumentException">The cohort is too small.</exception>
     public static GraphParameters ForHolders(int cohort, double dropoutRate, int colluders)
     {
         RequireRates(cohort, dropoutRate, 0);
@@ -65,15 +67,15 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         }
 
         throw new ArgumentException(
-            $"A cohort of {cohort} with {colluders} colluders needs {threshold} living holders of keys; with drop-outs at {dropoutRate:P0} they are not sure to be there. "
-            + "Ask more clients, or allow for fewer drop-outs or colluders.", nameof(cohort));
+            $"A cohort of {cohort} with {colluders} colluders needs {threshold} surviving key holders, which a drop-out rate of "
+            + $"{dropoutRate:P0} does not guarantee. Use a larger cohort, or allow for fewer drop-outs or "
+            + "colluders.", nameof(cohort));
     }
 
     /// <summary>
-    /// Whether colluders neither hold as many shares of a secret as the threshold nor cut a client off from all others, but for a
-    /// chance of 2^-sigma.
+    /// Whether, except with probability 2^-sigma, colluders can neither reach the threshold for a secret nor isolate a client.
     /// </summary>
-    /// <param name="corruptionRate">The share of them that collude, 0 to below 1.</param>
+    /// <param name="corruptionRate">The fraction of clients that collude, from 0 to below 1.</param>
     public bool Withstands(int cohort, double corruptionRate, int sigma = SigmaDefault)
     {
         RequireRates(cohort, 0, corruptionRate);
@@ -85,14 +87,16 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
 
     private static GraphParameters Complete(int cohort, double dropoutRate, double corruptionRate)
     {
-        // Everybody is everybody's neighbour: nothing is left to chance. A majority where that many live, else what is possible.
+        // The complete graph involves no randomness. The threshold is a majority if that many survive, and otherwise the number
+        // of survivors.
         int corrupt = Corrupt(cohort, corruptionRate), living = LivingOthers(cohort, dropoutRate);
         int least = Math.Max(2, corrupt + 1), majority = ((cohort - 1) / 2) + 1;
         if (least > living)
         {
             throw new ArgumentException(
-                $"A cohort of {cohort} with {corrupt} colluders needs {least} living neighbours to unmask; with drop-outs at {dropoutRate:P0} only "
-                + $"{living} are sure to live. Ask more clients, or allow for fewer drop-outs or colluders.", nameof(cohort));
+                $"A cohort of {cohort} with {corrupt} colluders needs {least} surviving neighbours to unmask, but a drop-out "
+                + $"rate of {dropoutRate:P0} guarantees only {living}. Use a larger cohort, or allow for fewer drop-outs or "
+                + "colluders.", nameof(cohort));
         }
 
         return new GraphParameters(cohort - 1, Math.Clamp(majority, least, living));
@@ -124,26 +128,33 @@ public readonly record struct GraphParameters(int Degree, int Threshold)
         if (cohort < SecAggSetting.CohortMin)
         {
             throw new ArgumentOutOfRangeException(nameof(cohort), cohort,
-                $"A cohort has {cohort} clients; secure aggregation needs {SecAggSetting.CohortMin}, because of two each learns the other's update.");
+                $"The cohort has {cohort} clients; secure aggregation needs {SecAggSetting.CohortMin}, because with two clients "
+                + "each could derive the other's update.");
         }
 
-        // Written so that NaN is refused too.
+        // The negated comparisons also reject NaN.
         if (!(dropoutRate >= 0 && dropoutRate < 1) || !(corruptionRate >= 0 && corruptionRate < 1))
         {
             throw new ArgumentOutOfRangeException(nameof(dropoutRate), dropoutRate,
-                $"The rates of drop-outs ({dropoutRate}) and corruption ({corruptionRate}) are from 0 to below 1.");
+                $"The drop-out rate ({dropoutRate}) and the corruption rate ({corruptionRate}) must be from 0 to below 1.");
         }
     }
 }
 
-/// <summary>Drawing without replacement: tails of the hypergeometric distribution as logarithms to base 2.</summary>
+/// <summary>Tail probabilities of the hypergeometric distribution, as base-2 logarithms.</summary>
 internal static class Hypergeometric
 {
-    /// <summary>log2 P[at least <paramref name="least"/> marked among the drawn]; minus infinity where impossible.</summary>
+    /// <summary>
+    /// Returns log2 of the probability of drawing at least <paramref name="least"/> marked items; negative infinity if that is
+    /// impossible.
+    /// </summary>
     public static double LogAtLeast(int population, int marked, int drawn, int least) =>
         LogSum(population, marked, drawn, least, Math.Min(drawn, marked));
 
-    /// <summary>log2 P[fewer than <paramref name="end"/> marked among the drawn]; minus infinity where impossible.</summary>
+    /// <summary>
+    /// Returns log2 of the probability of drawing fewer than <paramref name="end"/> marked items; negative infinity if that is
+    /// impossible.
+    /// </summary>
     public static double LogBelow(int population, int marked, int drawn, int end) =>
         LogSum(population, marked, drawn, Math.Max(0, drawn - (population - marked)), end - 1);
 
@@ -169,7 +180,7 @@ internal static class Hypergeometric
 
     private static double LogChoose(int n, int k) => LogFactorial(n) - LogFactorial(k) - LogFactorial(n - k);
 
-    /// <summary>ln n!, by Stirling's series from 16 on (error below 1e-12), by the product below.</summary>
+    /// <summary>Returns ln n!, using the direct product below 16 and Stirling's series (error below 1e-12) otherwise.</summary>
     private static double LogFactorial(int n)
     {
         const int seriesFrom = 16;

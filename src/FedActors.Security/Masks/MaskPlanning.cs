@@ -5,20 +5,20 @@ namespace FedActors.Core.SecureAggregation;
 /// </summary>
 public static class MaskPlanning
 {
-    // Noise leaves so many standard deviations once in 10^15 draws; where it does, it wraps around, which costs accuracy and no
+    // Noise exceeds this many standard deviations once in 10^15 draws. It then wraps around, which affects accuracy but not
     // privacy.
     private const double DeviationsMax = 8;
 
-    /// <summary>The task of one attempt.</summary>
+    /// <summary>Plans the masked task for one attempt.</summary>
     /// <param name="clip">The bound on an update's norm, and hence on each of its elements.</param>
-    /// <param name="privacy">What the sum owes to privacy; null for no noise.</param>
+    /// <param name="privacy">The differential privacy parameters of the sum; null for no noise.</param>
     /// <param name="finest">
-    /// The scale of the same round in the clear: encrypted sums have it too, masked ones live in a smaller ring.
+    /// The scale exponent that the round would have without masking. Encrypted sums use it too; masked sums use a smaller ring.
     /// </param>
     /// <param name="centres">
-    /// How many updates are in the whole sum, where those who are asked are regions; null for one of each.
+    /// The total number of site updates in the sum if the cohort contains regions; null for one update per slot.
     /// </param>
-    /// <exception cref="ArgumentException">No setting keeps what is promised for such a cohort.</exception>
+    /// <exception cref="ArgumentException">No parameters meet the security guarantees for this cohort.</exception>
     public static MaskedTask TaskFor(
         this SecAggOptions options, string runId, RoundNumber round, int attempt, Sha256Digest model, int cohort, int quorum,
         double clip, RoundPrivacy? privacy, int finest = RingEncoding.ExponentMax, int? centres = null)
@@ -40,7 +40,7 @@ public static class MaskPlanning
             Degree = graph.Degree,
             Threshold = graph.Threshold,
 
-            // Each survivor brings its share of the noise: with fewer there would be less of it than is accounted.
+            // Each survivor adds a share of the noise, so fewer survivors would add less noise than the accountant assumes.
             SurvivorsMin = shared is null ? least : survivors,
             ColludersMax = colluders,
             KeyBits = options.Kind == SecAggKind.Paillier ? options.KeyBits : 0,
@@ -54,15 +54,15 @@ public static class MaskPlanning
             shared is null ? null : NoiseShare.OfCount(shared, honest));
     }
 
-    /// <summary>How many survivors bring the whole noise where each adds a share of it.</summary>
+    /// <summary>Returns the number of survivors whose noise shares must add up to the full noise.</summary>
     public static int SurvivorsOf(this SecAggOptions options, int cohort, int quorum) =>
         Math.Max(
             Math.Max(quorum, cohort - (int)Math.Ceiling((cohort * options.DropoutRate) - 1e-9)),
             GraphParameters.Corrupt(cohort, options.CorruptionRate) + 2);
 
     /// <summary>
-    /// How many neighbours each client of such a cohort has, or how many hold keys, and how many of them give a secret or the sum
-    /// back.
+    /// Returns the number of neighbours (or Paillier key holders) for a cohort, and the threshold for reconstructing a secret
+    /// or the sum.
     /// </summary>
     public static GraphParameters GraphOf(this SecAggOptions options, int cohort) => options.Kind switch
     {
@@ -73,8 +73,8 @@ public static class MaskPlanning
         _ => GraphParameters.For(cohort, options.DropoutRate, options.CorruptionRate),
     };
 
-    /// <summary>Why no task keeps what is promised for such a cohort, as a sentence; null if one does.</summary>
-    /// <param name="privacy">What the sum owes to privacy; null for no noise.</param>
+    /// <summary>Returns the reason why no parameters meet the security guarantees for this cohort, or null if some do.</summary>
+    /// <param name="privacy">The differential privacy parameters of the sum; null for no noise.</param>
     public static string? ValidateFor(this SecAggOptions options, int cohort, int quorum, double clip, RoundPrivacy? privacy)
     {
         try
@@ -85,12 +85,12 @@ public static class MaskPlanning
         }
         catch (ArgumentException error)
         {
-            // The name of a parameter is of no use to an operator.
+            // Strip the parameter name, which means nothing to an operator.
             return error.Message.Split(" (Parameter")[0];
         }
     }
 
-    /// <summary>The finest scale at which sums and their noise stay in the ring and the noise can be drawn exactly.</summary>
+    /// <summary>Returns the finest encoding at which the noisy sum fits the ring and the noise can be sampled exactly.</summary>
     private static RingEncoding EncodingFor(
         this SecAggOptions options, float bound, int cohort, int honest, RoundPrivacy? privacy, int finest)
     {

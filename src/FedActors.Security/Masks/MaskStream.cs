@@ -6,27 +6,26 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// The mask of one 256-bit key: the key stream of AES-256 in counter mode (NIST SP 800-38A, counter from zero, big-endian), read
-/// as little-endian integers of the ring. Any stretch can be had without the ones before, so that parts of a model are masked in
-/// parallel.
+/// The mask for one 256-bit key: the AES-256 key stream in counter mode (NIST SP 800-38A, big-endian counter from zero), read
+/// as little-endian ring elements. The stream is seekable, so parts of a model can be masked in parallel.
 /// </summary>
 /// <remarks>
-/// The library has no counter mode; encrypting counter blocks is the same, and a quarter faster than AES-GCM of zeros (4.2
-/// against 3.1 GB/s where this was written). A key makes one mask, so that no counter meets a key twice.
+/// .NET has no counter mode. Encrypting counter blocks is equivalent, and is faster than AES-GCM over zeros. Each key produces
+/// only one mask, so a counter is never reused with a key.
 /// </remarks>
 internal sealed class MaskStream : IDisposable
 {
     public const int KeyLength = 32;
 
-    /// <summary>Masks are made in pieces of this many bytes, which stay in the second-level cache.</summary>
+    /// <summary>Masks are generated in chunks of this many bytes, which fit in the L2 cache.</summary>
     public const int ChunkLength = 1 << 16;
 
-    /// <summary>The same in float32 places.</summary>
+    /// <summary>The chunk length in float32 values.</summary>
     public const int ChunkValues = ChunkLength / sizeof(float);
 
     private const int BlockLength = 16, BlocksPerChunk = ChunkLength / BlockLength;
 
-    // The counters of the first chunk; those of another differ only in the bits above.
+    // The counter blocks of the first chunk. Those of later chunks differ only in the higher bits.
     private static readonly byte[] FirstCounters = Counters();
 
     private readonly Aes _aes = Aes.Create();
@@ -39,7 +38,7 @@ internal sealed class MaskStream : IDisposable
         _scratch = scratch;
     }
 
-    /// <summary>Adds or takes away the mask of a stretch, modulo 2^32 or 2^64.</summary>
+    /// <summary>Adds or subtracts the mask for a range that starts at the given chunk, modulo 2^32 or 2^64.</summary>
     /// <param name="ring">Any number of whole elements, little-endian.</param>
     public void Apply(Span<byte> ring, long firstChunk, int ringBits, bool isSubtracted)
     {
@@ -52,7 +51,9 @@ internal sealed class MaskStream : IDisposable
         }
     }
 
-    /// <summary>The same for a whole vector in the form in which it travels, which may have more bytes than a span.</summary>
+    /// <summary>
+    /// Adds or subtracts the mask for a whole vector in its wire form, which may be too long for a span of bytes.
+    /// </summary>
     public void Apply(Span<float> ring, int ringBits, bool isSubtracted)
     {
         for (int at = 0; at < ring.Length; at += ChunkValues)
@@ -83,7 +84,7 @@ internal sealed class MaskStream : IDisposable
     private static void Apply<T>(Span<T> ring, ReadOnlySpan<T> mask, bool isSubtracted)
         where T : IBinaryInteger<T>
     {
-        // Unsigned arithmetic wraps around, which is the ring's.
+        // Unsigned overflow implements the ring's modular arithmetic.
         if (isSubtracted)
         {
             TensorPrimitives.Subtract(ring, mask, ring);
@@ -125,8 +126,8 @@ internal sealed class MaskStream : IDisposable
     }
 }
 
-/// <summary>The room one thread needs for making masks; made once and used for mask after mask.</summary>
-/// <param name="length">How many bytes are masked at most; of more than a chunk, one chunk at a time.</param>
+/// <summary>One thread's reusable buffers for generating masks.</summary>
+/// <param name="length">The maximum number of bytes to mask. The buffers never exceed one chunk.</param>
 internal sealed class MaskScratch(int length = MaskStream.ChunkLength) : IDisposable
 {
     public byte[] Counters { get; } = new byte[MaskStream.BlocksLength(length)];

@@ -3,24 +3,24 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Named metrics as small whole numbers that sites add up under masks. A hash of its name gives each metric a slot, so sites
-/// need not agree on a list first: they send their names in the clear, and the seed repeats their placement.
+/// Encodes named metrics as small integers that can be summed under masks. A hash of each name selects its slot, so sites need
+/// not agree on a list. They send the names unmasked, and the seed node recomputes the placement.
 /// </summary>
 internal static class MetricDigits
 {
-    /// <summary>Slots for the metrics of one evaluation and one training.</summary>
+    /// <summary>The number of slots for the metrics of one evaluation and one training.</summary>
     public const int SlotsMax = SecAggSetting.MetricSlotsMax;
 
-    /// <summary>A total of fewer sites is not published: it would tell too much about each.</summary>
+    /// <summary>A total over fewer sites is not published, because it would disclose too much about each site.</summary>
     public const int SitesMin = SecAggSetting.CohortMin;
 
-    /// <summary>Elements of a slot: the digits of the total, then those of the count.</summary>
+    /// <summary>The number of elements in a slot: the digits of the total, followed by the digits of the count.</summary>
     public const int SlotLength = SecAggSetting.MetricSlotLength;
 
-    // Ten digits of 12 bits hold 2^-56 to 2^64. Their sums fit float32 for 4,096 sites, and a ring of 32 bits for any cohort.
+    // Ten 12-bit digits cover 2^-56 to 2^64. Their sums fit a float32 for up to 4,096 sites, and a 32-bit ring for any cohort.
     private const int Digits = SlotLength / 2, DigitBits = 12, FractionBits = 56;
 
-    /// <summary>What a site sends in the clear beside its digits.</summary>
+    /// <summary>Returns the metrics without their values. A site sends these unmasked along with its digits.</summary>
     public static IReadOnlyList<NamedMetric>? NamesOf(IReadOnlyList<NamedMetric>? metrics) =>
         metrics?.Select(metric => metric with { Total = 0, Count = 0 }).OrNull();
 
@@ -39,9 +39,9 @@ internal static class MetricDigits
         return digits;
     }
 
-    /// <summary>Reads the sum of the sites' digits.</summary>
-    /// <param name="names">The names of exactly those sites that are in the sum.</param>
-    /// <param name="problem">Why a metric is left out; null if none is.</param>
+    /// <summary>Decodes the metrics from the sum of the sites' digits.</summary>
+    /// <param name="names">The metric names reported by exactly the sites that are in the sum.</param>
+    /// <param name="problem">The reason why a metric was omitted; null if none was.</param>
     public static IReadOnlyList<NamedMetric>? Read(long[] sums, IEnumerable<IReadOnlyList<NamedMetric>?> names, out string? problem)
     {
         IReadOnlyList<NamedMetric>[] sites = [.. names.OfType<IReadOnlyList<NamedMetric>>()];
@@ -78,11 +78,13 @@ internal static class MetricDigits
             .Sum(digit => Math.ScaleB(sums[(slot * SlotLength) + offset + digit], (digit * DigitBits) - FractionBits));
     }
 
-    /// <summary>Each digit has the sign of the number.</summary>
+    /// <summary>Returns one digit of the number. Every digit has the number's sign.</summary>
     private static long DigitOf(double number, int digit) =>
         (long)(Math.Truncate(Math.ScaleB(number, FractionBits - (digit * DigitBits))) % (1 << DigitBits));
 
-    /// <summary>Open addressing in the order of the names, so that the order of a site's list makes no difference.</summary>
+    /// <summary>
+    /// Assigns slots by open addressing in name order, so that the result does not depend on the order of a site's list.
+    /// </summary>
     private static IEnumerable<(int Slot, NamedMetric Metric)> Place(IReadOnlyList<NamedMetric>? metrics, int slots)
     {
         var places = new Dictionary<NamedMetric, int>(ReferenceEqualityComparer.Instance);

@@ -1,9 +1,9 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// One site's masks in a fixed cohort. It agrees on a secret with every other site once, and derives a mask from it for each
-/// round and query; the lower slot adds that mask and the higher one subtracts it. No secret is shared or revealed, so only the
-/// sum of all answers can be read. Safe for many threads.
+/// One site's pairwise masks in a fixed cohort. The site agrees on a secret with every other site once, and derives a mask from
+/// it for each round and query. The lower slot adds the mask and the higher slot subtracts it. No secret is shared or revealed,
+/// so only the sum of all answers can be recovered. Thread-safe.
 /// </summary>
 internal sealed class PairMasks : IDisposable
 {
@@ -15,10 +15,10 @@ internal sealed class PairMasks : IDisposable
     private MaskScratch? _scratch;
     private bool _isDisposed;
 
-    // What was masked last. Rounds only rise, and a round covers one answer, so no mask is ever used for two.
+    // The last masked answer. Round numbers only increase and each round masks one answer, so a mask is never reused.
     private (RoundNumber Round, Sha256Digest Query, Sha256Digest Answer) _last;
 
-    /// <summary>Draws a key for the attempt of that task.</summary>
+    /// <summary>Generates a key for the task's attempt.</summary>
     public PairMasks(string runId, TaskKey task, int sites, ISecretRandomness randomness, ISiteTrust trust)
     {
         (Task, _sites, _trust, _key) = (task, sites, trust, AgreementKey.Generate(randomness));
@@ -28,13 +28,13 @@ internal sealed class PairMasks : IDisposable
             unsigned with { Signature = trust.Sign(CohortContext.AdvertisementText(unsigned)) }, trust.Certificate);
     }
 
-    /// <summary>The task for which the key was drawn.</summary>
+    /// <summary>The task for which the key was generated.</summary>
     public TaskKey Task { get; }
 
     /// <summary>This site's signed public key.</summary>
     public SecAggReply.Keys Offer { get; }
 
-    /// <summary>The keys of all sites, as the aggregator has listed them; null until then.</summary>
+    /// <summary>The list of all sites' keys from the aggregator; null until it arrives.</summary>
     public SecAggAsk.Share? List { get; private set; }
 
     /// <summary>Digest of <see cref="List"/>.</summary>
@@ -45,12 +45,14 @@ internal sealed class PairMasks : IDisposable
 
     public int Sites => _sites;
 
-    /// <summary>What each signed key is bound to, so that it serves no other run, attempt or size of cohort.</summary>
+    /// <summary>
+    /// Returns the context that signed keys are bound to, which prevents their reuse in another run, attempt or cohort size.
+    /// </summary>
     public static Sha256Digest ContextOf(string runId, RoundNumber round, int attempt, int sites) => Sha256Digest.Of(
         [.. "fedactors/cohort-masks/1/context"u8, .. CohortContext.Bytes(round.Value), .. CohortContext.Bytes(attempt),
             .. CohortContext.Bytes(sites), .. Encoding.UTF8.GetBytes(runId)]);
 
-    /// <summary>Takes the first list and ignores any other: a key serves one cohort.</summary>
+    /// <summary>Accepts the first list and ignores later ones, because a key is valid for only one cohort.</summary>
     public void Take(SecAggAsk.Share list)
     {
         if (List is null)
@@ -59,9 +61,11 @@ internal sealed class PairMasks : IDisposable
         }
     }
 
-    /// <summary>The masked answer, followed by the tag of the keys; null if the site must not send one.</summary>
+    /// <summary>
+    /// Returns the masked answer followed by a tag that identifies the keys, or null if the site must not answer.
+    /// </summary>
     /// <param name="admit">
-    /// Called once with the verified sites. Returns why this site must not answer among them, or null.
+    /// Called once with the verified sites. Returns the reason why this site must not answer in that cohort, or null.
     /// </param>
     public float[]? Mask(
         RoundNumber round, Sha256Digest query, LocalUpdate.Ready answer, Func<ClientId[], string?> admit, out string? refusal)
@@ -71,7 +75,7 @@ internal sealed class PairMasks : IDisposable
             var asked = (round, query, answer.Note.Body);
             refusal = _isDisposed ? "its keys were replaced"
                 : round.Value <= _last.Round.Value && asked != _last
-                    ? $"its keys have masked another answer in round {_last.Round}"
+                    ? $"its keys were already used to mask another answer in round {_last.Round}"
                 : _secrets is null ? Agree(admit) : null;
             if (refusal is not null)
             {
@@ -134,13 +138,15 @@ internal sealed class PairMasks : IDisposable
         return null;
     }
 
-    /// <summary>The list must have this site's key and a signed key of a different certified site in every other slot.</summary>
+    /// <summary>
+    /// Verifies that the list contains this site's key and, in every other slot, a key signed by a distinct certified site.
+    /// </summary>
     private string? Verify(ClientId[] cohort)
     {
         IReadOnlyList<KeyAdvertisement> listed = List!.Cohort.Advertised;
         if (listed.Count != _sites || List.Certificates.Count != _sites)
         {
-            return $"the list of keys has {listed.Count} sites; the task promises {_sites}";
+            return $"the list of keys has {listed.Count} sites, but the task specifies {_sites}";
         }
 
         ISiteBook book = _trust.OpenBook();

@@ -1,13 +1,14 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// A client that masks its update: with its own mask, and with one in common with each neighbour, which cancel in the sum.
+/// A client that masks its update with a self mask and with one pairwise mask per neighbour. The pairwise masks cancel in the
+/// sum.
 /// </summary>
 /// <remarks>
-/// K. Bonawitz et al., CCS 2017, over the graph of J. Bell et al., CCS 2020. Deviation: the secret behind a client's own mask is
-/// announced by its digest, so that false shares are noticed.
+/// K. Bonawitz et al., CCS 2017, over the graph of J. Bell et al., CCS 2020. In addition, each client publishes a digest of its
+/// self-mask secret so that invalid shares can be detected.
 /// </remarks>
-/// <param name="setting">With the digest of the model this client received itself.</param>
+/// <param name="setting">The attempt's settings, with the digest of the model that this client actually received.</param>
 internal sealed class SecAggClient(
     SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier)
     : CohortClient(setting, slot, randomness, signer, verifier)
@@ -20,7 +21,7 @@ internal sealed class SecAggClient(
         if (body.Length != Setting.BodyLength)
         {
             throw new ArgumentException(
-                $"The body has {body.Length} bytes; the setting says {Setting.BodyLength}.", nameof(body));
+                $"The body has {body.Length} bytes; expected {Setting.BodyLength}.", nameof(body));
         }
 
         Hide(inbox, MemoryMarshal.Cast<byte, float>(body));
@@ -34,7 +35,7 @@ internal sealed class SecAggClient(
     }
 
     /// <summary>
-    /// The first half of stage 2: opens and keeps the neighbours' shares. A client that goes no further sends no body.
+    /// The first half of stage 2: decrypts and stores the neighbours' shares. A client that stops here sends no body.
     /// </summary>
     internal void AcceptShares(ShareInbox inbox)
     {
@@ -43,12 +44,12 @@ internal sealed class SecAggClient(
         foreach (SealedShare share in inbox.Shares)
         {
             SecAggRule.UnknownSlot.Require(
-                _neighbours.ContainsKey(share.Slot), $"Slot {share.Slot} is no neighbour of slot {Slot}.");
+                _neighbours.ContainsKey(share.Slot), $"Slot {share.Slot} is not a neighbour of slot {Slot}.");
         }
 
         SecAggRule.TooFew.Require(
             inbox.Shares.Count >= Setting.Threshold,
-            $"{inbox.Shares.Count} neighbours shared their secrets; at least the threshold, {Setting.Threshold}, must.");
+            $"Only {inbox.Shares.Count} neighbours shared their secrets; the threshold is {Setting.Threshold}.");
         (SecretShare OfSelf, SecretShare OfKey)[] opened = [.. inbox.Shares.Select(Opened)];
         for (int i = 0; i < opened.Length; i++)
         {
@@ -94,19 +95,20 @@ internal sealed class SecAggClient(
 
     private protected override void RequireAsked(UnmaskRequest request)
     {
-        SlotList.Require(request.Alive, Setting.CohortMax, "The list of the living");
-        SlotList.Require(request.Dropped, Setting.CohortMax, "The list of the dropped");
+        SlotList.Require(request.Alive, Setting.CohortMax, "The list of surviving clients");
+        SlotList.Require(request.Dropped, Setting.CohortMax, "The list of dropped clients");
         foreach (int slot in request.Alive.Concat(request.Dropped))
         {
             SecAggRule.UnknownSlot.Require(
                 _neighbours.GetValueOrDefault(slot)?.HasShares == true, $"Slot {Slot} holds no shares of slot {slot}.");
         }
 
-        // The signed list decides which secret of a neighbour may be known, so that nobody's two secrets can be.
+        // The signed list determines which of a neighbour's two secrets may be revealed, so the server never obtains both.
         HashSet<int> survivors = [.. Survivors];
         int wrong = request.Alive.Where(slot => !survivors.Contains(slot)).Concat(request.Dropped.Where(survivors.Contains)).FirstOrDefault(-1);
         SecAggRule.BothSecrets.Require(
-            wrong < 0, $"The request takes slot {wrong} for {(survivors.Contains(wrong) ? "dropped" : "living")}; the signed list of survivors says the contrary.");
+            wrong < 0, $"The request lists slot {wrong} as {(survivors.Contains(wrong) ? "dropped" : "surviving")}, which "
+                + "contradicts the signed list of survivors.");
     }
 
     private protected override RevealedShares Open(UnmaskRequest request) => Answer(
@@ -128,7 +130,7 @@ internal sealed class SecAggClient(
         byte[] key = Cohort.Key(_neighbours[share.Slot].Agreement, KeyPurpose.Share, share.Slot, Slot);
         SecAggRule.BadShare.Require(
             ShareSeal.Open(key, Cohort.Label(KeyPurpose.Share, share.Slot, Slot), share.Bytes, plain),
-            $"What slot {share.Slot} sealed does not open as a message to slot {Slot} in this attempt.");
+            $"The share from slot {share.Slot} cannot be decrypted as a message to slot {Slot} in this attempt.");
         var opened = (SecretShare.Read(Slot, plain[..SecretShare.Length])!.Value, SecretShare.Read(Slot, plain[SecretShare.Length..])!.Value);
         CryptographicOperations.ZeroMemory(plain);
         return opened;
@@ -155,7 +157,9 @@ internal sealed class SecAggClient(
         CryptographicOperations.ZeroMemory(key);
     }
 
-    /// <summary>A neighbour as this client knows it; its shares are null until its sealed shares have come.</summary>
+    /// <summary>
+    /// This client's state for one neighbour. The shares are null until the neighbour's encrypted shares arrive.
+    /// </summary>
     private sealed class Neighbour(KeyAdvertisement keys, byte[] agreement)
     {
         public AgreementPoint MaskKey => keys.MaskKey;

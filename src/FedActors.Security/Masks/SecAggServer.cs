@@ -1,10 +1,12 @@
 namespace FedActors.Security.Masks;
 
-/// <summary>Adds masked bodies and takes the masks from their sum, with secrets that the survivors give back.</summary>
-/// <remarks>Memory: one masked sum, and for each client its keys, its neighbours' sealed shares and what was revealed.</remarks>
+/// <summary>
+/// Adds masked bodies, then removes the masks from the sum using secrets reconstructed from the survivors' shares.
+/// </summary>
+/// <remarks>Memory use: one masked sum, plus the keys, encrypted shares and revealed shares of each client.</remarks>
 internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier) : CohortServer(setting, verifier)
 {
-    // Sixteen chunks of a mask are a megabyte of the sum: it stays in the cache while every mask passes over it.
+    // Sixteen chunks cover one megabyte of the sum, which stays in the cache while all masks are applied to it.
     private const int ChunksPerPartMax = 16;
 
     private const int PartsPerThread = 4;
@@ -12,7 +14,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     private CohortGraph? _graph;
     private float[] _sum = [];
 
-    /// <summary>Whether every secret that is needed has as many shares as the threshold.</summary>
+    /// <summary>Whether the number of revealed shares reaches the threshold for every required secret.</summary>
     public override bool CanUnmask =>
         Stage == SecAggStage.Revealing && Needed().All(owner => owner.Revealed.Count >= Setting.Threshold);
 
@@ -58,7 +60,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
             }
             catch
             {
-                // Part of a body that cannot be read any more stays in the sum: it is worth nothing now.
+                // The partial addition cannot be undone, so the sum is corrupt.
                 Abort();
                 throw;
             }
@@ -87,7 +89,7 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         RevealedShare[] all = [.. shares.Alive, .. shares.Dropped];
         SecAggRule.WrongLength.Require(
             all.All(share => share.Bytes.Length == SecretShare.Length),
-            $"Slot {shares.Slot} revealed a share that has not {SecretShare.Length} bytes.");
+            $"Slot {shares.Slot} revealed a share that does not have {SecretShare.Length} bytes.");
         foreach (RevealedShare share in all)
         {
             Participants[share.Owner].Revealed.Add(SecretShare.Read(shares.Slot, share.Bytes)!.Value);
@@ -115,11 +117,14 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
 
     private bool IsSurvivor(int slot) => Array.BinarySearch(Survivors, slot) >= 0;
 
-    /// <summary>The survivors, and those that dropped out after sharing and left pair masks with survivors in the sum.</summary>
+    /// <summary>
+    /// Returns the clients whose secrets are required: the survivors, and the drop-outs whose pairwise masks with survivors
+    /// remain in the sum.
+    /// </summary>
     private IEnumerable<Participant> Needed() => Participants.Values.Where(one => one.Shares is not null
         && (IsSurvivor(one.Keys.Slot) || _graph!.NeighboursOf(one.Keys.Slot).Any(IsSurvivor)));
 
-    /// <summary>Which masks the secret of one client accounts for.</summary>
+    /// <summary>Reconstructs one client's secret and returns the keys of the masks derived from it.</summary>
     private MaskKey[] MasksOf(Participant owner)
     {
         int slot = owner.Keys.Slot;
@@ -144,15 +149,16 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
     }
 
     /// <summary>
-    /// Gives back a secret and holds it against what its owner announced. Where that fails, later shares are tried in place of
-    /// earlier ones, at most as many times as there are shares, so that one false share does not cost the round.
+    /// Reconstructs a secret and verifies it against its owner's commitment. On a mismatch it tries other subsets of the
+    /// shares, at most one per share, so that a single invalid share does not fail the round.
     /// </summary>
     private byte[] Reconstruct(Participant owner, Func<byte[], bool> isRight)
     {
         List<SecretShare> shares = owner.Revealed;
         int threshold = Setting.Threshold;
         SecAggRule.TooFew.Require(
-            shares.Count >= threshold, $"{shares.Count} shares of the secret of slot {owner.Keys.Slot} were revealed; {threshold} are needed. The attempt is given up.");
+            shares.Count >= threshold, $"Only {shares.Count} shares of the secret of slot {owner.Keys.Slot} were revealed; "
+                + $"{threshold} are needed. The attempt was aborted.");
         var secret = new byte[SecretSharing.SecretLength];
         for (int shift = 0; shift < shares.Count; shift++)
         {
@@ -165,7 +171,8 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         }
 
         throw new SecAggException(
-            SecAggRule.BadShare, $"The revealed shares of slot {owner.Keys.Slot} do not give the secret it announced: some are false. The attempt is given up.");
+            SecAggRule.BadShare, $"The revealed shares of slot {owner.Keys.Slot} do not reconstruct the secret that it "
+                + "committed to, so some are invalid. The attempt was aborted.");
     }
 
     private static AgreementKey? MatchingKey(ReadOnlySpan<byte> secret, Participant owner)
@@ -180,7 +187,9 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         return key;
     }
 
-    /// <summary>Each part owns a stretch of the sum and takes all masks from it, so that threads cost no second model.</summary>
+    /// <summary>
+    /// Removes all masks in parallel. Each task owns one range of the sum, so threads need no copy of the model.
+    /// </summary>
     private void RemoveMasks(MaskKey[] masks, IRangeRunner runner)
     {
         int chunks = (_sum.Length + MaskStream.ChunkValues - 1) / MaskStream.ChunkValues;
@@ -199,6 +208,6 @@ internal sealed class SecAggServer(SecAggSetting setting, ISiteVerifier verifier
         });
     }
 
-    /// <summary>A mask that lies in the sum.</summary>
+    /// <summary>A mask that must be removed from the sum.</summary>
     private readonly record struct MaskKey(byte[] Key, bool IsAdded);
 }

@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace FedActors.Security.Masks;
 
-/// <summary>The opened sum over the survivors: all that a round of secure aggregation reveals.</summary>
+/// <summary>The unmasked sum over the survivors, which is all that a round of secure aggregation discloses.</summary>
 internal sealed class SecAggSum : IOpenedSum
 {
     private const int HashedAtOnce = 4096;
@@ -10,8 +10,10 @@ internal sealed class SecAggSum : IOpenedSum
     private readonly float[] _ring;
     private readonly int _first;
 
-    /// <param name="ring">The elements of the setting: the count where there is one, the metrics, d elements, the weight.</param>
-    /// <param name="survivors">Whose updates are in it, in rising order.</param>
+    /// <param name="ring">
+    /// The ring elements in this order: the clip count if present, the metrics, the d model elements and the weight.
+    /// </param>
+    /// <param name="survivors">The slots whose updates are in the sum, in ascending order.</param>
     internal SecAggSum(SecAggSetting setting, float[] ring, IReadOnlyList<int> survivors)
     {
         Invariant.Require(ring.Length == setting.RingValues);
@@ -31,7 +33,7 @@ internal sealed class SecAggSum : IOpenedSum
 
     public RingEncoding Encoding { get; }
 
-    /// <summary>Whose updates are in the sum, in rising order.</summary>
+    /// <summary>The slots whose updates are in the sum, in ascending order.</summary>
     public IReadOnlyList<int> Survivors { get; }
 
     public int Count => Survivors.Count;
@@ -39,14 +41,14 @@ internal sealed class SecAggSum : IOpenedSum
     public long TotalWeight { get; }
 
     /// <summary>
-    /// With the clients' noise: a half for each update that was within the clip bound, less a half for each other; null if they
-    /// were not counted.
+    /// The noisy clip count: +1/2 for each update within the clip bound and -1/2 for each other update. Null if updates were
+    /// not counted.
     /// </summary>
     public double? WithinClip { get; }
 
     public int Dimension { get; }
 
-    /// <summary>Reads a stretch in units of the ring, exact.</summary>
+    /// <summary>Reads a range of the sum exactly, in ring units.</summary>
     public void Read(int offset, Span<long> values)
     {
         for (int at = 0; at < values.Length; at += LargeVectors.PieceValues)
@@ -60,7 +62,8 @@ internal sealed class SecAggSum : IOpenedSum
         Encoding.Decode(Stretch(offset, destination.Length), divisor, destination);
 
     /// <summary>
-    /// SHA-256 over scale exponent, count, total weight and the elements, all as little-endian int64: as for sums in the clear.
+    /// Returns the SHA-256 of the scale exponent, count, total weight and elements as little-endian int64 values, as for
+    /// unmasked sums.
     /// </summary>
     public Sha256Digest Digest()
     {

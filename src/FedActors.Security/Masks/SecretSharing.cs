@@ -2,24 +2,26 @@ using System.Buffers.Binary;
 
 namespace FedActors.Security.Masks;
 
-/// <summary>Splits a 32-byte secret so that any threshold of its shares give it back and fewer say nothing about it.</summary>
+/// <summary>
+/// Splits a 32-byte secret so that a threshold number of shares reconstructs it and fewer shares disclose nothing.
+/// </summary>
 /// <remarks>
-/// A. Shamir, "How to share a secret", CACM 1979, over GF(2^128), once for each half of the secret. A share alone cannot be told
-/// to be false; who combines must hold the result against something known of the secret.
+/// A. Shamir, "How to share a secret", CACM 1979, over GF(2^128), applied to each half of the secret. An invalid share cannot
+/// be detected by itself, so the caller must verify the result against a commitment to the secret.
 /// </remarks>
 internal static class SecretSharing
 {
     public const int SecretLength = SecretShare.Length;
 
-    /// <summary>One share for each holder.</summary>
-    /// <param name="holders">Distinct slots, 0 or more; at least <paramref name="threshold"/>.</param>
+    /// <summary>Returns one share for each holder.</summary>
+    /// <param name="holders">At least <paramref name="threshold"/> distinct, non-negative slots.</param>
     /// <exception cref="ArgumentException">A length, a slot or the threshold is outside its range.</exception>
     public static SecretShare[] Split(
         ReadOnlySpan<byte> secret, ReadOnlySpan<int> holders, int threshold, ISecretRandomness randomness)
     {
         if (secret.Length != SecretLength)
         {
-            throw new ArgumentException($"The secret has {secret.Length} bytes; {SecretLength} are shared.", nameof(secret));
+            throw new ArgumentException($"The secret has {secret.Length} bytes; it must have {SecretLength}.", nameof(secret));
         }
 
         if (threshold < 1 || threshold > holders.Length)
@@ -51,13 +53,13 @@ internal static class SecretSharing
         }
     }
 
-    /// <summary>Writes the secret of which these are shares; where they cannot be, nothing is written.</summary>
-    /// <param name="shares">From anyone; the first <paramref name="threshold"/> count.</param>
+    /// <summary>Reconstructs the secret from its shares. Writes nothing if the shares are rejected.</summary>
+    /// <param name="shares">Shares from any holders. Only the first <paramref name="threshold"/> are used.</param>
     public static void Combine(ReadOnlySpan<SecretShare> shares, int threshold, Span<byte> secret)
     {
         Invariant.Require(secret.Length == SecretLength && threshold >= 1);
         SecAggRule.TooFew.Require(
-            shares.Length >= threshold, $"{shares.Length} share(s) cannot give back a secret; {threshold} can.");
+            shares.Length >= threshold, $"{shares.Length} share(s) cannot reconstruct a secret; {threshold} are required.");
         var points = new UInt128[threshold];
         for (int i = 0; i < threshold; i++)
         {
@@ -65,7 +67,7 @@ internal static class SecretSharing
             points[i] = PointOf(holder);
             SecAggRule.Duplicate.Require(
                 holder >= 0 && !points.AsSpan(0, i).Contains(points[i]),
-                $"Slot {holder} gives a second share, or is none; each holder counts once.");
+                $"Slot {holder} is invalid or supplied two shares; each holder counts once.");
         }
 
         UInt128 first = 0, second = 0;
@@ -80,7 +82,7 @@ internal static class SecretSharing
         BinaryPrimitives.WriteUInt128BigEndian(secret[16..], second);
     }
 
-    /// <summary>Zero is where the secret lies, so slots are moved up by one.</summary>
+    /// <summary>Maps a slot to its evaluation point. The point 0 holds the secret, so slots are offset by one.</summary>
     private static UInt128 PointOf(int slot) => (UInt128)(uint)(slot + 1);
 
     private static UInt128 ValueAt(UInt128 x, ReadOnlySpan<UInt128> coefficients)
@@ -101,7 +103,7 @@ internal static class SecretSharing
         {
             if (holder < 0 || !seen.Add(holder))
             {
-                throw new ArgumentException($"Slot {holder} stands twice among the holders, or is negative.", nameof(holders));
+                throw new ArgumentException($"Slot {holder} appears twice among the holders, or is negative.", nameof(holders));
             }
         }
     }
@@ -110,12 +112,12 @@ internal static class SecretSharing
 /// <summary>
 /// One holder's share of a 32-byte secret: the values of two polynomials over GF(2^128) at the holder's slot + 1.
 /// </summary>
-/// <param name="Second">For its last 16 bytes.</param>
+/// <param name="Second">The share of the secret's last 16 bytes.</param>
 internal readonly record struct SecretShare(int Holder, UInt128 First, UInt128 Second)
 {
     public const int Length = RevealedShare.Length;
 
-    /// <summary>Reads 32 bytes, big-endian; null if there are more or fewer.</summary>
+    /// <summary>Reads a share from 32 big-endian bytes. Returns null for any other length.</summary>
     public static SecretShare? Read(int holder, ReadOnlySpan<byte> bytes) => bytes.Length != Length
         ? null
         : new SecretShare(

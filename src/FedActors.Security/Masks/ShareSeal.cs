@@ -1,7 +1,7 @@
 namespace FedActors.Security.Masks;
 
 /// <summary>
-/// Seals and opens a <see cref="SealedShare"/> with AES-256-GCM. Each key is used once, so the nonce can be zero.
+/// Encrypts and decrypts a <see cref="SealedShare"/> with AES-256-GCM. Each key is used once, so the nonce can be zero.
 /// </summary>
 internal static class ShareSeal
 {
@@ -18,7 +18,7 @@ internal static class ShareSeal
         return bytes;
     }
 
-    /// <summary>False if the bytes are not what the other client sealed under that label.</summary>
+    /// <summary>Decrypts a share. Returns false if authentication with the given key and label fails.</summary>
     public static bool Open(ReadOnlySpan<byte> key, ReadOnlySpan<byte> label, ReadOnlySpan<byte> bytes, Span<byte> plain)
     {
         if (bytes.Length != SealedShare.Length)
@@ -34,7 +34,8 @@ internal static class ShareSeal
         }
         catch (AuthenticationTagMismatchException)
         {
-            // An altered, replayed or foreign share is the sender's fault, or the server's: an answer and no error of ours.
+            // A modified, replayed or misdirected share is invalid input from the sender or the server, so it is not an
+            // exception.
             return false;
         }
     }

@@ -1,12 +1,10 @@
 namespace FedActors.Security.Noise;
 
-/// <summary>
-/// Moves the clip bound to a quantile of the updates' norms, from a noisy count of those that were not clipped.
-/// </summary>
+/// <summary>Adapts the clip bound towards a quantile of the update norms, using a noisy count of the unclipped updates.</summary>
 /// <remarks>
 /// G. Andrew, O. Thakkar, B. McMahan, S. Ramaswamy, "Differentially private learning with adaptive clipping", NeurIPS 2021,
-/// Algorithm 1. A bit is 1 where an update was NOT clipped, so that the bound falls when too many fit. The noise of a round is
-/// made with the bound that the round's updates were clipped to, never with the next one.
+/// Algorithm 1. A bit is 1 if the update was not clipped, so the bound decreases when too many updates are within it. A round's
+/// noise is scaled by the bound used in that round, never by the next bound.
 /// </remarks>
 internal static class AdaptiveClip
 {
@@ -15,10 +13,8 @@ internal static class AdaptiveClip
     /// <summary>
     /// The next round's bound: b = (sum (b_i - 1/2) + N(0, sigma_b^2)) / m + 1/2, C' = C exp(-eta (b - gamma)).
     /// </summary>
-    /// <param name="noisyBits">
-    /// The noisy sum of a half for each update within the bound and of minus a half for each other.
-    /// </param>
-    /// <param name="cohort">m, fixed: the expected number of updates.</param>
+    /// <param name="noisyBits">The noisy sum of +1/2 for each update within the bound and -1/2 for each other update.</param>
+    /// <param name="cohort">m, the expected number of updates; a fixed value.</param>
     public static double Next(AdaptiveClipOptions options, double clip, double noisyBits, double cohort)
     {
         double share = Math.Clamp((noisyBits / cohort) + 0.5, 0, 1);
@@ -26,11 +22,12 @@ internal static class AdaptiveClip
     }
 
     /// <summary>
-    /// The noise multiplier left for the sum, so that sum and count together cost what <paramref name="noiseMultiplier"/> alone
-    /// would.
+    /// Returns the noise multiplier for the sum at which the sum and the count together cost the same as
+    /// <paramref name="noiseMultiplier"/> alone.
     /// </summary>
     /// <param name="countStddev">
-    /// sigma_b of the noise on the sum of bits; above z / 2, else the count alone spends everything.
+    /// sigma_b, the standard deviation of the noise on the count. It must exceed z / 2, or the count alone uses the whole
+    /// budget.
     /// </param>
     public static double SumNoiseMultiplier(double noiseMultiplier, double countStddev) =>
         1 / Math.Sqrt((1 / (noiseMultiplier * noiseMultiplier)) - (1 / (4 * countStddev * countStddev)));

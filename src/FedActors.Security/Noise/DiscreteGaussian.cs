@@ -3,14 +3,14 @@ using System.Numerics;
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Draws whole numbers k with probability proportional to exp(-k^2 / (2 sigma^2)), exactly: no rounding of floating point shifts
-/// a probability. One thread at a time.
+/// Samples integers k with probability exactly proportional to exp(-k^2 / (2 sigma^2)). Floating-point rounding does not affect
+/// any probability. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// C. Canonne, G. Kamath, T. Steinke, "The discrete Gaussian for differential privacy", NeurIPS 2020, Algorithms 1 to 3.
-/// Deviation: a trial with probability exp(-p/q) compares 32 random bits with the double nearest to it; where these do not decide
-/// with certainty, further bits and digits in whole numbers do. The outcome is that of an infinitely precise comparison. The time
-/// that a draw takes depends on its value.
+/// C. Canonne, G. Kamath, T. Steinke, "The discrete Gaussian for differential privacy", NeurIPS 2020, Algorithms 1 to 3. Unlike
+/// in the paper, a Bernoulli trial with probability exp(-p/q) first compares 32 random bits with a double approximation. If
+/// that is inconclusive, it uses more bits and exact integer arithmetic, so the outcome equals that of an infinitely precise
+/// comparison. Sampling time depends on the sampled value.
 /// </remarks>
 internal sealed class DiscreteGaussian
 {
@@ -21,10 +21,11 @@ internal sealed class DiscreteGaussian
 
     private const double TwoTo32 = 4294967296;
 
-    // exp(-1) * 2^32: a first word below is below for certain, one above is above.
+    // floor(exp(-1) * 2^32). Any other value of the first random word decides the comparison with exp(-1).
     private const uint InverseOfE = 1580030168;
 
-    // Doubles give each trial's probability to 2^-44; a word resolves 2^-32, so that one unit of it is more than enough.
+    // The safety margin in units of 2^-32. The double approximation of each probability is accurate to 2^-44, so one unit
+    // suffices.
     private const double Doubt = 1;
 
     private readonly SecretBits _bits;
@@ -32,20 +33,20 @@ internal sealed class DiscreteGaussian
     private readonly uint _scale;
     private readonly double _shift, _halfPrecision, _inverseScale, _doubt;
 
-    /// <summary>A sampler for sigma^2 = numerator / denominator.</summary>
-    /// <param name="randomness">The operating system's in real runs.</param>
+    /// <summary>Creates a sampler for sigma^2 = numerator / denominator.</summary>
+    /// <param name="randomness">The random source. Real runs use the operating system's generator.</param>
     public DiscreteGaussian(UInt128 numerator, UInt128 denominator, ISecretRandomness randomness)
         : this(numerator, denominator, randomness, Doubt)
     {
     }
 
-    /// <summary>The same with another doubt, for tests: a large one sends every trial through whole numbers.</summary>
+    /// <summary>Creates a sampler with a custom safety margin, for tests. A large margin forces the exact integer path.</summary>
     internal DiscreteGaussian(UInt128 numerator, UInt128 denominator, ISecretRandomness randomness, double doubt)
     {
         if (numerator == 0 || denominator == 0 || numerator / denominator > (UInt128)(StddevMax * StddevMax))
         {
             throw new ArgumentOutOfRangeException(
-                nameof(numerator), $"sigma^2 is {numerator}/{denominator}; above 0 and at most 2^48 is wanted.");
+                nameof(numerator), $"sigma^2 is {numerator}/{denominator}; it must be above 0 and at most 2^48.");
         }
 
         _bits = new SecretBits(randomness);
@@ -58,7 +59,7 @@ internal sealed class DiscreteGaussian
     }
 
     /// <summary>
-    /// A sampler whose variance is at least the square of <paramref name="stddev"/>, and more by less than a part in 2^50.
+    /// Creates a sampler whose variance is the square of <paramref name="stddev"/>, rounded up by less than one part in 2^50.
     /// </summary>
     public static DiscreteGaussian ForStddev(double stddev, ISecretRandomness randomness)
     {
@@ -66,10 +67,10 @@ internal sealed class DiscreteGaussian
         {
             throw new ArgumentOutOfRangeException(
                 nameof(stddev), stddev,
-                $"The standard deviation of discrete noise is {stddev}; 2^-20 to 2^24 steps of the grid are wanted.");
+                $"The standard deviation of discrete noise is {stddev}; it must be from 2^-20 to 2^24 grid steps.");
         }
 
-        // A double times a power of two is exact, and rounding the product up to a whole number never takes noise away.
+        // Scaling a double by a power of two is exact, and rounding up to an integer never reduces the noise.
         double square = Math.BitIncrement(stddev * stddev);
         int shift = Math.Clamp(62 - Math.ILogB(square), 0, 110);
         return new DiscreteGaussian(
@@ -81,8 +82,8 @@ internal sealed class DiscreteGaussian
     {
         for (int i = 0; i < TriesMax; i++)
         {
-            // |y| from a two-sided geometric distribution with scale t; then kept with probability exp(-(|y| - sigma^2 / t)^2 /
-            // (2 sigma^2)).
+            // Draw |y| from a two-sided geometric distribution with scale t, and accept it with probability exp(-(|y| - sigma^2
+            // / t)^2 / (2 sigma^2)).
             long size = Geometric();
             bool isNegative = _bits.NextBit();
             if ((isNegative && size == 0) || !IsKept(size))
@@ -96,7 +97,7 @@ internal sealed class DiscreteGaussian
         throw new InvariantBrokenException($"{TriesMax} tries in a row failed; the source of randomness is broken.");
     }
 
-    /// <summary>Adds a draw to each element, wrapping around at the ring's ends.</summary>
+    /// <summary>Adds a sample to each element, wrapping around on overflow.</summary>
     public void AddTo(Span<long> ring)
     {
         foreach (ref long element in ring)
@@ -106,7 +107,8 @@ internal sealed class DiscreteGaussian
     }
 
     /// <summary>
-    /// k with probability proportional to exp(-k / t): the remainder by rejection, the quotient by trials of exp(-1).
+    /// Samples k with probability proportional to exp(-k / t): the remainder by rejection sampling, the quotient by
+    /// Bernoulli(exp(-1)) trials.
     /// </summary>
     private long Geometric()
     {

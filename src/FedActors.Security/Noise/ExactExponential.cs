@@ -3,16 +3,16 @@ using System.Numerics;
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Decides u &lt; exp(-numerator / denominator) for a uniform u, exactly: as many random bits and digits as it takes.
+/// Decides u &lt; exp(-numerator / denominator) exactly for a uniform u, using as many random bits and digits as necessary.
 /// </summary>
 internal static class ExactExponential
 {
     private const int WordBits = 32;
 
-    // Each further word leaves the matter open with a chance of about 2^-31.
+    // Each additional word leaves the comparison undecided with a probability of about 2^-31.
     private const int WordsMax = 64;
 
-    /// <summary>Continues if the first 32 bits of u did not decide.</summary>
+    /// <summary>Continues a comparison that the first 32 bits of u did not decide.</summary>
     public static bool IsBelow(uint first, SecretBits bits, BigInteger numerator, BigInteger denominator)
     {
         BigInteger drawn = first;
@@ -37,10 +37,10 @@ internal static class ExactExponential
             "2048 random bits are equal to the digits of an exponential; the source of randomness is broken.");
     }
 
-    /// <summary>Whole numbers between which exp(-numerator / denominator) * 2^precision lies.</summary>
+    /// <summary>Returns integer lower and upper bounds for exp(-numerator / denominator) * 2^precision.</summary>
     public static (BigInteger Low, BigInteger High) Bounds(BigInteger numerator, BigInteger denominator, int precision)
     {
-        // Digits beyond the wanted ones take up the rounding of the products below.
+        // Guard digits absorb the rounding errors of the products below.
         BigInteger whole = BigInteger.DivRem(numerator, denominator, out BigInteger rest);
         if (whole > precision + WordBits)
         {
@@ -62,7 +62,9 @@ internal static class ExactExponential
         return (low >> WordBits, (high >> WordBits) + 1);
     }
 
-    /// <summary>1 - x + x^2 / 2 - ... for x in [0, 1]: what is left out is smaller than the first term left out.</summary>
+    /// <summary>
+    /// Bounds exp(-x) for x in [0, 1] by its alternating series, whose truncation error is smaller than the first omitted term.
+    /// </summary>
     private static (BigInteger Low, BigInteger High) Series(BigInteger numerator, BigInteger denominator, int precision)
     {
         BigInteger one = BigInteger.One << precision, term = one, sum = one;
@@ -73,7 +75,7 @@ internal static class ExactExponential
             sum += (terms & 1) == 1 ? -term : term;
         }
 
-        // Each term was rounded down by less than one unit, from a predecessor that was rounded too.
+        // Widen the bounds: each term was rounded down by less than one unit and inherits the previous term's rounding error.
         return (sum - (2 * terms), sum + (2 * terms));
     }
 }

@@ -1,27 +1,32 @@
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// How wide each client's share of distributed noise is, in units of the ring, so that the fewest honest survivors together reach
-/// the whole. Whoever colludes with the aggregator knows its own share and can take it out again.
+/// Computes each client's share of the distributed noise in ring units, so that the minimum number of honest survivors adds the
+/// full noise. Colluders do not count, because they can subtract their own shares.
 /// </summary>
 internal static class NoiseShare
 {
-    /// <summary>An update within the clip bound adds half of so many units to the count, another takes as many away.</summary>
+    /// <summary>
+    /// The fixed-point scale of the clip count. An update within the clip bound adds half this value, and any other update
+    /// subtracts half.
+    /// </summary>
     public const int CountUnits = 1 << 10;
 
     /// <summary>The standard deviation of a client's noise on each element of its update.</summary>
-    /// <param name="exponent">s: one unit of the ring is 2^-s.</param>
+    /// <param name="exponent">The scale exponent s: one ring unit is 2^-s.</param>
     public static long OfUpdate(RoundPrivacy privacy, int exponent, int dimension, int honest) =>
         Share(
             privacy.Noise, privacy.SumMultiplier, SumNoise.Sensitivity(privacy.ClipNorm, exponent, dimension), dimension, honest);
 
-    /// <summary>The standard deviation of a client's noise on its part of the count; null if the clip bound stays.</summary>
+    /// <summary>
+    /// Returns the standard deviation of a client's noise on the clip count, or null if the clip bound is fixed.
+    /// </summary>
     public static long? OfCount(RoundPrivacy privacy, int honest) =>
         privacy.CountNoise is not { } stddev ? null : Share(privacy.Noise, 2 * stddev, CountUnits / 2, dimension: 1, honest);
 
     /// <summary>
-    /// The noise multiplier of a sum, and of the count beside it, over the fewest honest survivors, where each adds what this
-    /// task asks.
+    /// Returns the combined noise multiplier of the sum and the clip count if the minimum number of honest survivors add the
+    /// task's noise.
     /// </summary>
     public static double Multiplier(MaskedTask task, double clipNorm)
     {
@@ -35,8 +40,8 @@ internal static class NoiseShare
         return 1 / Math.Sqrt((1 / (whole * whole)) + (1 / (ofCount * ofCount)));
     }
 
-    /// <summary>Draws a client's noise; it is added to its vector before that is hidden.</summary>
-    /// <param name="secrets">The operating system's in real runs.</param>
+    /// <summary>Creates the sampler for the noise that a client adds to its vector before masking it.</summary>
+    /// <param name="secrets">The random source. Real runs use the operating system's generator.</param>
     public static RingNoise Draw(NoiseKind kind, long deviation, ISecretRandomness secrets) => kind == NoiseKind.Skellam
         ? new Skellam((double)deviation * deviation, secrets).AddTo
         : DiscreteGaussian.ForStddev(deviation, secrets).AddTo;

@@ -1,11 +1,9 @@
 namespace FedActors.Security.Noise;
 
-/// <summary>
-/// Secret random numbers in small pieces, from bytes fetched in large ones. Each byte is used once. One thread at a time.
-/// </summary>
+/// <summary>Buffers secure random bytes and returns them as small numbers. Each byte is used once. Not thread-safe.</summary>
 internal sealed class SecretBits(ISecretRandomness randomness)
 {
-    // Large enough that a call to the operating system is shared by a thousand numbers, small enough for the first-level cache.
+    // Large enough to amortise the system call over a thousand numbers, and small enough for the L1 cache.
     private const int Words = 1024;
 
     private readonly uint[] _words = new uint[Words];
@@ -28,7 +26,7 @@ internal sealed class SecretBits(ISecretRandomness randomness)
 
     public ulong NextUInt64() => NextUInt32() | ((ulong)NextUInt32() << 32);
 
-    /// <summary>Uniform in (0, 1) with 53 bits; never an end.</summary>
+    /// <summary>Returns a uniform 53-bit sample from the open interval (0, 1).</summary>
     public double NextDouble() => ((NextUInt64() >> 11) + 0.5) * (1.0 / (1UL << 53));
 
     public bool NextBit()

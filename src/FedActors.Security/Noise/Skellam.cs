@@ -1,19 +1,19 @@
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Draws the difference of two Poisson numbers of equal mean: whole, symmetric, and a sum of such draws is such a draw again. One
-/// thread at a time.
+/// Samples the difference of two Poisson variables with equal means. The distribution is symmetric on the integers and closed
+/// under addition. Not thread-safe.
 /// </summary>
 /// <remarks>
 /// N. Agarwal, P. Kairouz, Z. Liu, "The Skellam mechanism for differentially private federated learning", NeurIPS 2021. Poisson
-/// numbers by W. Hörmann, "The transformed rejection method for generating Poisson random variables", 1993 (PTRS), below a mean
-/// of 10 by inversion, with probabilities after C. Loader, "Fast and accurate computation of binomial probabilities", 2000.
-/// Unlike <see cref="DiscreteGaussian"/> this works in doubles: probabilities are right to about a part in 10^10, and values that
-/// have less than 2^-53 in all cannot be drawn. Where exactness is wanted, take the discrete Gaussian.
+/// variables are sampled by inversion for means below 10, and otherwise by W. Hörmann, "The transformed rejection method for
+/// generating Poisson random variables", 1993 (PTRS), with probabilities from C. Loader, "Fast and accurate computation of
+/// binomial probabilities", 2000. This sampler uses doubles: probabilities are accurate to about one part in 10^10, and tails
+/// with a total probability below 2^-53 are never sampled. Use <see cref="DiscreteGaussian"/> for exact sampling.
 /// </remarks>
 internal sealed class Skellam
 {
-    // Below this mean inversion is used; the rejection method holds from here on.
+    // Inversion is used below this mean. The rejection method is valid from this mean upwards.
     private const double SmallMean = 10;
 
     private const int TriesMax = 10_000;
@@ -21,15 +21,15 @@ internal sealed class Skellam
     private readonly SecretBits _bits;
     private readonly double _mean, _a, _b, _logInverseAlpha, _quick;
 
-    /// <summary>A sampler of the given variance.</summary>
-    /// <param name="variance">Above 0 and at most 2^48; each Poisson number has half of it as mean.</param>
-    /// <param name="randomness">The operating system's in real runs.</param>
+    /// <summary>Creates a sampler with the given variance.</summary>
+    /// <param name="variance">Above 0 and at most 2^48. The mean of each Poisson variable is half the variance.</param>
+    /// <param name="randomness">The random source. Real runs use the operating system's generator.</param>
     public Skellam(double variance, ISecretRandomness randomness)
     {
         if (variance is not (> 0 and <= DiscreteGaussian.StddevMax * DiscreteGaussian.StddevMax))
         {
             throw new ArgumentOutOfRangeException(
-                nameof(variance), variance, $"The variance of Skellam noise is {variance}; above 0 and at most 2^48 is wanted.");
+                nameof(variance), variance, $"The variance of Skellam noise is {variance}; it must be above 0 and at most 2^48.");
         }
 
         _bits = new SecretBits(randomness);
@@ -42,7 +42,7 @@ internal sealed class Skellam
 
     public long Next() => _mean < SmallMean ? Inverted() - Inverted() : Rejected() - Rejected();
 
-    /// <summary>Adds a draw to each element, wrapping around at the ring's ends.</summary>
+    /// <summary>Adds a sample to each element, wrapping around on overflow.</summary>
     public void AddTo(Span<long> ring)
     {
         foreach (ref long element in ring)
@@ -89,7 +89,7 @@ internal sealed class Skellam
         throw new InvariantBrokenException($"{TriesMax} tries in a row failed; the source of randomness is broken.");
     }
 
-    /// <summary>k log(mean) - mean - log(k!), without the cancellation that large means would suffer.</summary>
+    /// <summary>Computes k log(mean) - mean - log(k!) without catastrophic cancellation at large means.</summary>
     private double LogProbability(double k) =>
         k == 0 ? -_mean : -StirlingRest(k) - Deviance(k) - (0.5 * Math.Log(2 * Math.PI * k));
 
@@ -116,7 +116,7 @@ internal sealed class Skellam
         }
     }
 
-    /// <summary>log(k!) beyond Stirling's formula.</summary>
+    /// <summary>Returns the difference between log(k!) and Stirling's approximation.</summary>
     private static double StirlingRest(double k)
     {
         if (k < 16)

@@ -1,36 +1,37 @@
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// Noise for the exact sum, drawn as integers in the units of its ring: no float is ever rounded in a way that tells what lies
-/// under the noise.
+/// Adds integer noise to the exact sum in ring units, so that floating-point rounding cannot leak the underlying value.
 /// </summary>
 /// <remarks>
-/// I. Mironov, "On significance of the least significant bits for differential privacy", CCS 2012; C. Canonne, G. Kamath, T.
-/// Steinke, "The discrete Gaussian for differential privacy", NeurIPS 2020: discrete noise of a standard deviation obeys the
-/// bound of continuous noise.
+/// I. Mironov, "On significance of the least significant bits for differential privacy", CCS 2012. Discrete Gaussian noise
+/// satisfies the bound of continuous noise with the same standard deviation: C. Canonne, G. Kamath, T. Steinke, "The discrete
+/// Gaussian for differential privacy", NeurIPS 2020.
 /// </remarks>
 internal static class SumNoise
 {
-    // The noise is about 2^22 units wide: fine against its own size, and within what the exact sampler draws.
+    // The noise has a standard deviation of about 2^22 units, which makes rounding negligible and is within the exact sampler's
+    // range.
     private const int NoiseBits = 22;
 
-    /// <summary>The scale of a private round's sum: no finer than the noise has use for.</summary>
+    /// <summary>Returns the scale of a private round's sum, coarsened to the resolution of the noise.</summary>
     public static FixedPointScale ScaleFor(RoundPrivacy privacy, FixedPointScale finest) =>
         finest.CoarsenedTo(NoiseBits - Math.ILogB(privacy.ClipNorm * privacy.SumMultiplier));
 
     /// <summary>
-    /// The standard deviation of a sum's noise, in units of its ring: the multiplier times how much one site can move the sum,
-    /// its rounding to the ring included.
+    /// Returns the standard deviation of the sum's noise in ring units: the multiplier times the sensitivity, including
+    /// rounding to the ring.
     /// </summary>
     public static long StandardDeviation(RoundPrivacy privacy, FixedPointScale scale, int dimension) =>
         (long)Math.Ceiling(privacy.SumMultiplier * Sensitivity(privacy.ClipNorm, scale.Exponent, dimension));
 
-    /// <summary>How far one client can move a sum of the ring, its rounding to the ring included.</summary>
+    /// <summary>Returns the L2 sensitivity of the sum in ring units, including the error of rounding to the ring.</summary>
     internal static double Sensitivity(double clipNorm, int exponent, int dimension) =>
         Math.ScaleB(clipNorm * (1 + ClipTolerance), exponent) + (Math.Sqrt(dimension) / 2);
 
     /// <summary>
-    /// An update longer than the clip bound by more than this share of it is refused; the sensitivity has room for it.
+    /// An update whose norm exceeds the clip bound by more than this fraction is rejected. The sensitivity includes this
+    /// tolerance.
     /// </summary>
     public const double ClipTolerance = 1e-6;
 
@@ -38,9 +39,9 @@ internal static class SumNoise
         sum.AddNoise(
             ring => DiscreteGaussian.ForStddev(StandardDeviation(privacy, sum.Scale, sum.Dimension), secrets).AddTo(ring));
 
-    /// <summary>The clip bound of the next round, from a count to which the aggregator adds the noise.</summary>
-    /// <param name="within">How many updates in the sum were within the bound.</param>
-    /// <remarks>The count is taken in halves and in units of 2^-16, so that its noise is an integer too.</remarks>
+    /// <summary>Computes the next round's clip bound from a count to which the aggregator adds noise.</summary>
+    /// <param name="within">The number of updates in the sum that were within the bound.</param>
+    /// <remarks>Each update counts +1/2 or -1/2 in units of 2^-16, so that the noise on the count is also an integer.</remarks>
     public static double NextClipNorm(
         RoundPrivacy privacy, AdaptiveClipOptions options, int within, int counted, ISecretRandomness secrets)
     {

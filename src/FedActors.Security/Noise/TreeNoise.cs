@@ -3,12 +3,13 @@ using System.Numerics.Tensors;
 namespace FedActors.Security.Noise;
 
 /// <summary>
-/// The noise of every prefix sum, from a binary tree of noisy nodes: after t steps only as many as t has binary ones.
+/// Generates the noise of each prefix sum from a binary tree of noisy nodes. After t steps, the noise combines one node per set
+/// bit of t.
 /// </summary>
 /// <remarks>
-/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021 (DP-FTRL); the better
-/// estimate of a node from itself and its children: J. Honaker, "Efficient use of differentially private binary trees", 2015. A
-/// node of height h then has the variance 1 / (2 - 2^-h) instead of 1. Memory: one vector for each level.
+/// P. Kairouz et al., "Practical and private (deep) learning without sampling or shuffling", ICML 2021 (DP-FTRL). The efficient
+/// estimator combines each node with its children: J. Honaker, "Efficient use of differentially private binary trees", 2015. It
+/// reduces the variance of a node of height h from 1 to 1 / (2 - 2^-h). Memory use is one vector per level.
 /// </remarks>
 internal sealed class TreeNoise
 {
@@ -20,9 +21,9 @@ internal sealed class TreeNoise
     private readonly bool _isEfficient;
     private readonly Stack<double[]> _spares = [];
 
-    /// <summary>An empty tree.</summary>
-    /// <param name="isEfficient">Whether to estimate nodes from their children too.</param>
-    /// <param name="draw">Overwrites all elements with independent noise of one node.</param>
+    /// <summary>Creates an empty tree.</summary>
+    /// <param name="isEfficient">Whether to use Honaker's estimator, which combines each node with its children.</param>
+    /// <param name="draw">Fills a vector with the independent noise of one node.</param>
     public TreeNoise(int dimension, bool isEfficient, Action<Span<double>> draw)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(dimension);
@@ -37,13 +38,14 @@ internal sealed class TreeNoise
         if (destination.Length != _dimension)
         {
             throw new ArgumentException(
-                $"The destination has {destination.Length} elements; {_dimension} are wanted.", nameof(destination));
+                $"The destination has {destination.Length} elements; expected {_dimension}.", nameof(destination));
         }
 
         if (Steps == StepsMax)
         {
             throw new InvalidOperationException(
-                $"A tree of {StepsMax} steps is full; begin a new one with Restart, which the accountant counts.");
+                $"The tree is full after {StepsMax} steps. Call Restart to begin a new tree, and count the restart in the "
+                + "privacy accounting.");
         }
 
         Grow();
@@ -57,14 +59,14 @@ internal sealed class TreeNoise
         }
     }
 
-    /// <summary>Forgets the tree; the next step begins another one. What was summed before keeps the noise that it has.</summary>
+    /// <summary>Discards the tree, so that the next step starts a new one. Earlier sums keep their noise.</summary>
     public void Restart()
     {
         Steps = 0;
         _nodes.ForEach(node => Array.Clear(node));
     }
 
-    /// <summary>Makes the new leaf and every node that it completes; the last of them takes the place of its children.</summary>
+    /// <summary>Creates the next leaf and every node that it completes. The highest new node replaces its children.</summary>
     private void Grow()
     {
         double[] right = Drawn();
@@ -74,7 +76,7 @@ internal sealed class TreeNoise
             double[] joined = Drawn();
             if (_isEfficient)
             {
-                // Both are estimates of the same sum; each is weighted with the inverse of its variance.
+                // The node and its children estimate the same sum, so combine them with inverse-variance weights.
                 double own = 1 / (2 - Math.ScaleB(1, -(level + 1)));
                 TensorPrimitives.AddMultiply(_nodes[level], right, 1 - own, right);
                 TensorPrimitives.MultiplyAdd(joined, own, right, joined);

@@ -1,11 +1,9 @@
 namespace FedActors.Security.Paillier;
 
-/// <summary>
-/// Powers of one number to many exponents: what does not depend on the exponent is computed once. Safe for many threads.
-/// </summary>
+/// <summary>Fixed-base modular exponentiation with a precomputed table. Thread-safe.</summary>
 /// <remarks>
-/// C. Lim, P. Lee, "More flexible exponentiation with precomputation", CRYPTO 1994, with one table of 2^8 products: an exponent
-/// of b bits costs b / 8 squarings and as many products, whatever its bits are.
+/// C. Lim, P. Lee, "More flexible exponentiation with precomputation", CRYPTO 1994, with one table of 2^8 products. An exponent
+/// of b bits costs b / 8 squarings and b / 8 multiplications, regardless of its value.
 /// </remarks>
 internal sealed class FixedPower
 {
@@ -15,8 +13,8 @@ internal sealed class FixedPower
     private readonly int _columns;
     private readonly ulong[] _products;
 
-    /// <summary>The powers of a number.</summary>
-    /// <param name="exponentBits">The longest exponent, a multiple of 8.</param>
+    /// <summary>Precomputes the table for a base.</summary>
+    /// <param name="exponentBits">The maximum exponent length in bits; a multiple of 8.</param>
     public FixedPower(OddModulus modulus, System.Numerics.BigInteger number, int exponentBits)
     {
         Invariant.Require(exponentBits % Rows == 0);
@@ -25,7 +23,7 @@ internal sealed class FixedPower
         ulong[] row = modulus.Enter(number);
         for (int bit = 0; bit < Rows; bit++)
         {
-            // Row by row: the number to the power 2^(columns bit), and its products with all that is there.
+            // Each row is the base raised to 2^(columns * bit). Multiply it with all table entries computed so far.
             for (int i = 0; i < 1 << bit; i++)
             {
                 modulus.Multiply(Product(i), row, Product((1 << bit) + i));
@@ -38,7 +36,7 @@ internal sealed class FixedPower
         }
     }
 
-    /// <summary>The power to a random exponent of full length, as it is within the modulus.</summary>
+    /// <summary>Raises the base to a random full-length exponent. The result is in Montgomery form.</summary>
     public ulong[] ToRandom(ISecretRandomness randomness)
     {
         var exponent = new byte[_columns * Rows / 8];
@@ -48,7 +46,7 @@ internal sealed class FixedPower
         return power;
     }
 
-    /// <summary>The power to an exponent, lowest byte first, as it is within the modulus.</summary>
+    /// <summary>Raises the base to a little-endian exponent. The result is in Montgomery form.</summary>
     internal ulong[] To(ReadOnlySpan<byte> exponent)
     {
         ulong[] power = [.. _modulus.One], chosen = new ulong[_modulus.Limbs];

@@ -4,13 +4,14 @@ using System.Runtime.Intrinsics;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// Multiplication and powers modulo one long odd number. Numbers within are limbs of 64 bits, the lowest first, times R = 2^(64
-/// limbs).
+/// Multiplication and exponentiation modulo a large odd number. Values are little-endian 64-bit limbs in Montgomery form, with
+/// R = 2^(64 limbs).
 /// </summary>
 /// <remarks>
-/// P. Montgomery, "Modular multiplication without trial division", Mathematics of Computation 1985, in the order of C. Koc, T.
-/// Acar, B. Kaliski, "Analyzing and comparing Montgomery multiplication algorithms", 1996 (CIOS). Every step takes the same time
-/// for all numbers but for <see cref="Power"/>, whose exponents' lengths show, and for the conversions, which are the library's.
+/// P. Montgomery, "Modular multiplication without trial division", Mathematics of Computation 1985, using the CIOS method of C.
+/// Koc, T. Acar, B. Kaliski, "Analyzing and comparing Montgomery multiplication algorithms", 1996. All operations are
+/// constant-time except <see cref="Power"/>, which leaks the exponent's length, and the conversions, which use the .NET
+/// library.
 /// </remarks>
 internal sealed unsafe class OddModulus
 {
@@ -33,7 +34,7 @@ internal sealed unsafe class OddModulus
 
     public ulong[] One { get; }
 
-    /// <summary>A number from 0 to below the modulus, as it is within.</summary>
+    /// <summary>Converts a non-negative number below the modulus to Montgomery form.</summary>
     public ulong[] Enter(BigInteger number)
     {
         ulong[] limbs = ToLimbs(number);
@@ -41,7 +42,7 @@ internal sealed unsafe class OddModulus
         return limbs;
     }
 
-    /// <summary>The number that limbs stand for.</summary>
+    /// <summary>Converts a number from Montgomery form.</summary>
     public BigInteger Leave(ReadOnlySpan<ulong> limbs)
     {
         var unit = new ulong[Limbs];
@@ -50,7 +51,7 @@ internal sealed unsafe class OddModulus
         return ToNumber(unit);
     }
 
-    /// <summary>a b mod n, where one of both is within and the other is not: the result is not.</summary>
+    /// <summary>Multiplies a number in Montgomery form by an ordinary number modulo n, and returns an ordinary number.</summary>
     public BigInteger MultiplyOut(ReadOnlySpan<ulong> within, BigInteger without)
     {
         ulong[] product = ToLimbs(without);
@@ -58,7 +59,7 @@ internal sealed unsafe class OddModulus
         return ToNumber(product);
     }
 
-    /// <summary>number^exponent mod n, for numbers from 0 to below the modulus and exponents of 0 or more.</summary>
+    /// <summary>Computes number^exponent mod n. Both must be non-negative, and the number must be below the modulus.</summary>
     public BigInteger Power(BigInteger number, BigInteger exponent)
     {
         ulong[] powers = new ulong[Limbs << WindowBits], first = Enter(number), chosen = new ulong[Limbs];
@@ -87,7 +88,7 @@ internal sealed unsafe class OddModulus
         return Leave(result);
     }
 
-    /// <summary>a b / R mod n; the destination may be one of both.</summary>
+    /// <summary>Computes a b / R mod n. The destination may alias either operand.</summary>
     public void Multiply(ReadOnlySpan<ulong> a, ReadOnlySpan<ulong> b, Span<ulong> destination)
     {
         int count = Limbs;
@@ -111,16 +112,13 @@ internal sealed unsafe class OddModulus
         sum[..count].CopyTo(destination);
     }
 
-    /// <summary>
-    /// One of the numbers that stand behind each other. All are read, so that the index, which is a part of a secret, shows in no
-    /// address.
-    /// </summary>
+    /// <summary>Constant-time table lookup: reads every entry so that memory addresses do not leak the secret index.</summary>
     public void Choose(ReadOnlySpan<ulong> numbers, int index, Span<ulong> chosen)
     {
         chosen.Clear();
         for (int i = 0; i < numbers.Length / Limbs; i++)
         {
-            // All ones where i is the index.
+            // All bits are set if i equals the index.
             var mask = Vector256.Create((ulong)(((long)(i ^ index) - 1) >> 63));
             ReadOnlySpan<ulong> number = numbers.Slice(i * Limbs, Limbs);
             int limb = 0;
@@ -155,7 +153,7 @@ internal sealed unsafe class OddModulus
         return carry;
     }
 
-    /// <summary>Adds that multiple of the modulus which makes the lowest limb zero, and drops it.</summary>
+    /// <summary>Adds the multiple of the modulus that zeroes the lowest limb, then shifts that limb out.</summary>
     private void Reduce(ulong* sum, ulong* modulus, int count)
     {
         ulong factor = sum[0] * _inverse, carry = Math.BigMul(modulus[0], factor, out ulong low);
@@ -175,7 +173,7 @@ internal sealed unsafe class OddModulus
         sum[count] = sum[count + 1] + (top < carry ? 1UL : 0);
     }
 
-    /// <summary>Takes the modulus away where the sum is not below it, without a branch on which is the case.</summary>
+    /// <summary>Subtracts the modulus if the sum is at least the modulus, without branching.</summary>
     private static void Subtract(ulong* sum, ulong* modulus, int count)
     {
         ulong* rest = stackalloc ulong[count];
@@ -187,7 +185,7 @@ internal sealed unsafe class OddModulus
             borrow = next | (difference < borrow ? 1UL : 0);
         }
 
-        // All ones where the difference is not negative.
+        // All bits are set if the difference is not negative.
         ulong keeps = 0 - ((sum[count] | (borrow ^ 1)) & 1);
         for (int j = 0; j < count; j++)
         {
@@ -195,7 +193,7 @@ internal sealed unsafe class OddModulus
         }
     }
 
-    /// <summary>-1 / n mod 2^64 by Newton's iteration, which doubles the right bits each time.</summary>
+    /// <summary>Computes -1 / n mod 2^64 by Newton's iteration, which doubles the number of correct bits in each step.</summary>
     private static ulong NegativeInverse(ulong odd)
     {
         ulong inverse = odd;

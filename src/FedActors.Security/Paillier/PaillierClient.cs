@@ -3,13 +3,14 @@ using System.Numerics;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// A client that encrypts its update: it splits it among the holders of keys, and each share is encrypted under its holder's. The
-/// server adds what it cannot read, and a threshold of holders, each of whom sees a share of the sum only, open it.
+/// A client that secret-shares its update among the key holders and encrypts each share with its holder's key. The server adds
+/// the ciphertexts. Each holder decrypts only its share of the sum, and a threshold number of these shares reconstructs the
+/// sum.
 /// </summary>
 /// <remarks>
-/// A. Shamir 1979 and P. Paillier 1999. What binds a cipher text to its sum is a tag: a number that client and holder agree on,
-/// in a field of its own. The holder adds up the tags of those who signed that they survived; any other combination of cipher
-/// texts than their sum has another tag but for one try in 2^61.
+/// A. Shamir 1979 and P. Paillier 1999. Each ciphertext has an extra field with a tag, a number known only to the client and
+/// the holder. The holder compares the decrypted tag with the sum of the tags of the signed survivors. Any other combination of
+/// ciphertexts passes this check with probability 2^-61.
 /// </remarks>
 internal sealed class PaillierClient : CohortClient
 {
@@ -19,8 +20,7 @@ internal sealed class PaillierClient : CohortClient
     private readonly Dictionary<int, PaillierPublicKey> _sumKeys = [];
     private PaillierKey? _key;
 
-    /// <summary>A client before its first stage.</summary>
-    /// <param name="setting">With the digest of the model this client received itself.</param>
+    /// <param name="setting">The attempt's settings, with the digest of the model that this client actually received.</param>
     public PaillierClient(
         SecAggSetting setting, int slot, ISecretRandomness randomness, ISiteSigner signer, ISiteVerifier verifier,
         Func<PaillierKey> ownKey)
@@ -30,7 +30,8 @@ internal sealed class PaillierClient : CohortClient
     {
         if (ring.Length != Setting.RingLength || body.Length != Setting.BodyLength)
         {
-            throw new ArgumentException($"The vector has {ring.Length} bytes and the body {body.Length}; the setting says {Setting.RingLength} and {Setting.BodyLength}.", nameof(body));
+            throw new ArgumentException($"The vector has {ring.Length} bytes and the body {body.Length}; expected "
+                + $"{Setting.RingLength} and {Setting.BodyLength}.", nameof(body));
         }
 
         RequireMessage(SecAggStage.Masking, inbox.Context);
@@ -57,7 +58,7 @@ internal sealed class PaillierClient : CohortClient
 
     private protected override PaillierPublicKey? SumKey() => _isHolder ? (_key = _ownKey()).Public : null;
 
-    /// <summary>A holder deals with everybody, who deal with holders only.</summary>
+    /// <summary>A key holder's peers are all clients. The peers of any other client are the key holders.</summary>
     private protected override IEnumerable<int> PeersAmong(int[] slots, CohortContext cohort) =>
         _isHolder ? slots : slots.Intersect(Setting.Holders);
 
@@ -84,7 +85,7 @@ internal sealed class PaillierClient : CohortClient
             $"Slot {Slot} holds no shares of secrets{(_isHolder ? "" : ", and no key")} in this attempt.");
         SecAggRule.WrongLength.Require(
             request.Sum?.Length == Setting.SumLength,
-            $"The sum for slot {Slot} has {request.Sum?.Length ?? 0} bytes; {Setting.SumLength} are wanted.");
+            $"The sum for slot {Slot} has {request.Sum?.Length ?? 0} bytes; expected {Setting.SumLength}.");
     }
 
     private protected override RevealedShares Open(UnmaskRequest request)
@@ -99,7 +100,8 @@ internal sealed class PaillierClient : CohortClient
             ulong tag = tags.Aggregate(0UL, (all, one) => SumField.Add(all, one[cipher]));
             SecAggRule.BadShare.Require(
                 _key.Decrypt(sum) is { } packed && packing.Unpack(packed, cipher, numbers) == tag,
-                $"What slot {Slot} is to open is not the sum over the {Survivors.Count} survivors that it signed: the server, or a client, does not keep to the protocol.");
+                $"The value that slot {Slot} was asked to decrypt is not the sum over the {Survivors.Count} survivors that it "
+                + "signed: the server or a client violated the protocol.");
         }
 
         return Answer([], [], SumField.ToArray(numbers));
@@ -124,7 +126,7 @@ internal sealed class PaillierClient : CohortClient
         }
     }
 
-    /// <summary>The tags of the cipher texts from one client to one holder, as only those two can compute them.</summary>
+    /// <summary>Derives the ciphertext tags for one client and one key holder from their shared secret.</summary>
     private ulong[] Tags(int from, int to, int peer)
     {
         var bytes = new byte[Setting.Packing.CiphersFor(Setting.Elements) * sizeof(ulong)];

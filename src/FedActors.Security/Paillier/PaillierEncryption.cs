@@ -2,26 +2,27 @@ using System.Numerics;
 
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>Packs numbers and encrypts them under a <see cref="PaillierPublicKey"/>. Safe for many threads.</summary>
+/// <summary>Packs numbers and encrypts them with a <see cref="PaillierPublicKey"/>. Thread-safe.</summary>
 public static class PaillierEncryption
 {
-    // The table of powers takes longer than an encryption, so it lives as long as its key.
+    // Building the table of powers takes longer than an encryption, so it is cached for the lifetime of the key.
     private static readonly ConditionalWeakTable<PaillierPublicKey, Powers> PowersOfKeys = [];
 
-    /// <summary>Encrypts a number with fresh randomness: the same number never looks the same twice.</summary>
+    /// <summary>Encrypts a number with fresh randomness, so equal plaintexts give different ciphertexts.</summary>
     public static BigInteger Encrypt(this PaillierPublicKey key, BigInteger plain, ISecretRandomness randomness)
     {
         if (plain.Sign < 0 || plain >= key.Modulus)
         {
-            throw new ArgumentOutOfRangeException(nameof(plain), "A number to encrypt is from 0 to below the modulus.");
+            throw new ArgumentOutOfRangeException(nameof(plain), "The number to encrypt must be at least 0 and below the "
+                + "modulus.");
         }
 
-        // (n + 1)^m is 1 + m n modulo n^2, so that only the blinding is a power.
+        // (n + 1)^m = 1 + m n modulo n^2, so only the blinding factor needs an exponentiation.
         (OddModulus square, FixedPower blinding) = PowersOfKeys.GetValue(key, PowersOf);
         return square.MultiplyOut(blinding.ToRandom(randomness), (1 + (plain * key.Modulus)) % key.Square);
     }
 
-    /// <summary>The plain text of one cipher text.</summary>
+    /// <summary>Packs the numbers and the tag of one ciphertext into a plaintext.</summary>
     internal static BigInteger Pack(this PaillierPacking packing, ReadOnlySpan<ulong> numbers, int cipher, ulong tag)
     {
         int begin = cipher * packing.PerCipher, end = Math.Min(numbers.Length, begin + packing.PerCipher);
@@ -34,8 +35,8 @@ public static class PaillierEncryption
         return packed;
     }
 
-    /// <summary>Writes the sums of one cipher text's fields to their places, each modulo p.</summary>
-    /// <param name="packed">The plain text of a sum of cipher texts.</param>
+    /// <summary>Unpacks the summed fields of one ciphertext into the vector, each reduced modulo p.</summary>
+    /// <param name="packed">The plaintext of a sum of ciphertexts.</param>
     /// <returns>The sum of the tags, modulo p.</returns>
     internal static ulong Unpack(this PaillierPacking packing, BigInteger packed, int cipher, Span<ulong> numbers)
     {

@@ -3,18 +3,18 @@ using System.Numerics;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// A Paillier key pair. It belongs to the clients' side: who decrypts must not be the one who adds, or every update lies open.
+/// A Paillier key pair. Only clients may hold it: an aggregator with the private key could decrypt every individual update.
 /// </summary>
 /// <remarks>
-/// Decryption by the Chinese remainder theorem, section 7 of the paper. The library's big integers and the lengths of exponents
-/// do not take the same time for all numbers: decrypting belongs on a machine whose timing no stranger measures.
+/// Decryption uses the Chinese remainder theorem (Paillier 1999, section 7). It is not constant-time, because big integer
+/// operations and exponent lengths vary, so decrypt only on machines whose timing an attacker cannot measure.
 /// </remarks>
 internal sealed class PaillierKey
 {
-    // A composite passes one round with probability below 1/4, random ones far more rarely: 40 rounds leave 2^-80 for any.
+    // A composite passes one Miller-Rabin round with probability below 1/4, so 40 rounds bound the error by 2^-80.
     private const int PrimalityRounds = 40;
 
-    // A number of 1,024 bits is prime about once in 355 odd ones; so many tries without success mean a broken generator.
+    // About one in 355 odd 1,024-bit numbers is prime, so this many failed candidates indicate a broken generator.
     private const int CandidatesMax = 100_000;
 
     private readonly Half _p, _q;
@@ -25,7 +25,7 @@ internal sealed class PaillierKey
         BigInteger modulus = p * q;
         (_p, _q, _inverse) = (new Half(p, q), new Half(q, p), BigInteger.ModPow(q, p - 2, p));
 
-        // The negative of a square generates almost all numbers whose Jacobi symbol is 1; its n-th power is an encrypted zero.
+        // The negative of a square generates almost all numbers with Jacobi symbol 1. Its n-th power is an encryption of zero.
         BigInteger root = BigInteger.Zero;
         while (root.IsZero)
         {
@@ -38,23 +38,24 @@ internal sealed class PaillierKey
 
     public PaillierPublicKey Public { get; }
 
-    /// <summary>A fresh pair; takes some tenths of a second.</summary>
+    /// <summary>Generates a key pair, which takes a few tenths of a second.</summary>
     /// <param name="bits">The length of the modulus: from 2,048 to 8,192, a multiple of 16.</param>
     public static PaillierKey Generate(int bits, ISecretRandomness randomness)
     {
         if (!PaillierPublicKey.IsLength(bits))
         {
             throw new ArgumentOutOfRangeException(nameof(bits), bits,
-                $"A Paillier key has {PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax} bits, a multiple of {PaillierPublicKey.BitsStep}.");
+                $"A Paillier key must have {PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax} bits, a multiple of "
+                + $"{PaillierPublicKey.BitsStep}.");
         }
 
-        // Both primes have their two highest bits set, so that the product has exactly the wanted length, and are 3 modulo 4
-        // without a further common factor of what is one less, so that -1 is no square and the squares are one cycle.
+        // Both primes have their two highest bits set, so the product has exactly the requested length. Both are 3 modulo 4
+        // with gcd(p - 1, q - 1) = 2, so -1 is not a square and the squares form a cyclic group.
         BigInteger p = DrawPrime(bits / 2, BigInteger.One, randomness), q = DrawPrime(bits / 2, (p - 1) / 2, randomness);
         return new PaillierKey(p, q, randomness);
     }
 
-    /// <summary>The number in a cipher text, or null if it is none of this key.</summary>
+    /// <summary>Returns the plaintext, or null if the ciphertext is not valid for this key.</summary>
     public BigInteger? Decrypt(BigInteger cipher)
     {
         if (!Public.IsCipher(cipher))
@@ -83,10 +84,10 @@ internal sealed class PaillierKey
         }
 
         throw new InvalidOperationException(
-            $"No prime among {CandidatesMax} random numbers of {bits} bits: the source of secret randomness is broken.");
+            $"The secure random number generator is broken: it produced no prime among {CandidatesMax} numbers of {bits} bits.");
     }
 
-    /// <summary>Trial division, then the test of Miller and Rabin with random bases.</summary>
+    /// <summary>Runs trial division, then the Miller-Rabin test with random bases.</summary>
     internal static bool IsPrime(BigInteger number, ISecretRandomness randomness)
     {
         for (int divisor = 3; divisor < 2000; divisor += 2)
@@ -137,7 +138,7 @@ internal sealed class PaillierKey
         return true;
     }
 
-    /// <summary>Uniform from 0 to below the end but for 2^-64.</summary>
+    /// <summary>Returns a random non-negative number below the bound, with a bias of at most 2^-64.</summary>
     private static BigInteger Draw(BigInteger end, ISecretRandomness randomness)
     {
         var bytes = new byte[end.GetByteCount(isUnsigned: true) + 8];
@@ -145,7 +146,7 @@ internal sealed class PaillierKey
         return new BigInteger(bytes, isUnsigned: true) % end;
     }
 
-    /// <summary>Decryption modulo one of both primes.</summary>
+    /// <summary>Decryption modulo one of the two primes.</summary>
     private sealed class Half(BigInteger prime, BigInteger other)
     {
         private readonly OddModulus _square = new(prime * prime);

@@ -3,9 +3,10 @@ using System.Numerics;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// Adds encrypted updates, of which it can read none, and gets their sum from the shares that the holders of keys have opened.
+/// Adds encrypted updates without being able to read them, and reconstructs their sum from the shares that the key holders
+/// decrypt.
 /// </summary>
-/// <remarks>Memory: one sum of cipher texts for each holder.</remarks>
+/// <remarks>Memory use: one sum of ciphertexts per key holder.</remarks>
 internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifier) : CohortServer(setting, verifier)
 {
     private readonly List<(int Holder, ulong[] Numbers)> _opened = [];
@@ -15,7 +16,7 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
 
     private protected override void Meet(int[] slots)
     {
-        // Keys are all there is to know.
+        // Paillier aggregation needs no neighbour graph.
     }
 
     private protected override IReadOnlyList<int> ReceiversOf(int slot) => [];
@@ -32,10 +33,12 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
         _opened.Clear();
     }
 
-    /// <summary>What is no cipher text spoils the sum, as any other rubbish does: the holders find that out.</summary>
+    /// <summary>
+    /// Adds a body without validating it. An invalid ciphertext corrupts the sum, which the key holders detect.
+    /// </summary>
     private protected override void AddBody(IUpdateSource source)
     {
-        // A body is short, so that it is read whole before anything is added.
+        // Bodies are short, so read the whole body before adding any of it.
         Span<byte> body = new byte[Setting.BodyLength];
         source.Read(0, MemoryMarshal.Cast<byte, float>(body));
         IReadOnlyList<int> holders = Setting.Holders;
@@ -84,14 +87,16 @@ internal sealed class PaillierServer(SecAggSetting setting, ISiteVerifier verifi
             $"Slot {shares.Slot} revealed other shares than those it was asked for.");
         SecAggRule.WrongLength.Require(
             shares.Sum?.Length == numbers.Length * sizeof(ulong) && SumField.TryRead(shares.Sum, numbers),
-            $"Slot {shares.Slot} opened {shares.Sum?.Length ?? 0} bytes; {numbers.Length} numbers below 2^{SumField.Bits} - 1, eight bytes each, are wanted.");
+            $"Slot {shares.Slot} sent {shares.Sum?.Length ?? 0} decrypted bytes; expected {numbers.Length} numbers below "
+            + $"2^{SumField.Bits} - 1, of eight bytes each.");
         _opened.Add((place, numbers));
     }
 
     private protected override float[] Open(IRangeRunner runner)
     {
         SecAggRule.TooFew.Require(
-            _opened.Count >= Setting.Threshold, $"{_opened.Count} holders of keys opened their share of the sum; {Setting.Threshold} are needed. The attempt is given up.");
+            _opened.Count >= Setting.Threshold, $"Only {_opened.Count} key holders decrypted their share of the sum; "
+                + $"{Setting.Threshold} are needed. The attempt was aborted.");
         var values = new long[Setting.Elements];
         SumSharing.Combine(_opened[..Setting.Threshold], values);
         return MemoryMarshal.Cast<long, float>(values.AsSpan()).ToArray();

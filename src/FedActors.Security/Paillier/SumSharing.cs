@@ -3,16 +3,17 @@ using System.Buffers.Binary;
 namespace FedActors.Security.Paillier;
 
 /// <summary>
-/// Splits each number of a vector among holders, so that any threshold of them give it back and fewer say nothing. Sums of shares
-/// are the shares of sums.
+/// Secret-shares each element of a vector so that a threshold number of holders can reconstruct it and fewer learn nothing. The
+/// scheme is additive: sums of shares are shares of the sum.
 /// </summary>
 /// <remarks>
-/// A. Shamir, "How to share a secret", CACM 1979, over <see cref="SumField"/>; holder i has the values at i + 1.
+/// A. Shamir, "How to share a secret", CACM 1979, over <see cref="SumField"/>. Holder i receives the polynomials' values at i +
+/// 1.
 /// </remarks>
 internal static class SumSharing
 {
-    /// <summary>One vector of shares for each holder.</summary>
-    /// <param name="values">Each at most <see cref="SumField.SizeEnd"/> in size.</param>
+    /// <summary>Returns one vector of shares for each holder.</summary>
+    /// <param name="values">The values to share, each at most <see cref="SumField.SizeEnd"/> in magnitude.</param>
     public static ulong[][] Split(ReadOnlySpan<long> values, int holders, int threshold, ISecretRandomness randomness)
     {
         Invariant.Require(threshold >= 1 && threshold <= holders);
@@ -52,13 +53,13 @@ internal static class SumSharing
         return shares;
     }
 
-    /// <summary>The values of which these are shares: as many as the threshold, or more of an honest sum.</summary>
+    /// <summary>Reconstructs the values from at least a threshold number of consistent shares.</summary>
     public static void Combine(IReadOnlyList<(int Holder, ulong[] Numbers)> shares, Span<long> values)
     {
         var sums = new ulong[values.Length];
         foreach ((int holder, ulong[] numbers) in shares)
         {
-            // Lagrange at zero: the product of x / (x - own) over the others.
+            // The Lagrange coefficient at zero is the product of x / (x - own) over the other holders.
             ulong over = 1, under = 1;
             foreach ((int other, _) in shares.Where(share => share.Holder != holder))
             {
@@ -81,8 +82,8 @@ internal static class SumSharing
 }
 
 /// <summary>
-/// Whole numbers modulo the prime 2^61 - 1, in which sums of updates are shared among several holders. Negative numbers are the
-/// upper half. No path branches on a number's value.
+/// Integers modulo the prime 2^61 - 1, the field in which sums of updates are secret-shared. The upper half represents negative
+/// numbers. No branch depends on a value.
 /// </summary>
 internal static class SumField
 {
@@ -90,7 +91,7 @@ internal static class SumField
 
     public const int Bits = PaillierPacking.NumberBits;
 
-    /// <summary>Sums stay within this size, so that their signs can be told.</summary>
+    /// <summary>Sums must stay within this magnitude so that their signs can be recovered.</summary>
     public const double SizeEnd = PaillierPacking.SizeEnd;
 
     public static ulong Add(ulong a, ulong b) => Fold(a + b);
@@ -114,12 +115,12 @@ internal static class SumField
         return result;
     }
 
-    /// <summary>A number of at most <see cref="SizeEnd"/> in size.</summary>
+    /// <summary>Converts an integer whose magnitude is at most <see cref="SizeEnd"/> to a field element.</summary>
     public static ulong Enter(long number) => Fold((ulong)(number + (number >> 63 & (long)Prime)));
 
     public static long Leave(ulong number) => number > Prime / 2 ? (long)number - (long)Prime : (long)number;
 
-    /// <summary>Random numbers, each as probable as the others but for 2^-61.</summary>
+    /// <summary>Fills the span with random field elements, with a bias of at most 2^-61.</summary>
     public static void Draw(Span<ulong> numbers, ISecretRandomness randomness)
     {
         randomness.Fill(MemoryMarshal.AsBytes(numbers));
@@ -129,7 +130,7 @@ internal static class SumField
         }
     }
 
-    /// <summary>Random bytes as numbers, eight bytes each, little-endian.</summary>
+    /// <summary>Converts random bytes to field elements, using eight little-endian bytes for each.</summary>
     public static ulong[] FromRandom(ReadOnlySpan<byte> bytes)
     {
         var numbers = new ulong[bytes.Length / sizeof(ulong)];
@@ -141,7 +142,7 @@ internal static class SumField
         return numbers;
     }
 
-    /// <summary>Reads numbers, eight bytes each, little-endian; false if one is none.</summary>
+    /// <summary>Reads field elements of eight little-endian bytes each. Returns false if any is out of range.</summary>
     public static bool TryRead(ReadOnlySpan<byte> bytes, Span<ulong> numbers)
     {
         for (int i = 0; i < numbers.Length; i++)
@@ -170,7 +171,7 @@ internal static class SumField
         number = (number & Prime) + (number >> Bits);
         ulong less = number - Prime;
 
-        // The difference is negative, and its highest bit set, where the number was below p.
+        // If the number is below p, the subtraction wraps around and sets the highest bit.
         return less + (Prime & (0 - (less >> 63)));
     }
 }

@@ -21,7 +21,7 @@ internal sealed class BudgetSteps(RoundMachine round, ClientPrivacy options)
         round.Emit(new RoundEffect.Charge(round.Plan, round.Setting.Epoch));
     }
 
-    /// <summary>Takes the ledger's answer; true if the sum may now be released.</summary>
+    /// <summary>Handles the ledger's response. Returns true if the sum may now be released.</summary>
     public bool OnCharged(RoundInput.Charged charged)
     {
         if (round.Phase != RoundPhase.Charging)
@@ -38,7 +38,8 @@ internal sealed class BudgetSteps(RoundMachine round, ClientPrivacy options)
         double epsilon = charged.Standing.Epsilon;
         if (epsilon > options.EpsilonMax)
         {
-            round.Fail($"the tries at this round have spent the privacy budget: epsilon {epsilon:0.####} of {options.EpsilonMax:0.####}");
+            round.Fail($"the attempts at this round have spent the privacy budget: epsilon {epsilon:0.####} of "
+                + $"{options.EpsilonMax:0.####}");
             return false;
         }
 

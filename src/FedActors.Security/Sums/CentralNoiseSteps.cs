@@ -1,14 +1,14 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>An attempt whose updates arrive in the clear, and whose sum gets noise from the aggregator.</summary>
+/// <summary>The steps of an attempt in which updates arrive unmasked and the aggregator adds noise to their sum.</summary>
 /// <param name="cohort">The run's expected cohort.</param>
 /// <param name="uploadsMin">The run's quorum.</param>
 internal sealed class CentralNoiseSteps(RoundMachine round, BudgetSteps budget, int cohort, int uploadsMin) : ISumSteps
 {
-    /// <summary>Secret sampling hides how many sites were drawn, so tasks name the expected numbers.</summary>
+    /// <summary>Secret sampling hides how many sites were selected, so tasks state the expected numbers.</summary>
     public RunTerms Promise(RunTerms plain) => plain with { Cohort = cohort, UploadsMin = uploadsMin, Privacy = budget.Terms };
 
-    /// <summary>Every try at closing draws new noise, so every try is charged first.</summary>
+    /// <summary>Each try at closing the round draws new noise, so each is charged first.</summary>
     public void Close() => budget.Charge();
 
     public void Step(RoundInput input)

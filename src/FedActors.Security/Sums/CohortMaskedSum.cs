@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The aggregator's half of masks in a fixed cohort. An attempt without keys collects one from every site and sends all sites the
-/// list. Any other attempt is a plain one: the masks cancel by themselves. The sites verify the list, so the aggregator does not.
+/// The aggregator side of masking in a fixed cohort. An attempt without keys collects one from every site and sends the list to
+/// all sites. Later attempts are plain sums, because the masks cancel. The sites verify the list, so the aggregator does not.
 /// </summary>
 internal sealed class CohortMaskedSum : ISumProtocol
 {
@@ -62,13 +62,16 @@ internal sealed class CohortMaskedSum : ISumProtocol
                 }
                 else if (LacksKey(slot) && round.OutcomeOf(slot) == SlotOutcome.Training)
                 {
-                    // The key was lost on its way. A repeated task makes the site offer it again.
+                    // The key was lost in transit. Resending the task makes the site send it again.
                     round.Ask(slot);
                 }
             }
         }
 
-        /// <summary>Without that site's key the others would wait for the list for ever.</summary>
+        /// <summary>
+        /// Fails the attempt if the site left before sending its key. The other sites would otherwise wait for the list
+        /// forever.
+        /// </summary>
         public void Leave(int slot)
         {
             if (LacksKey(slot) && round.OutcomeOf(slot) != SlotOutcome.Folding)

@@ -5,9 +5,9 @@ namespace FedActors.Security.Sums;
 /// </summary>
 internal interface IRevealLimit
 {
-    /// <summary>Why the site would not help to unmask the sum of this masked task, as a sentence; null if it would.</summary>
+    /// <summary>Returns the reason why the site would refuse to help unmask this task's sum, or null if it would help.</summary>
     string? Validate(ClientMessage.TrainTask task);
 
-    /// <summary>Records that the site is about to help. Returns why it must not, or null.</summary>
+    /// <summary>Records that the site is about to reveal shares. Returns the reason why it must not, or null.</summary>
     string? Reveal(ClientMessage.TrainTask task);
 }

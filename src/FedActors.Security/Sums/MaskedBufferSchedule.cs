@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// Versions whose updates are masked. Masks belong to one cohort, so members train first and keep their updates, and the first
-/// to finish become the cohort of a masked round.
+/// Schedules buffered asynchronous training with secure aggregation. Masks need a fixed cohort, so sites train first and keep
+/// their updates, and the first to finish form the cohort of a masked round.
 /// </summary>
 internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versions) : Schedule(run)
 {
@@ -29,7 +29,7 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
         else if (_trainees is { AreAllDone: true, AnyDeclined: true })
         {
             _trainees.ForgetDeclined();
-            string reason = $"{_trainees.Done} centres have trained and the others decline; {versions.BufferSize} make a version";
+            string reason = $"{_trainees.Done} sites have trained and the others declined; a version needs {versions.BufferSize}";
             Run.Effects.Add(new RoundEffect.Report(new RunEvent.RoundFailed(round, Run.NextAttempt(), reason)));
             Run.RetryOrFail(round, reason);
         }
@@ -39,7 +39,7 @@ internal sealed class MaskedBufferSchedule(RunMachine run, VersionOptions versio
         }
     }
 
-    /// <summary>Keeps the wanted number of members training, also while a masked round is open.</summary>
+    /// <summary>Keeps the configured number of sites training, even while a masked round is open.</summary>
     public override void OnStepEnded(Instant now)
     {
         if (!Run.MayAsk || Run.Roster.Count < Run.Options.MembersMin

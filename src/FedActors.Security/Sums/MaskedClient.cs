@@ -1,14 +1,14 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// A client's half of secure aggregation: keys and shares while it trains, then a masked or encrypted body, and once that is
-/// counted its signature and shares. Tasks without masks are sent in the clear.
+/// The client side of secure aggregation. It exchanges keys and shares while training, then sends a masked or encrypted update.
+/// Once the update is counted, it sends its signature and reveals shares. Updates for unmasked tasks are sent as they are.
 /// </summary>
 internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, IRevealLimit limit) : ISumClient
 {
     private MaskedPart? _part;
 
-    // The answer that the work pool is computing.
+    // The reply that the work pool is computing.
     private StageOrder? _pending;
     private PaillierKey? _sumKey;
 
@@ -21,22 +21,22 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
 
         return setting.Validate() is { } error ? error.Message
             : setting.Round != task.Key.Round || setting.Attempt != task.Key.Attempt || setting.Model != task.Model
-                || task.Key.Slot >= setting.CohortMax ? "secure aggregation: the setting is that of another task"
+                || task.Key.Slot >= setting.CohortMax ? "secure aggregation: the settings belong to another task"
             : task.Local.ClipNorm is not { } clip || clip > setting.Encoding.ValueMax
-                ? "secure aggregation: updates are not clipped to what the ring has room for"
+                ? "secure aggregation: updates are not clipped to the range that the ring can hold"
             : limit.Validate(task) is { } spent ? spent
             : masked.CountDeviation is not null != setting.CountsClip || (setting.CountsClip && !task.Local.TellWithinClip)
-                ? "secure aggregation: it is not clear whether updates within the clip bound are counted"
+                ? "secure aggregation: the task is inconsistent about counting the updates within the clip bound"
             : ValidateNoise(masked.NoiseDeviation) ?? ValidateNoise(masked.CountDeviation);
     }
 
     /// <summary>
-    /// A new aggregator counts attempts from 1 again and may send the same task. It has no use for earlier shares.
+    /// A new aggregator numbers attempts from 1 again and may resend an identical task, but it cannot use the earlier shares.
     /// </summary>
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) => task.Masked is { } masked
         && (_part?.Key != task.Key || _part.Task.Masked != masked || (isFirstOfSession && _part.SentIn(SecAggStage.Sharing) is not null));
 
-    /// <summary>Keys are drawn when the task first arrives, and sent again whenever it is repeated.</summary>
+    /// <summary>Keys are generated when the task first arrives, and resent whenever the task is repeated.</summary>
     public void Accept(ClientMachine client, ClientMessage.TrainTask task, bool isNewAttempt)
     {
         if (task.Masked is null || isNewAttempt)
@@ -50,7 +50,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
     }
 
-    /// <summary>Masks the update as soon as the neighbours' shares are here.</summary>
+    /// <summary>Masks the update as soon as the neighbours' shares have arrived.</summary>
     public void Send(ClientMachine client, ClientMessage.TrainTask task, LocalUpdate.Ready update)
     {
         if (task.Masked is null)
@@ -84,7 +84,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
             case ClientInput.MaskingFailed failed when client.IsAt(failed.Key, ClientPhase.Masking):
                 if (failed.IsSpoilt)
                 {
-                    // The update would fail in every further attempt, so the next one trains again.
+                    // The update would fail in every later attempt, so discard it and train again.
                     client.DropFinished();
                 }
 
@@ -125,7 +125,7 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     }
 
     /// <summary>
-    /// Answers a stage with the reply that was sent before, or with a new one. A slow one is computed on the work pool.
+    /// Replies to a stage, repeating the earlier reply if there is one. Slow replies are computed on the work pool.
     /// </summary>
     private void Answer(ClientMachine client, MaskedPart part, SecAggAsk? ask)
     {
@@ -161,7 +161,9 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
         }
     }
 
-    /// <summary>Tells the aggregator not to wait for this client. Its update may be in the sum already.</summary>
+    /// <summary>
+    /// Notifies the aggregator that it should not wait for this client. The client's update may already be in the sum.
+    /// </summary>
     private static void Withdraw(ClientMachine client, MaskedPart part, string reason)
     {
         client.Emit(new ClientEffect.Report(reason));
@@ -176,10 +178,11 @@ internal sealed class MaskedClient(ISecretRandomness secrets, ISiteTrust trust, 
     }
 
     private static string? ValidateNoise(long? deviation) => deviation is < 1 or > (long)DiscreteGaussian.StddevMax
-        ? $"secure aggregation: noise of {deviation} units cannot be drawn" : null;
+        ? $"secure aggregation: noise with a standard deviation of {deviation} units is outside the supported range" : null;
 
     /// <summary>
-    /// Generated on the work pool when first needed, then reused: a key takes longer than a round of a small model.
+    /// Returns the Paillier key. It is generated on first use and cached, because generation takes longer than a round of a
+    /// small model.
     /// </summary>
     private PaillierKey SumKey(int bits) =>
         _sumKey?.Public.Bits == bits ? _sumKey : _sumKey = PaillierKey.Generate(bits, secrets);

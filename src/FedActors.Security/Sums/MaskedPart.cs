@@ -1,8 +1,8 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// A client's part in one masked attempt. It outlives the task: survivors sign and reveal after their updates were counted.
-/// A repeated request gets the same reply, because two different replies could disclose a secret.
+/// A client's state for one masked attempt. It outlives the task, because survivors sign and reveal after their updates are
+/// counted. A repeated request gets the same reply, because two different replies could disclose a secret.
 /// </summary>
 internal sealed class MaskedPart : IDisposable
 {
@@ -11,7 +11,7 @@ internal sealed class MaskedPart : IDisposable
     private readonly ISiteBook _book;
     private readonly Dictionary<SecAggStage, SecAggReply> _sent = [];
 
-    /// <param name="sumKey">Gives this site's Paillier key of so many bits; may take long.</param>
+    /// <param name="sumKey">Returns this site's Paillier key of the given bit length. It may be slow.</param>
     public MaskedPart(ClientMessage.TrainTask task, ISecretRandomness secrets, ISiteTrust trust, Func<int, PaillierKey> sumKey)
     {
         (Task, _trust, _book) = (task, trust, trust.OpenBook());
@@ -28,14 +28,14 @@ internal sealed class MaskedPart : IDisposable
 
     public SecAggSetting Setting => Task.Masked!.Setting;
 
-    /// <summary>What masks the update; it is there once the neighbours' shares have come.</summary>
+    /// <summary>The neighbours' shares, which are required to mask the update; null until they arrive.</summary>
     public ShareInbox? Inbox { get; private set; }
 
-    /// <summary>Hides an update; on whatever thread, once.</summary>
+    /// <summary>The protocol client that masks the update. It may do so on any thread, but only once.</summary>
     public CohortClient Client => _client;
 
     /// <summary>
-    /// Whether that answer is computed on the work pool: generating a Paillier key, or decrypting a sum with it.
+    /// Whether the reply for a stage must be computed on the work pool, because it generates a Paillier key or decrypts a sum.
     /// </summary>
     public bool IsSlow(SecAggStage stage) =>
         stage is SecAggStage.Advertising or SecAggStage.Revealing && Setting.Holders.Contains(Key.Slot);
@@ -45,9 +45,9 @@ internal sealed class MaskedPart : IDisposable
 
     public void Remember(SecAggReply reply) => _sent[reply.Stage] = reply;
 
-    /// <summary>Computes the answer to a stage.</summary>
-    /// <param name="ask">What the aggregator asks; null for stage 0, which the task asks.</param>
-    /// <param name="refusal">Why this client will not answer, as a sentence; null if it does, or has nothing to send.</param>
+    /// <summary>Computes the reply for a stage.</summary>
+    /// <param name="ask">The aggregator's request; null for stage 0, which the task itself starts.</param>
+    /// <param name="refusal">The reason why this client refuses to reply; null if it replies or has nothing to send.</param>
     public SecAggReply? Answer(SecAggAsk? ask, out string? refusal)
     {
         refusal = null;
@@ -77,7 +77,8 @@ internal sealed class MaskedPart : IDisposable
         IReadOnlyList<KeyAdvertisement> advertised = share.Cohort.Advertised;
         SecAggRule.WrongLength.Require(
             advertised.Count == share.Certificates.Count,
-            $"There are {advertised.Count} keys and {share.Certificates.Count} certificates; one for each is wanted.");
+            $"There are {advertised.Count} keys and {share.Certificates.Count} certificates; each key needs exactly one "
+            + "certificate.");
         for (int i = 0; i < advertised.Count; i++)
         {
             _book.Note(advertised[i].Slot, share.Certificates[i], out string? refusal);

@@ -1,7 +1,7 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// The book of one masked attempt: which stage it is at, who is expected to answer in it, who has, and what each was asked.
+/// Tracks one masked attempt: the current stage, the request sent to each slot, and the replies that are outstanding.
 /// </summary>
 internal sealed class MaskedStages
 {
@@ -10,27 +10,27 @@ internal sealed class MaskedStages
     private readonly HashSet<int> _away = [];
     private readonly Dictionary<int, SecAggAsk> _asks = [];
 
-    /// <summary>The stage whose answers are awaited.</summary>
+    /// <summary>The stage whose replies are being collected.</summary>
     public SecAggStage Stage { get; private set; }
 
     public Instant BeganAt { get; private set; }
 
-    /// <summary>Whether what has come in this stage, one of the last two, is enough to end it.</summary>
+    /// <summary>Whether enough replies have arrived to end the signing or revealing stage.</summary>
     public bool HasEnough { get; set; }
 
-    /// <summary>Whether the stage has lasted longer than its time, because too little had come.</summary>
+    /// <summary>Whether the stage has run past its timeout because too few replies arrived.</summary>
     public bool IsOverdue { get; set; }
 
-    /// <summary>Whether the end of the present stage is being worked on, or its begin.</summary>
+    /// <summary>Whether a transition between stages is in progress.</summary>
     public bool IsBusy { get; set; }
 
-    /// <summary>Slots that have not answered in this stage, in rising order.</summary>
+    /// <summary>The slots that have not replied in this stage, in ascending order.</summary>
     public IReadOnlyCollection<int> Expected => _expected;
 
-    /// <summary>Answers that are being looked at.</summary>
+    /// <summary>The number of replies that are being validated.</summary>
     public int Taking => _taking.Count;
 
-    /// <summary>Whether nobody is awaited any more.</summary>
+    /// <summary>Whether no replies are outstanding or being validated.</summary>
     public bool IsSettled => !IsBusy && _expected.Count == 0 && _taking.Count == 0;
 
     public void Begin(SecAggStage stage, IEnumerable<int> slots, Instant now)
@@ -43,20 +43,20 @@ internal sealed class MaskedStages
         _expected.UnionWith(slots);
     }
 
-    /// <summary>Notes what a slot is asked in this stage.</summary>
+    /// <summary>Records the request sent to a slot in this stage.</summary>
     public void Ask(int slot, SecAggAsk ask) => _asks[slot] = ask;
 
-    /// <summary>What a slot was asked in this stage; null for stage 0 and for strangers.</summary>
+    /// <summary>Returns the request sent to a slot in this stage, or null in stage 0 and for unknown slots.</summary>
     public SecAggAsk? AskOf(int slot) => _asks.GetValueOrDefault(slot);
 
-    /// <summary>An answer has come; false if none is awaited from that slot in that stage.</summary>
+    /// <summary>Marks a reply as received. Returns false if no reply is expected from that slot in that stage.</summary>
     public bool StartTaking(int slot, SecAggStage stage) =>
         stage == Stage && !IsBusy && _expected.Remove(slot) && _taking.Add(slot);
 
-    /// <summary>An answer was looked at.</summary>
+    /// <summary>Marks a reply as validated.</summary>
     public void EndTaking(int slot) => _taking.Remove(slot);
 
-    /// <summary>That slot will not answer, unless it comes back.</summary>
+    /// <summary>Stops waiting for a slot, unless it reconnects.</summary>
     public void Forget(int slot)
     {
         if (_expected.Remove(slot))
@@ -65,16 +65,16 @@ internal sealed class MaskedStages
         }
     }
 
-    /// <summary>A slot that was forgotten in this stage can answer after all; false if nothing is awaited from it.</summary>
+    /// <summary>Resumes waiting for a slot that was lost in this stage. Returns false if no reply is needed from it.</summary>
     public bool ComeBack(int slot) => !IsBusy && _away.Remove(slot) && _expected.Add(slot);
 
-    /// <summary>Nobody is awaited any more, whoever comes back.</summary>
+    /// <summary>Stops waiting for all slots, including those that reconnect later.</summary>
     public void ForgetAll()
     {
         _expected.Clear();
         _away.Clear();
     }
 
-    /// <summary>Whether that slot is awaited, or its answer is being looked at.</summary>
+    /// <summary>Whether the slot's reply is outstanding or being validated.</summary>
     public bool Awaits(int slot) => _expected.Contains(slot) || _taking.Contains(slot);
 }

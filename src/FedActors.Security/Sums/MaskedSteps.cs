@@ -18,13 +18,14 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     public bool AllowsRejoin => false;
 
     public string? Pending => _stages.Stage == SecAggStage.Masking ? null
-        : $"secure aggregation was at stage {_stages.Stage} when nobody could be waited for any more; no masked body had been sent.";
+        : $"secure aggregation was still at stage {_stages.Stage} when the round stopped waiting; no masked update had been "
+            + "sent.";
 
     private RoundPlan Plan => round.Plan;
 
     private RoundSlots Slots => round.Slots;
 
-    /// <summary>Whether the stage waits for replies, and not for bodies.</summary>
+    /// <summary>Whether the stage collects protocol replies instead of masked updates.</summary>
     private bool AwaitsReplies => _stages.Stage is not (SecAggStage.Masking or SecAggStage.Done);
 
     public RunTerms Promise(RunTerms plain) => plain with { Privacy = budget?.Terms };
@@ -51,7 +52,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Repeats the stage's request to clients that have not answered. A body is requested as long as its slot is open.
+    /// Resends the stage's request to clients that have not replied. A masked update is requested as long as its slot is open.
     /// </summary>
     public void Resend()
     {
@@ -81,7 +82,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
         switch (round.Phase)
         {
             case RoundPhase.Charging: BeginOpening(); break;
-            // The sum is unmasked once. If its model could not be stored, the model is made again from the same sum.
+            // The sum is unmasked only once. If the model could not be stored, it is rebuilt from the same sum.
             case RoundPhase.Closing: round.MakeModel(); break;
             default:
                 (round.Phase, _stages.IsBusy) = (RoundPhase.Unmasking, true);
@@ -94,7 +95,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
 
     public void Abandon() => round.Emit(new RoundEffect.CancelTimer(RunTimer.Masking));
 
-    // A stage collects replies.
+    // Collecting the replies of a stage.
 
     private void OnReply(RoundInput.Replied input)
     {
@@ -106,7 +107,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
 
         if (Slots.OutcomeOf(slot) == SlotOutcome.Asked)
         {
-            // A client that sends keys has its task.
+            // A client that sends keys must have received its task.
             Slots.SetTraining(slot);
         }
 
@@ -124,7 +125,7 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
         _stages.HasEnough |= input.IsEnough;
         if (_stages is { HasEnough: true, IsBusy: false } && (_stages.IsOverdue || _stages.Stage == SecAggStage.Revealing))
         {
-            // There are enough shares, so the rest is not awaited.
+            // Enough shares have arrived, so do not wait for the rest.
             EndStage();
             return;
         }
@@ -145,20 +146,20 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
         }
         else if (_stages is { IsBusy: false, Taking: > 0 })
         {
-            // Replies that came in time count. The stage ends when they have been checked.
+            // Replies that arrived in time still count. The stage ends once they have been validated.
             _stages.ForgetAll();
         }
     }
 
     /// <summary>
-    /// Whether the stage outlasts its timeout. Sites unmask a round's sum only twice, and an attempt that fails this late has
-    /// used one of the two. So the remaining clients are awaited, for at most the round's deadline.
+    /// Whether to extend the stage past its timeout, up to the round's deadline. Sites unmask a round's sum at most twice, and
+    /// an attempt that fails this late uses up one of the two.
     /// </summary>
     private bool WaitsForMore() =>
         _stages is { IsBusy: false, HasEnough: false, Stage: SecAggStage.Signing or SecAggStage.Revealing, Expected.Count: > 0 }
         && Slots.Now - _stages.BeganAt < round.Setting.Options.Deadline;
 
-    // A stage ends, and the next begins.
+    // Transitions between stages.
 
     private void EndStageIfSettled()
     {
@@ -205,8 +206,8 @@ internal sealed class MaskedSteps(RoundMachine round, TimeSpan stageTimeout, Bud
     }
 
     /// <summary>
-    /// Begins one of the last two stages. Distributed noise is charged just before shares are requested. Because sites unmask a
-    /// round's sum only twice, the store must first have confirmed that this aggregator leads and can commit the result.
+    /// Begins one of the last two stages. Distributed noise is charged just before shares are requested. Sites unmask a round's
+    /// sum at most twice, so the store must first confirm that this aggregator is still the leader.
     /// </summary>
     private void BeginOpening()
     {

@@ -1,10 +1,8 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>
-/// The aggregator's half of one attempt whose updates are hidden: used by one piece of work after the other, on the work pool.
-/// </summary>
-/// <param name="book">Empty; knows sites by their certificates.</param>
-/// <param name="centres">How many updates the body of each slot is the sum of; null if each is one.</param>
+/// <summary>The aggregator's computations for one masked or encrypted attempt. They run one at a time on the work pool.</summary>
+/// <param name="book">An empty directory in which sites are registered by their certificates.</param>
+/// <param name="centres">The number of site updates summed in each slot's body; null if every body is a single update.</param>
 internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<int>? centres = null)
 {
     private readonly CohortServer _server = task.Setting.IsMasked
@@ -13,10 +11,10 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
     private readonly SortedDictionary<int, byte[]> _certificates = [];
     private SecAggSum? _sum;
 
-    /// <summary>Whether a body that is in the sum only in part has spoilt it.</summary>
+    /// <summary>False if the attempt was aborted, for example because a partly added body corrupted the sum.</summary>
     public bool IsIntact => _server.Stage != SecAggStage.Aborted;
 
-    /// <summary>Takes a client's answer.</summary>
+    /// <summary>Validates and stores a client's reply.</summary>
     public RoundInput.ReplyTaken Take(RoundPlan plan, int slot, SecAggReply reply)
     {
         string? refusal = reply switch
@@ -35,7 +33,7 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
         return new RoundInput.ReplyTaken(plan.Round, plan.Attempt, slot, reply.Stage, refusal, _server.HasEnough);
     }
 
-    /// <summary>Ends a stage and says what is asked in the next.</summary>
+    /// <summary>Ends a stage and returns the requests for the next stage.</summary>
     public RoundInput.StageEnded End(RoundPlan plan, SecAggStage stage)
     {
         IEnumerable<int> slots = Enumerable.Range(0, plan.Slots.Count);
@@ -70,8 +68,8 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
 
     public string? Fold(int slot, IUpdateSource body) => Refusal(() => _server.Fold(slot, body));
 
-    /// <summary>Unmasks the sum; asked again, it is there.</summary>
-    /// <exception cref="SecAggException">Too few or false shares.</exception>
+    /// <summary>Unmasks the sum. Later calls return the cached result.</summary>
+    /// <exception cref="SecAggException">The revealed shares are too few or invalid.</exception>
     public SecAggSum Unmask(IRangeRunner? runner) => _sum ??= _server.Unmask(runner ?? InlineRangeRunner.Instance);
 
     private string? TakeKeys(RoundPlan plan, int slot, SecAggReply.Keys keys)
@@ -84,7 +82,8 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
         ClientId site = book.Note(slot, keys.Certificate, out string? refusal);
         if (refusal is not null || site != plan.Slots[slot].Client)
         {
-            return refusal ?? $"the certificate is that of site {site}, and the slot was given to site {plan.Slots[slot].Client}";
+            return refusal ?? $"the certificate belongs to site {site}, but the slot was assigned to site "
+                + $"{plan.Slots[slot].Client}";
         }
 
         refusal = Refusal(() => _server.Take(keys.Advertisement));
@@ -96,7 +95,7 @@ internal sealed class MaskedSum(MaskedTask task, ISiteBook book, IReadOnlyList<i
         return refusal;
     }
 
-    private static string OtherSlot(int slot, int said) => $"the client of slot {slot} speaks for slot {said}";
+    private static string OtherSlot(int slot, int said) => $"the client of slot {slot} sent a message for slot {said}";
 
     private static string? Refusal(Action step)
     {

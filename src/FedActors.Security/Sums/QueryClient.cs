@@ -1,32 +1,35 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// A site's half of the sums of a computation. With masks it offers a key when a task names none, waits for the list of all keys,
-/// and then masks one answer after the other with <see cref="PairMasks"/>.
+/// The site side of a computation's sums. With masking, it sends a key if the task names no keys, waits for the list of all
+/// keys, and then masks each answer with <see cref="PairMasks"/>.
 /// </summary>
-/// <param name="isMasked">What the site has approved. The aggregator cannot change it.</param>
-/// <param name="admit">Why the site must not answer among these sites, or null; see <see cref="PairMasks.Mask"/>.</param>
+/// <param name="isMasked">Whether the site approved masked answers. The aggregator cannot change this.</param>
+/// <param name="admit">
+/// Returns the reason why the site must not answer in the given cohort, or null. See <see cref="PairMasks.Mask"/>.
+/// </param>
 internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISiteTrust? trust, Func<ClientId[], string?> admit)
     : ISumClient
 {
-    // Masks for so many values take less time than handing them to another thread.
+    // Masking up to this many values inline is faster than dispatching to another thread.
     private const long InTurnMax = 1 << 15;
 
     private PairMasks? _masks;
 
     public string? Validate(ClientMessage.TrainTask task) =>
         task is not { Query: { } query, Terms: { } terms, Masked: null, Deferred: null, IsKept: false }
-            ? $"{QueryWork.Refused}the task is no query, and this site has approved a computation"
+            ? $"{QueryWork.Refused}the task is not a query, but this site has approved a computation"
         : query.IsMasked != isMasked
-            ? $"{QueryWork.Refused}the site has approved {(isMasked ? "masked" : "unmasked")} answers, and the task asks for others"
+            ? $"{QueryWork.Refused}the site has approved {(isMasked ? "masked" : "unmasked")} answers, but the task requests "
+                + "the opposite"
         : !isMasked ? null
         : secrets is null || trust is null ? $"{QueryWork.Refused}the site has no identity to sign its key with"
         : terms.Cohort is < SecAggSetting.CohortMin or > SecAggSetting.CohortEnd || (uint)task.Key.Slot >= terms.Cohort
-            ? $"{QueryWork.Refused}masks need {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, this one among them"
+            ? $"{QueryWork.Refused}masks need {SecAggSetting.CohortMin} to {SecAggSetting.CohortEnd} sites, including this one"
         : query.Keys is null || (query.Keys == _masks?.Keys && terms.Cohort == _masks.Sites) ? null
         : "the site does not have the keys that the task names";
 
-    /// <summary>A new aggregator counts attempts from 1 again, and has no use for the list of the one before.</summary>
+    /// <summary>A new aggregator numbers attempts from 1 again and cannot use its predecessor's list of keys.</summary>
     public bool IsNewAttempt(ClientMessage.TrainTask task, bool isFirstOfSession) =>
         task.Query is { IsMasked: true, Keys: null }
             && (_masks?.Task != task.Key || (isFirstOfSession && _masks.List is not null));
@@ -50,8 +53,8 @@ internal sealed class QueryClient(bool isMasked, ISecretRandomness? secrets, ISi
         int length = update.Values.Length / RegionBody.PerElement;
         if (length != task.Query!.SumLength)
         {
-            client.Decline($"{QueryWork.Refused}its answer has {length} values, and the query asks for {task.Query.SumLength}; "
-                + "the site and the seed need the same version of the computation");
+            client.Decline($"{QueryWork.Refused}its answer has {length} values, but the query requires {task.Query.SumLength}; "
+                + "the site and the seed node need the same version of the computation");
         }
         else if (!isMasked)
         {

@@ -4,7 +4,7 @@ namespace FedActors.Security.Sums;
 /// The sum protocols that protect updates: masks or Paillier encryption (<see cref="MaskedSteps"/>), noise from the aggregator
 /// (<see cref="CentralNoiseSteps"/>), or masks with noise from the sites.
 /// </summary>
-/// <param name="CohortSize">How many updates a round wants.</param>
+/// <param name="CohortSize">The target number of updates per round.</param>
 /// <param name="ClipNorm">The run's bound on an update's norm. With privacy, each round's own bound replaces it.</param>
 internal sealed record SecureSum(
     string RunId, int CohortSize, int UploadsMin, double ClipNorm, ClientPrivacy? Privacy,
@@ -38,8 +38,11 @@ internal sealed record SecureSum(
 
     public ISumWork CreateWork(SumPorts ports) => new SecureSumWork(this, ports);
 
-    /// <summary>What the first round asks of a full cohort; null unless updates are both hidden and private.</summary>
-    /// <param name="finest">The scale of the same round in the clear.</param>
+    /// <summary>
+    /// Returns the first round's task for a full cohort, or null unless the run uses both secure aggregation and differential
+    /// privacy.
+    /// </summary>
+    /// <param name="finest">The scale that the round would have without masking.</param>
     public MaskedTask? NoisyTask(int cohort, FixedPointScale finest) =>
         Privacy?.ForRound(ClipNorm, CohortSize) is not { } privacy ? null
         : TaskFor(new RoundNumber(1), 1, default, cohort, privacy, SumNoise.ScaleFor(privacy, finest), cohort);
@@ -61,7 +64,8 @@ internal sealed record SecureSum(
         return plan with
         {
             Slots = plan.Slots.Select(slot => slot.Local is { } sized ? slot with { Local = Clipped(sized) } : slot).ToArray(),
-            // Everybody who was drawn counts: to close on the first arrivals would be another sampling than the accounted one.
+            // Wait for every selected site. Closing on the first arrivals would change the sampling that the accountant
+            // assumes.
             UploadsWanted = plan.Slots.Count,
             UploadsMin = Math.Min(plan.UploadsMin, plan.Slots.Count),
             Scale = SumNoise.ScaleFor(privacy, plan.Scale),
@@ -71,7 +75,7 @@ internal sealed record SecureSum(
         };
     }
 
-    /// <summary>Makes room for named metrics, unless a client would not know the longer vector.</summary>
+    /// <summary>Adds slots for named metrics to the vector, unless a client does not support them.</summary>
     private static MaskedTask WithMetrics(MaskedTask masked, RoundPlan plan, Func<ClientId, Capabilities?> capabilitiesOf)
     {
         SecAggSetting setting =

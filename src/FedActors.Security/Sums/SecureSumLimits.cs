@@ -6,7 +6,7 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     private readonly HashSet<ClientId> _atRevealLimit = [];
     private PrivacyStanding? _budget;
 
-    // The last answer of Allows, which takes long to compute.
+    // Caches the last result of Allows, which is slow to compute.
     private (RoundOptions? Options, int Cohort, bool IsAllowed) _checked;
 
     public override string? Exhausted => privacy is null || _budget is null ? null : BudgetSpent(privacy, _budget);
@@ -14,14 +14,17 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     public override IReadOnlySet<ClientId> Unwilling => _atRevealLimit;
 
     public override string FailureAdvice => _atRevealLimit.Count == 0 ? ""
-        : $"centres that open no further sum of it, after {RevealLimit.Max} from the same model: {_atRevealLimit.Count} "
-            + "(others are needed, or a new run with another seed); ";
+        : $"sites that refuse to unmask again, after {RevealLimit.Max} sums from the same model: {_atRevealLimit.Count} (add "
+            + "other sites, or start a new run with another random seed); ";
 
-    /// <summary>Why no further round may begin: nobody trains for a model that could not be released. Null if budget is left.</summary>
+    /// <summary>
+    /// Returns the reason why the budget allows no further round, or null if it does. This avoids training a model that could
+    /// not be released.
+    /// </summary>
     public static string? BudgetSpent(ClientPrivacy privacy, PrivacyStanding budget) => budget.EpsilonNext <= privacy.EpsilonMax ? null
         : $"the privacy budget of population \"{privacy.Population}\" is spent: epsilon {budget.Epsilon:0.####} at delta "
-            + $"{privacy.Delta:0.##E+0}, one more round would make it {budget.EpsilonNext:0.####}, "
-            + $"allowed are {privacy.EpsilonMax:0.####}";
+            + $"{privacy.Delta:0.##E+0}, one more round would make it {budget.EpsilonNext:0.####}, and the limit is "
+            + $"{privacy.EpsilonMax:0.####}";
 
     public override bool Allows(RoundSetting setting, int cohort)
     {
@@ -36,7 +39,7 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
 
     public override void OnStart(RunInput.Start start) => _budget = start.Privacy;
 
-    /// <remarks>What is in the ledger is spent, whatever becomes of the round.</remarks>
+    /// <remarks>A ledger entry counts as spent even if the round fails.</remarks>
     public override void OnRoundInput(RoundInput input) => _budget = (input as RoundInput.Charged)?.Standing ?? _budget;
 
     public override void OnDeclined(ClientId client, RoundNumber round, string reason)
@@ -50,7 +53,10 @@ internal sealed class SecureSumLimits(ClientPrivacy? privacy) : SumLimits
     public override void OnCommitted() => _atRevealLimit.Clear();
 }
 
-/// <summary>How often a site helps to unmask sums with the same update, and the sentences by which the aggregator knows it has.</summary>
+/// <summary>
+/// Limits how often a site helps to unmask sums with the same update. The aggregator matches the refusal texts exactly, so they
+/// are part of the protocol and must not change.
+/// </summary>
 internal static class RevealLimit
 {
     public const int Max = 2;

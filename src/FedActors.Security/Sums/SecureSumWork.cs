@@ -1,14 +1,14 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// What <see cref="SecureSum"/> computes and stores: the masked or plain sum, the noise on it, and the privacy ledger.
+/// The computations and state of <see cref="SecureSum"/>: the masked or plain sum, its noise and the privacy ledger.
 /// </summary>
 internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
 {
     private readonly ISumWork _plain = PlainSum.Instance.CreateWork(ports);
     private PrivacyLedger? _ledger;
 
-    // Of the open attempt.
+    // The masked sum of the current attempt; null if the attempt is not masked.
     private MaskedSum? _masked;
     private RoundPrivacy? _privacy;
     private int _dimension;
@@ -84,7 +84,9 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
 
     private PrivacyDraw DrawOf(RoundEffect.Charge charge) => _ledger!.Next(charge.Plan.Round, charge.Plan.Attempt, charge.Epoch);
 
-    /// <summary>The entry comes before the noise, so that a release whose end nobody saw counts too.</summary>
+    /// <summary>
+    /// Writes the ledger entry before the noise is drawn, so that a release interrupted by a crash is still counted.
+    /// </summary>
     private RoundInput.Charged Charge(PrivacyDraw draw)
     {
         CommitOutcome outcome = ports.Ledger!.Append(draw);
@@ -96,7 +98,7 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
         return new RoundInput.Charged(outcome, draw, _ledger!.Budget);
     }
 
-    /// <summary>The noise hides a site only up to the clip bound, so the aggregator checks the bound itself.</summary>
+    /// <summary>The noise protects a site only up to the clip bound, so the aggregator verifies the norm itself.</summary>
     private string? ValidateNorm(IUpdateSource body)
     {
         if (_privacy is not { ClipNorm: var bound } || body.Length != _dimension)
@@ -106,6 +108,6 @@ internal sealed class SecureSumWork(SecureSum run, SumPorts ports) : ISumWork
 
         double norm = Math.Sqrt(Reductions.NormSquared(body));
         return norm <= bound * (1 + SumNoise.ClipTolerance) ? null
-            : $"The update's norm is {norm:R}; the round's clip bound is {bound:R}. The centre has not clipped it.";
+            : $"The update's norm is {norm:R}, but the round's clip bound is {bound:R}. The site did not clip the update.";
     }
 }

@@ -1,12 +1,12 @@
 namespace FedActors.Security.Sums;
 
-/// <summary>A centre that trains for a version whose updates are masked, or has done so and waits for others.</summary>
-/// <param name="Key">Its task; the round is the version that it trains from.</param>
+/// <summary>A site that is training for a masked model version, or has finished and is waiting for other sites.</summary>
+/// <param name="Key">The site's task. Its round is the model version that the site trains from.</param>
 internal sealed record Trainee(ClientId Client, Incarnation Incarnation, TaskKey Key)
 {
-    /// <summary>Whether the task is known to have arrived.</summary>
+    /// <summary>Whether the site has acknowledged the task.</summary>
     public bool IsAtWork { get; init; }
 
-    /// <summary>Its place in the order of those who are done; null while it trains.</summary>
+    /// <summary>The site's position in the order of completion; null while it is training.</summary>
     public long? Place { get; init; }
 }

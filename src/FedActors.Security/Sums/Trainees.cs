@@ -1,13 +1,14 @@
 namespace FedActors.Security.Sums;
 
 /// <summary>
-/// Who trains for versions whose updates are masked, and who is done. Masks are those of one cohort, and whose updates will meet in a buffer is not known
-/// before they are trained: so a centre keeps what it has trained and says that it is done, and the first K that are make the cohort of a masked round. What
-/// a centre has trained counts once; after it was counted, or declined, the centre is asked for that of a later version only.
+/// Tracks which sites are training for masked model versions and which have finished. Masks need a fixed cohort, but the
+/// updates in a buffer are not known in advance. Each site therefore keeps its update and reports completion, and the first K
+/// form the cohort of a masked round. An update counts once: a site that was counted or has declined is asked again only for a
+/// later version.
 /// </summary>
 internal sealed class Trainees(RoundOptions options, VersionOptions versions)
 {
-    /// <summary>The attempt that a task names which belongs to no cohort yet; those of cohorts are counted from 1.</summary>
+    /// <summary>The attempt number of a task that is not yet in a cohort. Cohort attempts are numbered from 1.</summary>
     private const int Attempt = 0;
 
     private readonly Dictionary<ClientId, Trainee> _trainees = [];
@@ -20,26 +21,26 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
     private int _asked;
     private long _places;
 
-    /// <summary>How many are done.</summary>
+    /// <summary>The number of sites that have finished training.</summary>
     public int Done { get; private set; }
 
-    /// <summary>Whether nobody is at work any more.</summary>
+    /// <summary>Whether no site is still training.</summary>
     public bool AreAllDone => Done == _trainees.Count;
 
-    /// <summary>Whether some would not train from the open version.</summary>
+    /// <summary>Whether any site has declined to train from the current version.</summary>
     public bool AnyDeclined => _declined.Count > 0;
 
-    /// <summary>How many draws were made for the open version, its cohorts not counted.</summary>
+    /// <summary>The number of selection draws for the current version, excluding its cohorts.</summary>
     public int Draws => 1 + _asked;
 
-    /// <summary>Remembers a round that another aggregator has committed.</summary>
+    /// <summary>Records a round that a previous aggregator committed.</summary>
     public void Recall(RoundRecord record)
     {
         _models[record.Round] = record.Model;
         SetCounted(record);
     }
 
-    /// <summary>There is a new version to train from; what was trained for one that is too old by now is refused.</summary>
+    /// <summary>Starts a new model version and rejects finished updates that are now too stale.</summary>
     public void Open(Instant now, RoundNumber round, Sha256Digest model, RecordLink? link, List<RoundEffect> effects)
     {
         (_open, _link, _until, _asked) = (round, link, now + options.Deadline, 0);
@@ -53,9 +54,12 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         }
     }
 
-    // Centres are asked to train, and say how far they are.
+    // Assigning tasks and tracking their progress.
 
-    /// <summary>Who could train now, and how many of them should: no more than mask now and could mask next.</summary>
+    /// <summary>
+    /// Returns the idle sites and how many of them to ask. The limit keeps finished updates to those for the current and the
+    /// next masked round.
+    /// </summary>
     public int[] Idle(Roster roster, out int wanted)
     {
         wanted = Math.Min(options.CohortSize - (_trainees.Count - Done), options.CohortSize + (2 * versions.BufferSize) - _trainees.Count);
@@ -64,7 +68,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
 
     private bool MayAsk(ClientId client) => !_trainees.ContainsKey(client) && !_declined.Contains(client) && !HasCounted(client, _open);
 
-    /// <summary>A centre is asked to train from the open version, now or once more.</summary>
+    /// <summary>Asks a site to train from the current version, replacing any earlier task.</summary>
     public void Ask(ClientId client, Incarnation incarnation, List<RoundEffect> effects)
     {
         Remove(client);
@@ -77,7 +81,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
             Terms: new RunTerms(options.RunId, versions.BufferSize, options.UploadsMin, Privacy: null, options.Receipts), IsKept: true) { After = _link }));
     }
 
-    /// <summary>Tasks that are not known to have arrived are sent again, from what is the newest version now.</summary>
+    /// <summary>Resends unacknowledged tasks, based on the latest version.</summary>
     public void AskUnheard(List<RoundEffect> effects)
     {
         foreach (Trainee trainee in _trainees.Values.Where(trainee => !trainee.IsAtWork).ToArray())
@@ -88,7 +92,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         effects.Add(new RoundEffect.SetTimer(RunTimer.Training, options.ResendInterval));
     }
 
-    /// <summary>Takes what a member says of a training whose result it keeps; false for any other message.</summary>
+    /// <summary>Handles a site's message about a task whose update it keeps. Returns false for any other message.</summary>
     public bool Hear(ClientId client, Incarnation incarnation, AggregatorMessage message, List<RoundEffect> effects)
     {
         switch (message)
@@ -114,14 +118,17 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         }
     }
 
-    /// <summary>A centre goes on with what it is at, whoever asked for it; what nobody waits for any more it is told to leave.</summary>
-    /// <param name="working">What it says it is at.</param>
-    /// <param name="cohort">The open round, whose cohort hands in what it has trained.</param>
+    /// <summary>
+    /// Handles a heartbeat. The site keeps its current task even if a previous aggregator assigned it. A task that is no longer
+    /// needed is cancelled.
+    /// </summary>
+    /// <param name="working">The task that the site reports it is working on.</param>
+    /// <param name="cohort">The plan of the open masked round, if any.</param>
     public void Greet(ClientId client, Incarnation incarnation, TaskKey? working, RoundPlan? cohort, List<RoundEffect> effects)
     {
         if (Find(client) is { } known && (known.Incarnation != incarnation || (working is null && known is { IsAtWork: true, Place: null })))
         {
-            // It has forgotten its task, or has declined it and was not heard: it is asked anew.
+            // The site lost its task, or its refusal was lost. Remove it so that it is asked again.
             Remove(client);
         }
 
@@ -148,7 +155,10 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         }
     }
 
-    /// <summary>It is at work for a version, asked by an aggregator before this one or before it was taken for lost; false where the result would not count.</summary>
+    /// <summary>
+    /// Adopts a task that was assigned by a previous aggregator or before the site was considered lost. Returns false if its
+    /// update would not count.
+    /// </summary>
     private bool Adopt(ClientId client, Incarnation incarnation, TaskKey key)
     {
         if (_trainees.ContainsKey(client) || key.Slot != client.Value || HasCounted(client, key.Round) || !_models.ContainsKey(key.Round) || IsStale(key))
@@ -160,7 +170,7 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         return true;
     }
 
-    /// <summary>It will not train from the open version; false where it was not asked for that.</summary>
+    /// <summary>Records that the site declined its task. Returns false if it was not assigned that task.</summary>
     private bool Decline(ClientId client, TaskKey key)
     {
         if (Find(client)?.Key != key)
@@ -172,7 +182,9 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         return key.Round != _open || _declined.Add(client);
     }
 
-    /// <summary>It has trained; false where it was not asked for that, or where so many versions were made since that it does not count.</summary>
+    /// <summary>
+    /// Records that the site finished training. Returns false if it was not assigned that task or the update is too stale.
+    /// </summary>
     private bool Finish(ClientId client, TaskKey key)
     {
         if (Find(client) is not { } trainee || trainee.Key != key)
@@ -195,30 +207,35 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         return true;
     }
 
-    /// <summary>It is no member any more.</summary>
+    /// <summary>Removes a site that has left the run.</summary>
     public void Lose(ClientId client)
     {
         Remove(client);
         _declined.Remove(client);
     }
 
-    // Those who are done make a version.
+    // Forming a cohort from the finished sites.
 
-    /// <summary>Whether a masked round can begin: with K, or with fewer where nobody else is at work or the deadline has passed.</summary>
+    /// <summary>
+    /// Whether a masked round can begin: with K finished sites, or with a quorum if no site is still training or the deadline
+    /// has passed.
+    /// </summary>
     public bool IsEnough(Instant now, Func<int, bool> canHide) =>
         Done >= versions.BufferSize || (Done >= options.UploadsMin && (AreAllDone || now >= _until) && canHide(Done));
 
-    /// <summary>The first who were done, and what each is to hand in.</summary>
+    /// <summary>Returns the slots for the first sites that finished, each with the update that it must submit.</summary>
     public PlannedSlot[] Cohort(Roster roster) =>
         [.. _trainees.Values.Where(trainee => trainee.Place is not null).OrderBy(trainee => trainee.Place).Take(versions.BufferSize).Select(trainee => RoundPlanner.SlotOf(roster, trainee.Client) with
         {
             Deferred = new DeferredUpdate(trainee.Key.Round, _models[trainee.Key.Round], versions.WeightOf(StalenessOf(trainee.Key), options.FullWeight)),
         })];
 
-    /// <summary>Those who declined may be asked for the same version again.</summary>
+    /// <summary>Allows sites that declined to be asked again for the same version.</summary>
     public void ForgetDeclined() => _declined.Clear();
 
-    /// <summary>What a cohort has handed in made a version: it counts no more, and whoever had nothing in it begins anew.</summary>
+    /// <summary>
+    /// Handles a committed version: marks the accepted updates as counted and frees all sites of the cohort for new tasks.
+    /// </summary>
     public void Settle(RoundPlan plan, RoundRecord record)
     {
         SetCounted(record);
@@ -231,7 +248,10 @@ internal sealed class Trainees(RoundOptions options, VersionOptions versions)
         }
     }
 
-    /// <summary>What a cohort had is kept for the next attempt, but by those who would not hand it in. Others who are done go before those who did not answer.</summary>
+    /// <summary>
+    /// Handles a failed attempt. Updates are kept for the next attempt unless they were declined or refused. Sites that did not
+    /// reply move to the end of the queue.
+    /// </summary>
     public void TakeBack(RoundMachine failed, Instant now)
     {
         _until = now + options.Deadline;

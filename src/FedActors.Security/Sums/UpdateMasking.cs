@@ -8,8 +8,8 @@ internal sealed record UpdateMasking(
     : MaskingOrder(Update, Weight)
 {
     /// <returns>
-    /// What is sent: the ring's elements or cipher texts as they are, four bytes in the place of each float; without what was
-    /// measured, which would leave the site unmasked. Null if refused.
+    /// The masked or encrypted update, with its bytes stored in a float array, or null if refused. Its note omits the measured
+    /// values, which would otherwise leave the site unmasked.
     /// </returns>
     public override LocalUpdate.Ready? Run(out string? refusal)
     {
@@ -71,7 +71,7 @@ internal sealed record UpdateMasking(
             Span<byte> piece = encoding.BytesOf(ring, first + at, count + 1);
             if (Update.Note.Region is { } share)
             {
-                // The sum of a region is in the ring's own units already.
+                // A region's sum is already in ring units.
                 encoding.Write(RegionBody.RingOf(Update.Values).Slice(at, count), piece);
                 encoding.Write([share.Weight], piece[^encoding.ElementLength..]);
             }

@@ -1,26 +1,29 @@
 namespace FedActors.Sites.Ledgers;
 
-/// <summary>A run of analyses as a site remembers it.</summary>
-/// <param name="Selected">The digest of the rows that its filter selected, complete or not.</param>
-/// <param name="Columns">The columns that it reads, as sorted keys.</param>
-/// <param name="IsBySite">Whether sums over this site's rows alone can be read from its answers.</param>
+/// <summary>A site's record of a study (a run of analyses) that it has answered.</summary>
+/// <param name="Selected">The digest of all rows that the study's filter selected, including incomplete rows.</param>
+/// <param name="Columns">The sorted keys of the columns that the study reads.</param>
+/// <param name="IsBySite">Whether this site's own sums can be derived from the study's answers.</param>
 internal sealed record AnsweredStudy(string Run, string Selected, IReadOnlyList<string> Columns, bool IsMasked, bool IsBySite)
 {
-    /// <summary>The digest of the rows that it analyses.</summary>
+    /// <summary>The digest of the rows that the study analyses.</summary>
     public string Rows { get; init; } = "";
 
     public IReadOnlyList<string> Sites { get; init; } = [];
 
-    /// <summary>The analysed rows of all sites; null while only counts have left.</summary>
+    /// <summary>The number of analysed rows across all sites; null while the site has disclosed only counts.</summary>
     public long? Total { get; init; }
 
-    /// <summary>Whether the site refused it because that total was too close to an earlier study's.</summary>
+    /// <summary>Whether the site refused the study because its total was too close to that of an earlier study.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WasTooClose { get; init; }
 
     public bool SharesColumn(AnsweredStudy other) => Columns.Intersect(other.Columns).Any();
 
-    /// <summary>The sites whose masked part is in only one of the two studies, so that the difference has nothing else.</summary>
+    /// <summary>
+    /// Returns the masked sites that are in only one of the two studies. The difference between the studies would expose their
+    /// contribution.
+    /// </summary>
     public IReadOnlyList<string> ExposedBeside(AnsweredStudy other) =>
         [.. HiddenOnlyHere(other).Concat(other.HiddenOnlyHere(this)).Order(StringComparer.Ordinal)];
 

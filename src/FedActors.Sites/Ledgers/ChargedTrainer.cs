@@ -1,15 +1,17 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Trains only what the site's account of its examples allows: each private task is written down before it begins, with all the steps that it asks for, and
-/// one that would exceed the budget is refused. A site with a budget trains nothing without example privacy.
+/// Enforces the site's example-level privacy budget. Each private task is charged in full before it starts, and a task that
+/// would exceed the budget is refused. A site with a budget refuses all training without example-level privacy.
 /// </summary>
-/// <param name="budget">What the site allows; null only keeps the account.</param>
+/// <param name="budget">The site's budget; null to record the spending without a limit.</param>
 internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, ExampleBudget? budget, Action<string> report) : ITrainer
 {
     private readonly RdpAccountant _accountant = new();
 
-    /// <summary>Whether the trainer heeds example privacy; the account would be false for one that does not.</summary>
+    /// <summary>
+    /// Whether the trainer implements example-level privacy. The ledger would be wrong for a trainer that does not.
+    /// </summary>
     public bool AddsNoise { get; init; } = true;
 
     public long Examples => inner.Examples;
@@ -27,22 +29,24 @@ internal sealed class ChargedTrainer(ITrainer inner, ExampleLedger ledger, Examp
 
         if (!AddsNoise)
         {
-            return Refused(task, "the run asks for training.example-privacy, and this program's own trainer is no IPrivateTrainer, which clips each example and adds the noise");
+            return Refused(task, "the run requires training.example-privacy, but this program's trainer is not an "
+                + "IPrivateTrainer, which clips each example's gradient and adds noise");
         }
 
         if (!(privacy.NoiseMultiplier > 0) || Examples < 1)
         {
-            return Refused(task, $"it asks for a noise multiplier of {privacy.NoiseMultiplier} on {Examples} examples, which protects nobody");
+            return Refused(task, $"it requests a noise multiplier of {privacy.NoiseMultiplier} on {Examples} examples, which "
+                + "gives no privacy");
         }
 
         int steps = task.Local.GradientOnly ? 1 : task.Local.StepsOn(Examples);
         if (ledger.Charge(ExampleUse.Of(task.Local, Examples), _accountant, budget) is { } refusal)
         {
-            report($"{task.Client} trains nothing in round {task.Round}: {refusal}; {Standing(privacy)}");
+            report($"{task.Client} does not train in round {task.Round}: {refusal}; {Standing(privacy)}");
             return Refused(task, refusal);
         }
 
-        report($"{steps} private steps of round {task.Round} are written down: {Standing(privacy)}");
+        report($"{steps} private steps of round {task.Round} are recorded: {Standing(privacy)}");
         return inner.Train(task, model, update, cancellation);
     }
 

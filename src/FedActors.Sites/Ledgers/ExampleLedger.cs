@@ -1,13 +1,15 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// What one site's examples have been used for, in a file that is written before each use: a crash between the two counts a use that never
-/// was, and never leaves one out. The account goes with the site and not with the data's contents, since another row more would otherwise
-/// be a new account for all the others. Safe for many threads.
+/// A thread-safe, durable record of the privacy cost of a site's examples. It is written before each use, so a crash can
+/// overcount but never undercount. The ledger belongs to the site instead of the data's content, because adding one row would
+/// otherwise reset the budget of all other rows.
 /// </summary>
 internal sealed class ExampleLedger
 {
-    /// <summary>Kinds of steps (by noise and sampling rate) and of trees that one file holds; a run has one, or a few where tasks are sized.</summary>
+    /// <summary>
+    /// The maximum number of distinct step and tree configurations in one file. A run adds one, or a few if task sizes vary.
+    /// </summary>
     public const int KindsMax = 10_000;
 
     private readonly string _path;
@@ -15,9 +17,9 @@ internal sealed class ExampleLedger
     private readonly Lock _gate = new();
     private Dictionary<PrivacyEvent, long> _steps = [];
 
-    /// <summary>Opens the file; where there is none, nothing has been spent.</summary>
-    /// <param name="disk">Where; null for this machine's.</param>
-    /// <exception cref="MalformedInputException">The file is damaged: it is never taken for an empty one.</exception>
+    /// <summary>Opens the ledger. A missing file means that nothing has been spent.</summary>
+    /// <param name="disk">The file system; null for the local disk.</param>
+    /// <exception cref="MalformedInputException">The file is damaged. A damaged file is never treated as empty.</exception>
     public ExampleLedger(string path, IDisk? disk = null)
     {
         (_path, _disk) = (path, disk);
@@ -36,16 +38,19 @@ internal sealed class ExampleLedger
         catch (Exception error) when (error is JsonException or ArgumentException or OverflowException)
         {
             throw new MalformedInputException(
-                path, $"it is no account of what was spent ({error.Message}). Put back a copy; deleting the file forgets all that the examples have revealed.");
+                path, $"the file is not a valid privacy ledger ({error.Message}). Restore it from a backup; deleting it erases "
+                    + "the record of the privacy budget already spent.");
         }
     }
 
     public IReadOnlyList<PrivacyEvent> Spent => _gate.Read(() => EventsOf(_steps));
 
-    /// <summary>Writes a use down unless it would exceed the budget; only then may it happen.</summary>
-    /// <param name="budget">The site's; null writes down whatever comes.</param>
-    /// <returns>Null where it is written down; else a sentence that says why it is refused.</returns>
-    /// <exception cref="IOException">The file could not be written: the use must not happen.</exception>
+    /// <summary>
+    /// Records a use of the examples unless it would exceed the budget. The use must not happen before it is recorded.
+    /// </summary>
+    /// <param name="budget">The site's budget; null for no limit.</param>
+    /// <returns>Null if the use was recorded; otherwise the reason for the refusal.</returns>
+    /// <exception cref="IOException">The file could not be written, so the use must not happen.</exception>
     public string? Charge(IReadOnlyList<PrivacyEvent> uses, IPrivacyAccountant accountant, ExampleBudget? budget)
     {
         lock (_gate)
@@ -58,7 +63,7 @@ internal sealed class ExampleLedger
 
             if (after.Count > KindsMax)
             {
-                return $"the account of this site's examples holds {KindsMax} kinds of steps, the most there may be";
+                return $"this site's example privacy ledger has reached its limit of {KindsMax} kinds of steps";
             }
 
             if (budget is not null && accountant.Epsilon(EventsOf(after), budget.Delta) is var epsilon && !(epsilon <= budget.EpsilonMax))
@@ -74,22 +79,23 @@ internal sealed class ExampleLedger
         }
     }
 
-    /// <summary>A kind is the event of one step, or of one tree.</summary>
+    /// <summary>Adds a use to the counts, keyed by the event of a single step or a single tree.</summary>
     private static void Add(Dictionary<PrivacyEvent, long> steps, PrivacyEvent use)
     {
         (PrivacyEvent kind, long count) = use switch
         {
             PrivacyEvent.SampledGaussian s => ((PrivacyEvent)new PrivacyEvent.SampledGaussian(s.NoiseMultiplier, s.SamplingRate, 1), s.Count),
             PrivacyEvent.Tree t => (new PrivacyEvent.Tree(t.NoiseMultiplier, t.Steps, 0, t.Participations, t.Separation), t.Restarts + 1L),
-            _ => throw new ArgumentException($"{use} is no use of single examples.", nameof(use)),
+            _ => throw new ArgumentException($"{use} is not an example-level privacy event.", nameof(use)),
         };
         long sum = checked(steps.GetValueOrDefault(kind) + count);
 
-        // Trees of one kind are told as restarts, which are counted by 32 bits.
-        steps[kind] = kind is PrivacyEvent.Tree && sum > int.MaxValue ? throw new OverflowException("more trees of one kind than can be counted") : sum;
+        // Trees of one kind are reported to the accountant as restarts, which is a 32-bit count.
+        steps[kind] = kind is PrivacyEvent.Tree && sum > int.MaxValue ? throw new OverflowException(
+            "the number of trees of one kind exceeds the 32-bit limit") : sum;
     }
 
-    /// <summary>Sampled steps first, then trees, each in ascending order.</summary>
+    /// <summary>Returns the events in a fixed order: sampled steps, then trees, each ascending.</summary>
     private static PrivacyEvent[] EventsOf(Dictionary<PrivacyEvent, long> steps) =>
     [
         .. steps.Where(entry => entry.Key is PrivacyEvent.SampledGaussian).Select(entry => (Kind: (PrivacyEvent.SampledGaussian)entry.Key, Count: entry.Value))
@@ -102,9 +108,9 @@ internal sealed class ExampleLedger
     ];
 }
 
-/// <summary>One line of the file of an <see cref="ExampleLedger"/>: so many steps, or trees of steps, of one kind.</summary>
-/// <param name="SamplingRate">The probability with which an example was in a step; 1 with trees, which do not sample.</param>
-/// <param name="Tree">What each tree is like; null for sampled steps.</param>
+/// <summary>One entry of an <see cref="ExampleLedger"/> file: the number of steps or trees of one kind.</summary>
+/// <param name="SamplingRate">The probability that a step included a given example; 1 for trees, which do not sample.</param>
+/// <param name="Tree">The shape of each tree; null for sampled steps.</param>
 internal sealed record LedgerLine(double NoiseMultiplier, double SamplingRate, long Steps, LedgerTree? Tree = null)
 {
     public PrivacyEvent Event() => Tree is null
@@ -116,14 +122,14 @@ internal sealed record LedgerLine(double NoiseMultiplier, double SamplingRate, l
         PrivacyEvent.Tree tree => new LedgerLine(
             tree.NoiseMultiplier, 1, tree.Restarts + 1L, new LedgerTree(tree.Steps, tree.Participations, tree.Separation)),
         PrivacyEvent.SampledGaussian steps => new LedgerLine(steps.NoiseMultiplier, steps.SamplingRate, steps.Count),
-        _ => throw new ArgumentException($"{use} is no use of single examples.", nameof(use)),
+        _ => throw new ArgumentException($"{use} is not an example-level privacy event.", nameof(use)),
     };
 }
 
-/// <summary>The shape of a tree of noise in the file of an <see cref="ExampleLedger"/>.</summary>
+/// <summary>The shape of a noise tree in an <see cref="ExampleLedger"/> file.</summary>
 internal sealed record LedgerTree(long Leaves, int Participations, long Separation);
 
-/// <summary>The JSON of an <see cref="ExampleLedger"/>, generated; what is missing or unknown is refused.</summary>
+/// <summary>Source-generated JSON for <see cref="ExampleLedger"/>. Missing and unknown fields are rejected.</summary>
 [JsonSourceGenerationOptions(
     WriteIndented = true,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,

@@ -1,8 +1,9 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Remembers which rows of a data set each run has used, as files of fingerprints. Two answers over nearly the same rows would reveal the few rows
-/// in which they differ. All runs on the data set share one instance, which is safe for many threads.
+/// Records which rows of a data set each run has used, as files of row fingerprints. This prevents differencing attacks: two
+/// answers over nearly the same rows would reveal the rows in which they differ. All runs on the data set share one thread-safe
+/// instance.
 /// </summary>
 internal sealed class RowHistory(string directory, int cellMin)
 {
@@ -11,12 +12,12 @@ internal sealed class RowHistory(string directory, int cellMin)
     private readonly Lock _gate = new();
     private readonly List<RowClaim> _claims = [];
 
-    /// <summary>The history in the state directory of a data set.</summary>
+    /// <summary>Opens the history in a data set's state directory.</summary>
     public static RowHistory In(string state, int cellMin) => new(Path.Combine(state, "answered-rows"), cellMin);
 
     /// <summary>
-    /// Reserves the <see cref="Usable"/> rows for a run; null if there are none. They count as answered until the claim is disposed, so that
-    /// two runs which are admitted before either has answered cannot differ by a few rows.
+    /// Reserves the <see cref="Usable"/> rows for a run, or returns null if there are none. The rows count as used until the
+    /// claim is disposed, so that two concurrently admitted runs cannot differ by only a few rows.
     /// </summary>
     public RowClaim? Claim(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
     {
@@ -33,19 +34,20 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>
-    /// The rows that a run may use; null if its filter must be refused. If only the data have changed since an earlier run with the same filter, a
-    /// few rows are left out instead: new ones until there are enough, or further ones beside those that were removed or edited.
+    /// Returns the rows that a run may use, or null if its filter must be refused. If an earlier run had the same filter and
+    /// only the data changed, a few rows are held back instead: new rows until there are enough of them, or additional rows if
+    /// some were removed or edited.
     /// </summary>
     /// <param name="filter">The canonical text of the run's filter; null for all rows.</param>
     /// <param name="ignores">
-    /// Chooses earlier answers, by the <see cref="Digest"/> of their rows, that the caller compares itself.
+    /// Selects earlier answers to skip, by the <see cref="Digest"/> of their rows, because the caller compares them itself.
     /// </param>
     public ulong[]? Usable(ulong[] fingerprints, string? filter, Func<string, bool>? ignores = null)
     {
         ulong[] rows = [.. fingerprints.Order()];
         if (rows.Length < cellMin)
         {
-            // Without a filter this is a small site, which trains and reports nothing.
+            // Without a filter, this is simply a small site. It may train, but discloses no statistics.
             return filter is null ? rows : null;
         }
 
@@ -60,18 +62,20 @@ internal sealed class RowHistory(string directory, int cellMin)
         return IsAmong(rows, earlier) || (rows.Length < cellMin ? filter is null : !IsolatesFew(rows, earlier)) ? rows : null;
     }
 
-    /// <summary>Names a set of rows, whatever their order.</summary>
+    /// <summary>Returns an order-independent digest of a set of rows.</summary>
     public static string Digest(ulong[] fingerprints) => DigestOf([.. fingerprints.Order()]);
 
-    /// <summary>Whether the rows differ by a few from the earlier answer with that digest.</summary>
+    /// <summary>
+    /// Whether the rows differ from the earlier answer with the given digest by fewer rows than the disclosure threshold.
+    /// </summary>
     public bool DiffersByFew(ulong[] fingerprints, string digest) =>
         Near(fingerprints, Answers()).FirstOrDefault(answer => answer.Rows == digest) is { } earlier
         && SmallCells.IsSmall(CountLeft([.. fingerprints.Order()], earlier.Read(), []), cellMin);
 
-    /// <summary>Whether column statistics of the rows with that digest have left.</summary>
+    /// <summary>Whether column statistics have been disclosed for the rows with the given digest.</summary>
     public bool HasFigures(string digest) => File.Exists(FiguresPath(digest));
 
-    /// <summary>Notes durably that a run uses these rows.</summary>
+    /// <summary>Durably records that a run uses these rows.</summary>
     public void Add(ulong[] fingerprints, string? filter)
     {
         ulong[] rows = [.. fingerprints.Order()];
@@ -85,9 +89,9 @@ internal sealed class RowHistory(string directory, int cellMin)
     }
 
     /// <summary>
-    /// The profile whose figures may leave for these rows; it is noted durably. Rows that differ a lot can still differ in only a few values of a
-    /// sparse column, and so can the same rows if a run calls some values missing. Such a column gets the figures that left before,
-    /// so that the difference is zero.
+    /// Returns and durably records the column statistics that may be disclosed for these rows. Even very different row sets can
+    /// differ in only a few values of a sparse column, as can identical rows if a run treats some values as missing. For such a
+    /// column the previously disclosed statistics are repeated, so the difference is zero.
     /// </summary>
     public TableProfile Steady(ulong[] fingerprints, TableProfile profile)
     {
@@ -114,7 +118,7 @@ internal sealed class RowHistory(string directory, int cellMin)
         Dictionary<string, ColumnFigures> figures = ReadFigures(digest);
         foreach (ColumnProfile column in columns.Where(column => column.Quantiles.Count > 0))
         {
-            // Runs may find different numbers of values in the same rows.
+            // The key includes the count, because runs can find different numbers of non-missing values in the same rows.
             figures[$"{column.Name}\n{column.Present}"] = new ColumnFigures(column.Present, column.Mean, column.Squares, column.Quantiles);
         }
 
@@ -134,7 +138,8 @@ internal sealed class RowHistory(string directory, int cellMin)
         }
         catch (JsonException)
         {
-            throw new MalformedInputException(path, "this record of a run's column statistics is damaged. Restore it, or delete it to forget them.");
+            throw new MalformedInputException(path, "this record of a run's column statistics is damaged. Restore the file, or "
+                + "delete it to discard the record.");
         }
     }
 
@@ -142,10 +147,13 @@ internal sealed class RowHistory(string directory, int cellMin)
 
     private IEnumerable<Answer> Near(ulong[] rows, Answer[] answers) => answers.Where(answer => Math.Abs(answer.Count - rows.Length) < cellMin);
 
-    /// <summary>Whether the rows differ in a few from an earlier answer, or from the sum or difference of two.</summary>
+    /// <summary>
+    /// Whether the rows differ by only a few rows from an earlier answer, or from the sum or difference of two earlier answers.
+    /// </summary>
     private bool IsolatesFew(ulong[] rows, Answer[] earlier)
     {
-        // A row counts twice at most in what is left, so that the sizes rule out nearly all pairs without reading them.
+        // Each row contributes at most 2 to the size difference, so the sizes rule out almost all pairs without reading their
+        // files.
         bool IsClose(long size) => Math.Abs(size) < 2L * cellMin;
         bool LeavesFew(ulong[] whole, ulong[] part, ulong[] otherPart) => SmallCells.IsSmall(CountLeft(whole, part, otherPart), cellMin);
         Answer[] distinct = [.. earlier.DistinctBy(answer => answer.Rows)];
@@ -155,7 +163,9 @@ internal sealed class RowHistory(string directory, int cellMin)
                 || (IsClose((long)one.Count - rows.Length - other.Count) && LeavesFew(one.Read(), rows, other.Read()))));
     }
 
-    /// <summary>How many rows do not cancel when two parts are subtracted from a whole. All are sorted.</summary>
+    /// <summary>
+    /// Counts the rows that do not cancel when two parts are subtracted from a whole. All arrays must be sorted.
+    /// </summary>
     private static int CountLeft(ulong[] whole, ulong[] part, ulong[] otherPart)
     {
         static int Has(ulong[] rows, ulong row) => Array.BinarySearch(rows, row) >= 0 ? 1 : 0;
@@ -185,25 +195,26 @@ internal sealed class RowHistory(string directory, int cellMin)
         Path.GetFileNameWithoutExtension(path).Split('-') is [var size, var rows, var filter]
         && int.TryParse(size, NumberStyles.None, CultureInfo.InvariantCulture, out int count) && new FileInfo(path).Length == (long)count * sizeof(ulong)
             ? new Answer(() => MemoryMarshal.Cast<byte, ulong>(File.ReadAllBytes(path).AsSpan()).ToArray(), count, rows, filter)
-            : throw new MalformedInputException(path, "this record of the rows that a run has used is damaged. Restore it, or delete it to forget that run."))];
+            : throw new MalformedInputException(path, "this record of the rows that a run has used is damaged. Restore the "
+                + "file, or delete it to discard the record."))];
 
     private sealed record Answer(Func<ulong[]> Read, int Count, string Rows, string Filter);
 
-    /// <summary>The rows, in order, that a run under way may use.</summary>
+    /// <summary>The sorted rows that are reserved for an active run.</summary>
     internal sealed class RowClaim(RowHistory history, ulong[] rows, string? filter) : IDisposable
     {
         public ulong[] Rows => rows;
 
         public string? Filter => filter;
 
-        /// <summary>Notes durably that the run uses them.</summary>
+        /// <summary>Durably records that the run uses these rows.</summary>
         public void Record() => history.Add(rows, filter);
 
         public void Dispose() => history._gate.Read(() => history._claims.Remove(this));
     }
 }
 
-/// <summary>The figures of a numeric column that have left the site; see <see cref="ColumnProfile"/>.</summary>
+/// <summary>The disclosed statistics of a numeric column. See <see cref="ColumnProfile"/>.</summary>
 internal sealed record ColumnFigures(long Present, double Mean, double Squares, IReadOnlyList<double> Quantiles);
 
 [JsonSourceGenerationOptions(

@@ -1,27 +1,27 @@
 namespace FedActors.Sites.Ledgers;
 
 /// <summary>
-/// Remembers the studies that a data set has answered, and refuses one whose difference to an earlier one would reveal a few
-/// rows, or the masked part of one or two sites. All runs on the data set share one instance, which is safe for many threads.
+/// Records the studies answered on a data set. It refuses a study whose difference from an earlier one would reveal a few rows,
+/// or the masked contribution of one or two sites. All runs on the data set share one thread-safe instance.
 /// </summary>
 /// <remarks>
-/// Studies with other columns have other complete rows. <see cref="RowHistory"/> would hold back rows whenever those differ by
-/// few at this site. That is needless if the seed sees only sums over all sites and these differ by enough rows, so such
-/// earlier answers are compared by their totals instead.
+/// Studies with different columns have different complete rows, and <see cref="RowHistory"/> would hold back rows whenever
+/// these differ only slightly at this site. That is unnecessary if the seed node sees only sums over all sites and those differ
+/// by enough rows, so such studies are compared by their totals instead.
 /// </remarks>
 internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
 {
-    // Masks promise a sum over three sites.
+    // Masking guarantees that every disclosed sum covers at least three sites.
     private const int HiddenSitesMin = 3;
 
     private readonly Lock _gate = new();
     private readonly string _path = Path.Combine(state, "answered-studies.jsonl");
 
-    // A line that a crash has cut off was written before anything left.
+    // A line truncated by a crash can be skipped, because nothing is disclosed until the line is fully written.
     private List<AnsweredStudy> All =>
         field ??= [.. JsonLines.Read(_path, RowHistoryJson.Default.AnsweredStudy).OfType<AnsweredStudy>()];
 
-    /// <summary>Reserves those of a study's complete rows that it may use; null if its filter must be refused.</summary>
+    /// <summary>Reserves the complete rows that a study may use, or returns null if its filter must be refused.</summary>
     public RowHistory.RowClaim? Claim(AnsweredStudy study, ulong[] complete, string? filter)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -30,17 +30,21 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
             earlier.WasTooClose && earlier.Selected == study.Selected && earlier.Columns.SequenceEqual(study.Columns));
         bool Ignores(string answered) => IsIgnored(whole, answered, trustsTotals);
 
-        // The rows that remain after some are held back must keep their distance from every earlier sum.
+        // If rows are held back, the remaining rows must still differ enough from those of every earlier sum.
         return rows.Usable(complete, filter, Ignores) is not { } usable ? null
             : rows.Claim(usable, filter, usable.Length == complete.Length ? Ignores : WasOnlyCounted);
     }
 
-    /// <summary>The sites of the latest masked study of the same selection and a common column; null if there was none.</summary>
+    /// <summary>
+    /// Returns the sites of the latest masked study with the same row selection and a shared column, or null if there was none.
+    /// </summary>
     public IReadOnlyList<string>? EarlierSites(AnsweredStudy study) => _gate.Read(() => All.LastOrDefault(earlier =>
         earlier is { IsMasked: true, Total: not null } && earlier.Run != study.Run && earlier.Selected == study.Selected
         && earlier.SharesColumn(study))?.Sites);
 
-    /// <summary>An earlier study of the same rows whose sites differ by one or two; null if there is none.</summary>
+    /// <summary>
+    /// Returns an earlier study of the same rows whose site list differs by one or two sites, or null if there is none.
+    /// </summary>
     public AnsweredStudy? WithOtherSites(AnsweredStudy study)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -50,20 +54,24 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
             : comparable.LastOrDefault(earlier => study.ExposedBeside(earlier).Count is > 0 and < HiddenSitesMin);
     }
 
-    /// <summary>The digest of the rows with which a run last answered; null if it has not.</summary>
+    /// <summary>Returns the digest of the rows that a run last used, or null if the run has not been answered.</summary>
     public string? RowsOf(string run) => _gate.Read(() => All.LastOrDefault(earlier => earlier.Run == run)?.Rows);
 
-    /// <summary>Notes durably that the study's rows are about to be counted.</summary>
+    /// <summary>Durably records that the study's row counts are about to be disclosed.</summary>
     public void Begin(AnsweredStudy study)
     {
         using Lock.Scope turn = _gate.EnterScope();
         Append(study);
     }
 
-    /// <summary>Notes durably that sums over the study's rows are about to leave, unless they would reveal a few rows.</summary>
-    /// <param name="fingerprints">Those rows.</param>
-    /// <param name="incomplete">The incomplete rows of all sites; null if they are too few to be stated.</param>
-    /// <returns>False if they would. The next claim of the study then holds back rows.</returns>
+    /// <summary>
+    /// Durably records that sums over the study's rows are about to be disclosed, unless they would reveal a few rows.
+    /// </summary>
+    /// <param name="fingerprints">The fingerprints of the study's rows.</param>
+    /// <param name="incomplete">
+    /// The number of incomplete rows across all sites; null if it is below the disclosure threshold.
+    /// </param>
+    /// <returns>False if the sums would reveal a few rows. The study's next claim then holds back rows.</returns>
     public bool TrySum(AnsweredStudy study, ulong[] fingerprints, long? incomplete)
     {
         using Lock.Scope turn = _gate.EnterScope();
@@ -76,7 +84,7 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         return !isTooClose;
     }
 
-    /// <summary>Whether an earlier study has disclosed all that this one could by its rows and sites.</summary>
+    /// <summary>Whether an earlier study already disclosed everything that this study's rows and sites could disclose.</summary>
     private static bool Covers(AnsweredStudy earlier, AnsweredStudy study) => earlier.Sites.SequenceEqual(study.Sites)
         && !study.Columns.Except(earlier.Columns).Any() && (earlier.IsBySite || !study.IsBySite);
 
@@ -84,13 +92,15 @@ internal sealed class StudyHistory(string state, RowHistory rows, int cellMin)
         earlier.Total is { } total && earlier.Selected == study.Selected && earlier.SharesColumn(study)
         && ((earlier.IsBySite && study.IsBySite) || Math.Abs(total - study.Total!.Value) < cellMin);
 
-    /// <summary>Whether <see cref="RowHistory"/> leaves out the rows with that digest when it examines the study.</summary>
+    /// <summary>
+    /// Whether <see cref="RowHistory"/> should skip the earlier answer with the given digest when it checks the study.
+    /// </summary>
     private bool IsIgnored(AnsweredStudy study, string answered, bool trustsTotals)
     {
         AnsweredStudy[] earlier = [.. All.Where(each => each.Rows == answered)];
         if (answered == study.Rows)
         {
-            // Rows that were answered before are always allowed again, so they count only if as much was disclosed then.
+            // Previously answered rows are always allowed again, so that answer counts only if it disclosed at least as much.
             bool wasDisclosed = earlier.Any(each => each.Total is not null && (each.IsBySite || !study.IsBySite));
             return !trustsTotals || !(wasDisclosed || WasTrainedOn(answered));
         }

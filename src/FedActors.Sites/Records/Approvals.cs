@@ -1,8 +1,8 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// The requests that a node has put before a person, and the person's decisions, as files in the node's state directory. The node writes
-/// requests and commands append decisions, so the two need no connection and either works while the other is stopped. Safe for many threads.
+/// Approval requests and decisions, stored as files in the node's state directory. The node writes requests and CLI commands
+/// append decisions, so they need no connection and each works while the other is stopped. Thread-safe.
 /// </summary>
 internal sealed class Approvals(string state)
 {
@@ -17,15 +17,15 @@ internal sealed class Approvals(string state)
 
     private string RequestsPath => Path.Combine(_directory, "requests");
 
-    /// <summary>The requests of the runs that the seeds lead at present, decided or not; the queue's first.</summary>
+    /// <summary>Returns the requests of all active runs, whether decided or not. The queued run's request comes first.</summary>
     public IReadOnlyList<SiteRequest> Current() =>
         [.. FilesIn(ConcurrentPath).Prepend(CurrentPath("")).Select(Read).OfType<SiteRequest>()];
 
     /// <summary>Every request that was ever submitted, oldest first.</summary>
     public IReadOnlyList<SiteRequest> Requests() => [.. FilesIn(RequestsPath).Select(Read).OfType<SiteRequest>()];
 
-    /// <summary>Makes a request the current one of its lane.</summary>
-    /// <param name="lane">The concurrent run; empty for the queue.</param>
+    /// <summary>Stores a request and makes it the current request of its lane.</summary>
+    /// <param name="lane">The name of the concurrent run; empty for the run queue.</param>
     public void Submit(SiteRequest request, string lane = "")
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(request, AgreementJson.Default.SiteRequest);
@@ -35,10 +35,10 @@ internal sealed class Approvals(string state)
         DurableFile.Replace(CurrentPath(lane), file => file.Write(json));
     }
 
-    /// <summary>The run of a lane's current request has ended, or another one has taken its place.</summary>
+    /// <summary>Clears a lane's current request after its run has ended or been replaced.</summary>
     public void ClearCurrent(string lane = "") => DurableFile.Discard(CurrentPath(lane));
 
-    /// <summary>The latest decision on a request; null if nobody has decided.</summary>
+    /// <summary>Returns the latest decision on a request, or null if there is none.</summary>
     public Approval? DecisionOn(Sha256Digest request)
     {
         string digest = request.ToString();
@@ -61,10 +61,12 @@ internal sealed class Approvals(string state)
         }
     }
 
-    /// <summary>Records a decision durably. It replaces earlier decisions on the same request, which stay in the file.</summary>
-    /// <param name="by">Who decides.</param>
-    /// <param name="reason">Why; it stays at the site.</param>
-    /// <param name="at">Null for the moment at which it is written, from which on the node obeys it.</param>
+    /// <summary>
+    /// Durably records a decision. It supersedes earlier decisions on the same request, which remain in the file.
+    /// </summary>
+    /// <param name="by">The person who made the decision.</param>
+    /// <param name="reason">The reason for the decision. It is never sent to the seed nodes.</param>
+    /// <param name="at">The time of the decision; null for the time of writing, when it takes effect.</param>
     public Approval Decide(SiteRequest request, Verdict verdict, string by, string? reason, DateTimeOffset? at = null)
     {
         static byte[] LineOf(Approval decision) => [.. JsonSerializer.SerializeToUtf8Bytes(decision, SiteJson.Default.Approval), (byte)'\n'];
@@ -73,7 +75,8 @@ internal sealed class Approvals(string state)
         using FileStream turn = TakeLock();
         using FileStream file = JsonLines.OpenForAppend(_decisions.FullName);
 
-        // The first serialisation takes long enough for a node to answer several rounds, so it comes before the time is read.
+        // Warm up the serialiser before taking the timestamp. Its first call is slow enough for the node to answer several
+        // rounds.
         LineOf(decision);
         decision = decision with { Time = at ?? DateTimeOffset.UtcNow };
         file.Write(LineOf(decision));

@@ -2,11 +2,16 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace FedActors.Sites.Records;
 
-/// <summary>Append-only files with one JSON value per line, which other processes may read while they grow.</summary>
+/// <summary>Append-only JSON Lines files that other processes can read while they are being written.</summary>
 internal static class JsonLines
 {
-    /// <summary>Opens a file at its end, without a buffer. A line that a crash has cut off is ended, so that it spoils no other.</summary>
-    /// <param name="buffered">What the file's <see cref="LogBuffer"/> holds. The part that the file lacks is appended first.</param>
+    /// <summary>
+    /// Opens a file for unbuffered appending. A line truncated by a crash is terminated so that it does not corrupt the next
+    /// line.
+    /// </summary>
+    /// <param name="buffered">
+    /// The content of the file's <see cref="LogBuffer"/>. Any part that is missing from the file is appended first.
+    /// </param>
     public static FileStream OpenForAppend(string path, (long Position, byte[] Bytes)? buffered = null)
     {
         var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
@@ -25,9 +30,12 @@ internal static class JsonLines
         return file;
     }
 
-    /// <summary>The values in order, with null for each line that cannot be read; none if there is no file.</summary>
-    /// <param name="lastBytes">Only the lines that begin within so many bytes of the end.</param>
-    /// <param name="buffered">What the file's <see cref="LogBuffer"/> held just before. The part that the file lacks follows it.</param>
+    /// <summary>Returns the values in order, with null for each unreadable line. A missing file has no values.</summary>
+    /// <param name="lastBytes">Restricts the result to lines that start within this many bytes of the end.</param>
+    /// <param name="buffered">
+    /// A snapshot of the file's <see cref="LogBuffer"/>, taken just before. Any part that is missing from the file is returned
+    /// last.
+    /// </param>
     public static IEnumerable<T?> Read<T>(
         string path, JsonTypeInfo<T> type, long lastBytes = long.MaxValue, (long Position, byte[] Bytes)? buffered = null)
         where T : class

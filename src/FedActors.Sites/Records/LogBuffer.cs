@@ -3,14 +3,14 @@ using System.IO.MemoryMappedFiles;
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// The newest bytes of a log, in a small mapped file beside it. Adding to it needs no system call, and it survives the death of the
-/// process as the log does. For one thread at a time.
+/// Buffers the newest bytes of a log in a small memory-mapped file. Appending needs no system call, and the content survives a
+/// process crash. Not thread-safe.
 /// </summary>
 internal sealed class LogBuffer : IDisposable
 {
     public const int Capacity = 32 << 10;
 
-    // The file has the position in the log at which the bytes belong, their number, and the bytes.
+    // File layout: the log offset at which the bytes belong, the byte count, and the bytes.
     private const int PositionAt = 0, CountAt = 8, BytesAt = 16;
 
     private readonly MemoryMappedFile _file;
@@ -18,10 +18,13 @@ internal sealed class LogBuffer : IDisposable
     private readonly byte[] _copy = new byte[Capacity];
     private int _count;
 
-    /// <summary>Makes an empty buffer in place of the log's present one, whose <see cref="Missing"/> bytes must be in the log by now.</summary>
+    /// <summary>
+    /// Replaces the log's buffer with an empty one. The old buffer's <see cref="Missing"/> bytes must already be in the log.
+    /// </summary>
     public LogBuffer(string log)
     {
-        // The zeros are written, so that a full disk is an error here and no fault when a page is first used.
+        // Write the zeros explicitly, so that a full disk causes an exception here instead of a fault on first access to a
+        // page.
         var file = new FileStream(PathOf(log), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite, bufferSize: 0);
         try
         {
@@ -39,7 +42,7 @@ internal sealed class LogBuffer : IDisposable
 
     public bool IsEmpty => _count == 0;
 
-    /// <summary>What a log's buffer holds now, and where in the log it belongs.</summary>
+    /// <summary>Returns the current content of a log's buffer and its offset in the log.</summary>
     public static (long Position, byte[] Bytes) Read(string log)
     {
         if (!File.Exists(PathOf(log)))
@@ -51,18 +54,20 @@ internal sealed class LogBuffer : IDisposable
         byte[] all = new byte[BytesAt + Capacity], position = new byte[sizeof(long)];
         int length = file.ReadAtLeast(all, all.Length, throwOnEndOfStream: false), count = BitConverter.ToInt32(all, CountAt);
 
-        // If the position has changed meanwhile, the bytes have gone into the log, and others may have taken their place.
+        // If the offset changed during the read, the bytes were moved to the log and may have been overwritten.
         RandomAccess.Read(file.SafeFileHandle, position, PositionAt);
         return count <= 0 || count > length - BytesAt || !all.AsSpan().StartsWith(position) ? (0, [])
             : (BitConverter.ToInt64(position), all[BytesAt..(BytesAt + count)]);
     }
 
-    /// <summary>The part of a buffer's content that a log of this length lacks; all of it if the log has been archived since.</summary>
+    /// <summary>
+    /// Returns the buffered bytes that a log of the given length lacks. If the log was archived meanwhile, that is all of them.
+    /// </summary>
     public static ReadOnlySpan<byte> Missing((long Position, byte[] Bytes) buffered, long length) =>
         buffered.Bytes.AsSpan((int)Math.Clamp(length - buffered.Position, 0, buffered.Bytes.Length));
 
-    /// <param name="end">The length of the log.</param>
-    /// <returns>False if there is no room.</returns>
+    /// <param name="end">The current length of the log.</param>
+    /// <returns>False if the buffer is too full.</returns>
     public bool TryAdd(ReadOnlySpan<byte> bytes, long end)
     {
         if (bytes.Length > Capacity - _count)
@@ -81,7 +86,9 @@ internal sealed class LogBuffer : IDisposable
         return true;
     }
 
-    /// <summary>Moves the bytes into the log. If that fails, they stay here, and the next call writes them to the same place.</summary>
+    /// <summary>
+    /// Moves the buffered bytes to the log. On failure they stay buffered, and the next call writes them to the same offset.
+    /// </summary>
     public void MoveTo(Stream log)
     {
         Span<byte> bytes = _copy.AsSpan(0, _count);

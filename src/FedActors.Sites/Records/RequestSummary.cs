@@ -1,11 +1,11 @@
 namespace FedActors.Sites.Records;
 
-/// <summary>A request in plain words, for the person who decides on it and for the site's log.</summary>
+/// <summary>Describes a request in plain language for the approver and for the site's log.</summary>
 internal static class RequestSummary
 {
     private const string ProtectionHeading = "Protection", LeavingHeading = "What leaves", Separator = "; ";
 
-    /// <summary>Headings with their sentences. The text includes what operators wrote, so callers must escape it.</summary>
+    /// <summary>Returns the headings and their text. The text includes operator input, so callers must escape it.</summary>
     public static IReadOnlyList<(string Heading, string Text)> Of(SiteRequest request)
     {
         RunDescription run = request.Description;
@@ -21,7 +21,8 @@ internal static class RequestSummary
     }
 
     /// <summary>
-    /// A heading's text as lines that are safe to show. Only the two lists are split, since no operator's text is in them.
+    /// Formats a heading's text as lines that are safe to display. Only the two lists are split, because they contain no
+    /// operator input.
     /// </summary>
     public static IEnumerable<string> Lines(string heading, string text) =>
         (heading is ProtectionHeading or LeavingHeading ? text.Split(Separator) : [text]).Select(SafeText.Line);
@@ -87,8 +88,8 @@ internal static class RequestSummary
     {
         int sitesMin = Math.Max(protection.UploadsMin, protection.Masks?.SurvivorsMin ?? 0);
         yield return protection.IsMasked
-            ? $"updates are masked, so the seed sees only sums over {sitesMin} or more sites"
-            : "updates are not masked, so the seed sees this site's own update";
+            ? $"updates are masked, so the seed node sees only sums over {sitesMin} or more sites"
+            : "updates are not masked, so the seed node sees this site's own update";
         yield return $"a round asks {Figures.Count(protection.Cohort, "site")} and needs at least {sitesMin}";
         if (protection.ClipNorm is { } bound)
         {
@@ -140,19 +141,21 @@ internal static class RequestSummary
 
         if (run.Validation is not null && Allows(SiteMetrics.TestScores))
         {
-            yield return "sums of the errors on the held-out rows and their counts by predicted probability, masked from three sites on"
+            yield return "sums of the errors on the held-out rows and their counts by predicted probability, masked if there "
+                + "are at least three sites"
                 + (run.Protection.IsMasked ? "" : ", and this site's own scores if its policy allows them");
         }
 
         if (run.Method.WantsMetrics && Allows(SiteMetrics.NamedMetrics))
         {
-            yield return $"the metrics that the script names, of its training and of each round's model on the test data{masked}";
+            yield return "the metrics that the script reports for its training and for each round's model on the test "
+                + $"data{masked}";
         }
 
         yield return Threshold(request);
     }
 
     private static string Threshold(SiteRequest request) =>
-        request.CellMin > 1 ? $"no name or figure that rests on fewer than {request.CellMin} rows leaves unmasked"
-        : "names and figures may rest on a single row (node.policy.cell-min = 1)";
+        request.CellMin > 1 ? $"no name or figure based on fewer than {request.CellMin} rows leaves the site unmasked"
+        : "names and figures may be based on a single row (node.policy.cell-min = 1)";
 }

@@ -1,14 +1,14 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// A site's append-only record of requests, decisions and everything that left. The node writes an entry before it sends what the entry
-/// describes. Safe for many threads.
+/// A site's append-only audit log of requests, decisions and disclosures. The node writes each entry before it sends the data
+/// that the entry describes. Thread-safe.
 /// </summary>
 internal sealed class SiteLog : IDisposable
 {
     private const string FileName = "site-log.jsonl";
 
-    // Entries of rounds that follow each other faster than this wait in the buffer.
+    // Round entries that arrive within this interval after a write are buffered.
     private const int BurstMilliseconds = 100;
 
     private readonly Lock _gate = new();
@@ -23,7 +23,7 @@ internal sealed class SiteLog : IDisposable
     public SiteLog(Stream file, LogBuffer? buffer = null) =>
         (_file, _buffer, _json) = (file, buffer, new Utf8JsonWriter(_lines, new JsonWriterOptions { SkipValidation = true }));
 
-    /// <summary>Opens the log in a node's state directory; only the process that holds that directory may.</summary>
+    /// <summary>Opens the log in a node's state directory. The calling process must hold the directory's lock.</summary>
     public static SiteLog Open(string state)
     {
         string path = PathIn(state);
@@ -34,15 +34,15 @@ internal sealed class SiteLog : IDisposable
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            // Some file systems map no files. Each entry then goes straight to the log.
+            // Some file systems do not support memory mapping. Entries are then written directly to the log.
             return new(file);
         }
     }
 
     public static string PathIn(string state) => Path.Combine(state, FileName);
 
-    /// <summary>The node's entries and the decisions of people, in order of time.</summary>
-    /// <param name="lastBytes">Only the end of the log, for a quick look.</param>
+    /// <summary>Returns the node's log entries merged with the approval decisions, in chronological order.</summary>
+    /// <param name="lastBytes">Restricts reading to this many bytes at the end of the log.</param>
     public static IEnumerable<SiteLogEntry> Read(string state, long lastBytes = long.MaxValue)
     {
         var decisions = new Queue<Approval>(new Approvals(state).Decisions());
@@ -64,7 +64,9 @@ internal sealed class SiteLog : IDisposable
         }
     }
 
-    /// <summary>Adds an entry that releases nothing. It reaches the file with the next <see cref="Write"/> or <see cref="Flush"/>.</summary>
+    /// <summary>
+    /// Queues an entry that does not describe a disclosure. The next <see cref="Write"/> or <see cref="Flush"/> writes it.
+    /// </summary>
     public void Add(SiteLogEntry entry)
     {
         lock (_gate)
@@ -73,9 +75,9 @@ internal sealed class SiteLog : IDisposable
         }
     }
 
-    /// <summary>Writes an entry now.</summary>
-    /// <param name="isDurable">Whether it must also survive a power failure; any entry survives the death of the process.</param>
-    /// <exception cref="IOException">It is not in the file, so what it describes must not leave.</exception>
+    /// <summary>Writes an entry immediately.</summary>
+    /// <param name="isDurable">Whether the entry must survive a power failure. Every entry survives a process crash.</param>
+    /// <exception cref="IOException">The entry was not written, so the data that it describes must not be sent.</exception>
     public void Write(SiteLogEntry entry, bool isDurable = false)
     {
         lock (_gate)
@@ -89,7 +91,7 @@ internal sealed class SiteLog : IDisposable
         }
     }
 
-    /// <exception cref="IOException">The entries are not in the file.</exception>
+    /// <exception cref="IOException">The entries were not written.</exception>
     public void Flush()
     {
         lock (_gate)
@@ -114,7 +116,7 @@ internal sealed class SiteLog : IDisposable
             }
             catch (IOException)
             {
-                // The buffer keeps the entries for readers, and for the next start.
+                // The entries remain in the buffer file, where readers and the next process find them.
             }
 
             _isDisposed = true;
@@ -144,7 +146,7 @@ internal sealed class SiteLog : IDisposable
             return;
         }
 
-        // Nothing more is buffered until the log has taken a write.
+        // Disable buffering until a write to the log has succeeded.
         _burstEnd = 0;
         if (_buffer is { IsEmpty: false })
         {

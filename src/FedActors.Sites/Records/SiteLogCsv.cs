@@ -1,7 +1,7 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// A site's log as CSV with every field, one line for each entry. What a spreadsheet would take for a formula stays text.
+/// Exports a site's log as CSV, one line per entry with all fields. Cells that look like spreadsheet formulas are escaped.
 /// </summary>
 internal static class SiteLogCsv
 {
@@ -21,7 +21,7 @@ internal static class SiteLogCsv
         ("values", entry => entry.Values is { } values ? SiteText.Json(values) : null),
     ];
 
-    /// <summary>The header and the entries, each with its line end.</summary>
+    /// <summary>Returns the header and the entries, each with its line terminator.</summary>
     public static IEnumerable<string> Lines(IEnumerable<SiteLogEntry> entries) => entries
         .Select(entry => Line(Columns.Select(column => column.Cell(entry))))
         .Prepend(Line(Columns.Select(column => column.Name)));

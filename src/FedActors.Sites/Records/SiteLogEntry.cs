@@ -2,10 +2,10 @@ namespace FedActors.Sites.Records;
 
 /// <summary>One line of a site's log.</summary>
 /// <param name="Kind">
-/// A stable word for programs. Requests: run, task. Decisions: run, approval. Releases: columns, column-sums, update, test-figures,
-/// test-scores, sums, presence, key-exchange, message.
+/// A stable identifier for programs. Requests: run, task. Decisions: run, approval. Releases: columns, column-sums, update,
+/// test-figures, test-scores, sums, presence, key-exchange, message.
 /// </param>
-/// <param name="Summary">The entry in words. It may quote operators and data, so readers must escape it.</param>
+/// <param name="Summary">A human-readable description. It may contain operator input and data, so readers must escape it.</param>
 internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, string Kind, string Summary)
 {
     public string? Run { get; init; }
@@ -14,19 +14,21 @@ internal sealed record SiteLogEntry(DateTimeOffset Time, SiteLogEvent Event, str
 
     public int? Round { get; init; }
 
-    /// <summary>accepted, declined or waiting; of a person: approved, rejected or withdrawn.</summary>
+    /// <summary>
+    /// The node's decision (accepted, declined or waiting) or a person's decision (approved, rejected or withdrawn).
+    /// </summary>
     public string? Decision { get; init; }
 
-    /// <summary>The size of an update.</summary>
+    /// <summary>The size of the update in bytes.</summary>
     public long? Bytes { get; init; }
 
     /// <summary>The SHA-256 of an update, or of a request.</summary>
     public string? Digest { get; init; }
 
-    /// <summary>Whether an update or sum left under masks.</summary>
+    /// <summary>Whether the update or sum was masked.</summary>
     public bool? Masked { get; init; }
 
-    /// <summary>The names and figures that left.</summary>
+    /// <summary>The disclosed names and values.</summary>
     public JsonElement? Values { get; init; }
 }
 
@@ -35,10 +37,10 @@ internal enum SiteLogEvent
     Request,
     Decision,
 
-    /// <summary>Something left the site.</summary>
+    /// <summary>Data was sent from the site.</summary>
     Release,
 
-    /// <summary>Stands for a line that cannot be read, such as one that a crash has cut off.</summary>
+    /// <summary>A placeholder for an unreadable line, such as one truncated by a crash.</summary>
     Damaged,
 }
 

@@ -1,28 +1,29 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// A choice of entries of a site's log. Damaged lines could have been of any run, so no run's filter hides them.
+/// A filter for a site's log entries. The run filter never hides damaged lines, because they could belong to any run.
 /// </summary>
 internal sealed record SiteLogQuery
 {
     private const long TailBytesMin = 1 << 16;
 
-    /// <summary>Only this run, with the short runs that add up its column statistics and test scores.</summary>
+    /// <summary>Selects this run and the sub-runs that sum its column statistics and test scores.</summary>
     public string? Run { get; init; }
 
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>Only so many of the newest entries that the other filters leave.</summary>
+    /// <summary>Limits the result to this many of the newest matching entries.</summary>
     public int? Last { get; init; }
 
-    /// <summary>Whether to leave out the entries of training rounds, which are most of a log.</summary>
+    /// <summary>Whether to omit the entries of training rounds, which make up most of a log.</summary>
     public bool HidesRounds { get; init; }
 
-    /// <summary>The run that an operator started, given its name or that of one of its short runs.</summary>
+    /// <summary>Maps the name of a sub-run to the run that the operator started. Other names are returned unchanged.</summary>
     public static string MainRun(string run) => SumsRun.RunOf(run) ?? ScoresRun.Of(run)?.Run ?? ValidationRuns.Of(run)?.Run ?? run;
 
     /// <summary>
-    /// The entries in order of time. They are streamed, and <see cref="Last"/> reads little more of the file than it needs.
+    /// Streams the matching entries in chronological order. With <see cref="Last"/>, only the end of the file is read if
+    /// possible.
     /// </summary>
     public IEnumerable<SiteLogEntry> Read(string state)
     {
@@ -34,7 +35,8 @@ internal sealed record SiteLogQuery
         long length = new FileInfo(SiteLog.PathIn(state)) is { Exists: true } file ? file.Length : 0;
         for (long bytes = TailBytesMin; bytes < length / 4; bytes *= 8)
         {
-            // Decisions from before the tail come with it, since they have their own file. They must not count as part of it.
+            // Decisions come from a separate file, so older ones precede the tail. Skip them so that they do not count towards
+            // it.
             SiteLogEntry[] tail =
             [
                 .. SiteLog.Read(state, bytes).SkipWhile(entry => entry.Kind is "approval" or "damaged").Where(Matches)

@@ -1,7 +1,7 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// A site's requests, decisions and log as its people read them. It needs no running node, no seed and none of the data.
+/// Gives a site's staff access to its requests, decisions and log. It works without a running node, a seed node or the data.
 /// </summary>
 /// <param name="state">The node's state directory.</param>
 /// <param name="modes">The approval mode of each data set that the node offers.</param>
@@ -14,7 +14,7 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
 
     public string State => state;
 
-    /// <summary>The results that have stayed at the site, oldest first.</summary>
+    /// <summary>Returns the results that were kept at the site, oldest first.</summary>
     public IReadOnlyList<SiteResult> Results() => new SiteResults(state).All();
 
     public static SiteRecords Of(NodeOptions node) => new(
@@ -22,14 +22,15 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         [(SiteRequest.DefaultDataSet, node.Rules.Approval), .. node.DataSets.Select(set => (set.Name, set.Rules.Approval))]);
 
     /// <summary>
-    /// Reads only <c>node.state</c> and the approval modes of a node's configuration; the rest is the node's to check.
+    /// Reads only <c>node.state</c> and the approval modes from a node's configuration. Other settings are not validated.
     /// </summary>
     public static SiteRecords Read(string file, IReadOnlyList<string> settings)
     {
         ConfigSection root = ConfigurationLoader.LoadPart(file, settings), node = root.Section("node");
         if (!root.HasValue("node"))
         {
-            throw root.Error("node", "found nothing; wanted is the configuration of a node, such as the node.conf in its kit.");
+            throw root.Error("node", "this section is missing. Specify a node's configuration file, such as the node.conf in "
+                + "its kit.");
         }
 
         ApprovalMode usual = node.Choice("policy.approval", ApprovalMode.Automatic);
@@ -41,7 +42,9 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
     }
 
     /// <summary>Whether the node has ever run with this state directory.</summary>
-    /// <exception cref="MalformedInputException">This user may not read it; its records would otherwise look empty.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The current user cannot read the directory. Without this error, the records would appear empty.
+    /// </exception>
     public bool Exists()
     {
         try
@@ -60,8 +63,8 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
         }
     }
 
-    /// <summary>Why decisions on a data set have no effect, as a sentence; null if they have.</summary>
-    /// <param name="dataSet">Null for any of the node's data sets.</param>
+    /// <summary>Returns the reason why approval decisions on a data set have no effect, or null if they take effect.</summary>
+    /// <param name="dataSet">The name of the data set; null for any of the node's data sets.</param>
     public string? NoEffect(string? dataSet = null)
     {
         if (dataSet is null ? _manual.Count > 0 : _manual.Contains(dataSet))
@@ -74,7 +77,9 @@ internal sealed class SiteRecords(string state, IEnumerable<(string DataSet, App
             + "and decisions have no effect. Set it and restart the node.";
     }
 
-    /// <summary>The same for the data sets that these requests ask for, if they are current.</summary>
+    /// <summary>
+    /// Returns the reason why decisions on the current requests among these have no effect, or null if they take effect.
+    /// </summary>
     public string? NoEffect(IEnumerable<RequestStatus> requests) => requests.Where(request => request.IsCurrent)
         .Select(request => (string?)request.Request.DataSet).DefaultIfEmpty().Select(NoEffect).FirstOrDefault(why => why is not null);
 

@@ -1,15 +1,16 @@
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// The results that stay at a site, one file for each run and name. The node writes them, and commands and the page read them.
+/// The results that are kept at a site, one file per run and result name. The node writes them; CLI commands and the dashboard
+/// read them.
 /// </summary>
 /// <param name="state">The node's state directory.</param>
 internal sealed class SiteResults(string state)
 {
     private readonly string _directory = Path.Combine(state, "results");
 
-    /// <summary>Replaces the run's earlier result of that name.</summary>
-    /// <returns>False if the same result was there already.</returns>
+    /// <summary>Stores a result, replacing the run's earlier result with the same name.</summary>
+    /// <returns>False if an identical result was already stored.</returns>
     public bool Keep(string run, AnalysisResult result)
     {
         byte[] json = JsonSerializer.SerializeToUtf8Bytes(new SiteResult(run, result), SiteResultJson.Default.SiteResult);
@@ -25,7 +26,7 @@ internal sealed class SiteResults(string state)
         return true;
     }
 
-    /// <summary>Oldest first.</summary>
+    /// <summary>Returns all results, oldest first.</summary>
     /// <exception cref="MalformedInputException">A file is damaged.</exception>
     public IReadOnlyList<SiteResult> All() => !Directory.Exists(_directory) ? []
         : [.. Directory.GetFiles(_directory, "*.json").Select(Read).OrderBy(each => each.Time)];
@@ -40,7 +41,7 @@ internal sealed class SiteResults(string state)
         }
         catch (JsonException)
         {
-            throw new MalformedInputException(path, "this result of the site is damaged. Delete the file.");
+            throw new MalformedInputException(path, "this result file is damaged. Delete the file.");
         }
     }
 }
@@ -48,7 +49,7 @@ internal sealed class SiteResults(string state)
 /// <summary>A result that has not left the site.</summary>
 internal sealed record SiteResult(string Run, AnalysisResult Result)
 {
-    /// <summary>When it was stored.</summary>
+    /// <summary>The time at which the result was stored.</summary>
     public DateTimeOffset? Time { get; init; }
 }
 

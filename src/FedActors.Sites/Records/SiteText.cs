@@ -3,7 +3,7 @@ using System.Text.Encodings.Web;
 namespace FedActors.Sites.Records;
 
 /// <summary>
-/// A site's records as text for people. Operators wrote parts of them, so nothing in them may act on a terminal or a page.
+/// Formats a site's records for display. They contain operator input, so they are sanitised for terminals and web pages.
 /// </summary>
 internal static class SiteText
 {
@@ -12,11 +12,11 @@ internal static class SiteText
     public static string Time(DateTimeOffset time) =>
         time == default ? "unknown time" : time.UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss 'UTC'", CultureInfo.InvariantCulture);
 
-    /// <summary>What happened, in a word or two.</summary>
+    /// <summary>Returns a short label for the entry's event.</summary>
     public static string Event(SiteLogEntry entry) =>
         entry.Event == SiteLogEvent.Release ? "left the site" : SettingType.Kebab(entry.Event);
 
-    /// <summary>The fields of an entry beside its time, run, summary and values.</summary>
+    /// <summary>Formats the entry's fields other than its time, run, summary and values.</summary>
     public static string Details(SiteLogEntry entry) => string.Join(", ", new[]
     {
         entry.Event == SiteLogEvent.Damaged ? null : entry.Kind,
@@ -29,7 +29,7 @@ internal static class SiteText
     }.OfType<string>());
 
     /// <summary>
-    /// The values that left as indented lines, each safe to show: one for each object, with its plain fields side by side.
+    /// Formats disclosed values as indented lines that are safe to display, with the scalar fields of each object on one line.
     /// </summary>
     public static IEnumerable<string> Values(JsonElement value, string indent = "")
     {
@@ -50,7 +50,7 @@ internal static class SiteText
             .Prepend(indent + flat).Skip(flat.Length > 0 ? 0 : 1);
     }
 
-    /// <summary>JSON in which letters of any alphabet stand for themselves.</summary>
+    /// <summary>Formats a value as JSON without escaping non-ASCII letters.</summary>
     public static string Json(JsonElement value)
     {
         var bytes = new ArrayBufferWriter<byte>();

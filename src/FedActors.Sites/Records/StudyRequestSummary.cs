@@ -29,8 +29,8 @@ internal static class StudyRequestSummary
         if (request.Study?.EarlierSites is { } earlier && sites?.SequenceEqual(earlier) != true)
         {
             yield return ("Caution",
-                $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run "
-                + "has one or two sites more or fewer, the difference reveals their part. An approval allows that");
+                $"an earlier masked study of these rows had the sites {string.Join(", ", earlier)}. If this run adds or omits "
+                + "one or two sites, the difference reveals their contribution. Approving the run allows that");
         }
     }
 
@@ -52,8 +52,8 @@ internal static class StudyRequestSummary
 
     public static IEnumerable<string> Protection(RunProtection protection) =>
     [
-        protection.IsMasked ? $"answers are masked, so the seed sees only sums over {protection.UploadsMin} or more sites"
-            : "answers are not masked, so the seed sees this site's own sums",
+        protection.IsMasked ? $"answers are masked, so the seed node sees only sums over {protection.UploadsMin} or more sites"
+            : "answers are not masked, so the seed node sees this site's own sums",
         "the same sites answer every query",
         "results are exact, without differential privacy",
     ];
@@ -67,7 +67,8 @@ internal static class StudyRequestSummary
             + (request.Description.Protection.IsMasked ? ", masked" : "");
         if (request is { Study.IsBySite: true, Description.Protection.IsMasked: true })
         {
-            yield return "figures of this site alone, because the run groups by site, has it as a term or leaves it out";
+            yield return "figures of this site alone, because the run groups by site, uses the site as a model term or leaves "
+                + "one site out";
         }
 
         if (request.Description.Study!.Validation is not null && request.Allowed.HasFlag(SiteMetrics.TestScores))
@@ -76,7 +77,9 @@ internal static class StudyRequestSummary
         }
     }
 
-    /// <summary>A person approves every setting, so those that the method's summary leaves out follow it.</summary>
+    /// <summary>
+    /// Describes an analysis. The approval covers every setting, so settings that the method's summary omits are appended.
+    /// </summary>
     private static string Analysis(AnalysisSpec analysis, string? summary)
     {
         IEnumerable<string> settings = analysis.Settings

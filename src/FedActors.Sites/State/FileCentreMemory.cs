@@ -1,8 +1,8 @@
 namespace FedActors.Sites.State;
 
 /// <summary>
-/// A centre's memory in a directory: <c>NAME.ROUND.safetensors</c>, or <c>.provisional</c> until the round's update has been counted. What is damaged
-/// is reported and as good as not there: the centre begins anew with it. Safe for many threads.
+/// Stores a site's strategy state between rounds as <c>NAME.ROUND.safetensors</c> files, with the extension <c>.provisional</c>
+/// until the round's update is counted. A damaged file is reported and treated as missing. Thread-safe.
 /// </summary>
 internal sealed class FileCentreMemory : ICentreMemory
 {
@@ -13,10 +13,12 @@ internal sealed class FileCentreMemory : ICentreMemory
     private readonly Lock _lock = new();
     private string _place;
 
-    /// <param name="directory">Used by nothing else; made when something is kept.</param>
+    /// <param name="directory">A dedicated directory, created on first write.</param>
     public FileCentreMemory(string directory, Action<string> report) => (_directory, _place, _report) = (directory, directory, report);
 
-    /// <summary>From now on what is kept and found is that run's: the rounds of another have the same numbers.</summary>
+    /// <summary>
+    /// Switches to the given run's subdirectory. Runs need separate directories because their round numbers overlap.
+    /// </summary>
     public void Enter(string run)
     {
         lock (_lock)
@@ -38,7 +40,7 @@ internal sealed class FileCentreMemory : ICentreMemory
                 }
                 catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException)
                 {
-                    _report($"what this centre kept of round {round} is not used: {error.Message}");
+                    _report($"this site's saved state of round {round} is ignored: {error.Message}");
                 }
             }
 
@@ -56,7 +58,8 @@ internal sealed class FileCentreMemory : ICentreMemory
             string path = Path.Combine(_place, string.Create(CultureInfo.InvariantCulture, $"{name}.{round.Value}{(isProvisional ? Provisional : Holds)}"));
             DurableFile.Replace(path, file => SafetensorsWriter.Write(file, new ModelVector(ModelShape.Flat(values.Length), values)));
 
-            // What is older than the last that holds will not be asked for again, nor what later rounds of an earlier try left.
+            // Keep only the new file and the last confirmed one. Older files, and later rounds of an earlier attempt, are never
+            // read again.
             foreach ((int _, string old) in there.Where(kept => kept.Path != path && kept.Round != last))
             {
                 DurableFile.Discard(old);
@@ -71,7 +74,8 @@ internal sealed class FileCentreMemory : ICentreMemory
             string ending = string.Create(CultureInfo.InvariantCulture, $".{round.Value}{Provisional}");
             foreach (string path in Directory.Exists(_place) ? Directory.GetFiles(_place, $"*{ending}") : [])
             {
-                // Not waited for: if the machine fails before this is on the disk, the centre goes on with what it had before.
+                // The rename is not flushed. If the machine fails before it reaches the disk, the site resumes from its
+                // previous state.
                 File.Move(path, path[..^Provisional.Length] + Holds, overwrite: true);
             }
         }

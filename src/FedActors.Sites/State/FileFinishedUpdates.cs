@@ -1,8 +1,8 @@
 namespace FedActors.Sites.State;
 
 /// <summary>
-/// The finished update of one centre in a directory: its values as the safetensors file in which they travel, the question it answers as JSON beside it. What is
-/// damaged, or was trained on other data or by another trainer, is thrown away with a report, never used.
+/// Stores a site's finished update in a directory: the values in their safetensors wire format, and the task as JSON. An update
+/// that is damaged, or was trained on other data or by another trainer, is reported and discarded.
 /// </summary>
 internal sealed class FileFinishedUpdates : IFinishedUpdates
 {
@@ -12,8 +12,10 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
     private readonly Action<string> _report;
     private readonly Lock _lock = new();
 
-    /// <param name="directory">Used by nothing else.</param>
-    /// <param name="setting">Names data and trainer, for example by a digest: an update trained under another name is not used.</param>
+    /// <param name="directory">A dedicated directory.</param>
+    /// <param name="setting">
+    /// Identifies the data and the trainer, for example by a digest. An update saved with a different value is discarded.
+    /// </param>
     public FileFinishedUpdates(string directory, string setting, Action<string> report)
     {
         Directory.CreateDirectory(directory);
@@ -26,7 +28,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
     {
         lock (_lock)
         {
-            // The question last: without it, or with that of another update, the values are nothing.
+            // Write the task file last. The values are ignored unless a matching task file exists.
             DurableFile.Replace(_values, file => Write(file, update.Update));
             DurableFile.Replace(_question, file => JsonSerializer.Serialize(file, Kept.Of(update, _setting), StateJson.Default.Kept));
         }
@@ -42,7 +44,7 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
             }
             catch (Exception error) when (error is MalformedInputException or JsonException or FormatException or ArgumentException or OverflowException or IOException or UnauthorizedAccessException)
             {
-                _report($"The finished update in {_values} is thrown away and will be trained again: {error.Message}");
+                _report($"The finished update in {_values} is discarded and will be trained again: {error.Message}");
                 Drop();
                 return null;
             }
@@ -106,6 +108,6 @@ internal sealed class FileFinishedUpdates : IFinishedUpdates
         LocalUpdate.Ready update = ReadValues(kept, note);
         return Sha256Digest.Of(update.Values) == note.Body
             ? new FinishedUpdate(new RoundNumber(kept.Round), Sha256Digest.Parse(kept.Model), kept.RunSeed, kept.Local, update) { Run = kept.Run }
-            : throw new MalformedInputException(_values, $"its values do not have the digest {note.Body.Short} that was noted for them.");
+            : throw new MalformedInputException(_values, $"its values do not match the recorded digest {note.Body.Short}.");
     }
 }

@@ -1,14 +1,14 @@
 namespace FedActors.Sites.State;
 
 /// <summary>
-/// What a node remembers of runs, in the file <c>memory.json</c>. A file that cannot be read is not passed over: a node that forgot what it has seen could be
-/// led back.
+/// Persists a node's run history in <c>memory.json</c>. An unreadable file is an error, because a node without its history
+/// could not detect a rollback.
 /// </summary>
 internal static class FileSiteMemory
 {
     private const string FileName = "memory.json";
 
-    /// <param name="policy">Its <c>total-epsilon-max</c> bounds what all runs spend together.</param>
+    /// <param name="policy">The site's policy, whose <c>total-epsilon-max</c> limits the spending of all runs together.</param>
     public static SiteMemory Open(string directory, Func<DateOnly> today, Action<string> report, SitePolicy? policy = null)
     {
         Directory.CreateDirectory(directory);
@@ -32,7 +32,8 @@ internal static class FileSiteMemory
         }
         catch (Exception error) when (error is JsonException or FormatException)
         {
-            throw new MalformedInputException(path, $"what this node remembers of runs cannot be read: {error.Message.TrimEnd('.')}. Restore it, or delete it to let the node begin anew.");
+            throw new MalformedInputException(path, $"this node's run history cannot be read: {error.Message.TrimEnd('.')}. "
+                + "Restore the file, or delete it to start with an empty history.");
         }
     }
 
@@ -45,7 +46,7 @@ internal static class FileSiteMemory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            report($"What this node remembers of runs is not written to {path}: {error.Message}");
+            report($"This node's run history could not be written to {path}: {error.Message}");
             return false;
         }
     }

@@ -1,6 +1,6 @@
 namespace FedActors.Sites.State;
 
-/// <summary>What is written down beside the values of a finished update.</summary>
+/// <summary>The metadata stored with the values of a finished update.</summary>
 internal sealed record Kept
 {
     public required string Setting { get; init; }
@@ -15,10 +15,10 @@ internal sealed record Kept
 
     public required LocalTraining Local { get; init; }
 
-    /// <summary>Null in files of earlier releases, which have its fields among the others.</summary>
+    /// <summary>Null in files from earlier releases, which store the note's fields at the top level.</summary>
     public UpdateNote? Note { get; init; }
 
-    /// <summary>What the vector of a compressed update consists of; null where its values are kept as they are.</summary>
+    /// <summary>The layout of a compressed update's vector; null if the values are stored uncompressed.</summary>
     public UpdateParts? Compressed { get; init; }
 
     public static Kept Of(FinishedUpdate update, string setting) => new()

@@ -1,6 +1,6 @@
 namespace FedActors.Sites.State;
 
-/// <summary>The receipts that a node keeps, one file each; of more than the bound, the oldest goes. Safe for many threads.</summary>
+/// <summary>Stores a node's receipts, one per file, and deletes the oldest when the limit is exceeded. Thread-safe.</summary>
 internal sealed class SiteReceipts
 {
     private readonly string _directory;
@@ -8,8 +8,8 @@ internal sealed class SiteReceipts
     private readonly Queue<string> _kept;
     private readonly Queue<CountersignedReceipt> _taken = new();
 
-    /// <param name="directory">Used by nothing else.</param>
-    /// <param name="countMax">At most so many files, 1 or more.</param>
+    /// <param name="directory">A dedicated directory.</param>
+    /// <param name="countMax">The maximum number of files; at least 1.</param>
     public SiteReceipts(string directory, int countMax)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(countMax, 1);
@@ -18,7 +18,10 @@ internal sealed class SiteReceipts
         _kept = new Queue<string>(new DirectoryInfo(directory).EnumerateFiles("*.json").OrderBy(file => file.LastWriteTimeUtc).ThenBy(file => file.Name, StringComparer.Ordinal).Select(file => file.FullName));
     }
 
-    /// <summary>Takes a receipt, which is then no longer lost where work is given up because the node stops.</summary>
+    /// <summary>
+    /// Queues a receipt and returns the action that writes it. The queue keeps the receipt even if that action is dropped at
+    /// shutdown.
+    /// </summary>
     public Action Take(CountersignedReceipt receipt)
     {
         lock (_taken)
@@ -29,8 +32,10 @@ internal sealed class SiteReceipts
         return Write;
     }
 
-    /// <summary>Writes all that were taken; the same one again is the same file. From any thread; done once more when the node stops.</summary>
-    /// <exception cref="IOException">One could not be written; the others still can.</exception>
+    /// <summary>
+    /// Writes all queued receipts. It is idempotent, may run on any thread, and is called once more at shutdown.
+    /// </summary>
+    /// <exception cref="IOException">A receipt could not be written. The remaining receipts stay queued.</exception>
     public void Write()
     {
         lock (_kept)
@@ -52,7 +57,7 @@ internal sealed class SiteReceipts
 
     private void Keep(CountersignedReceipt receipt)
     {
-        // Names of runs may hold what names of files may not; the leaf tells receipts apart.
+        // Run names may contain characters that are invalid in file names, so the leaf hash identifies the receipt instead.
         string path = Path.Combine(_directory, $"round-{receipt.Signed.Receipt.Key.Round.Value:D6}-{receipt.Signed.Leaf.Short}.json");
         bool isNew = !File.Exists(path);
         DurableFile.Replace(path, file => file.Write(ReceiptJson.Write(receipt)));

@@ -1,6 +1,6 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>What seeds and nodes say to each other about tables, as JSON.</summary>
+/// <summary>Source-generated JSON for the messages with which seed nodes and nodes agree on a run and its tables.</summary>
 [JsonSourceGenerationOptions(
     JsonSerializerDefaults.Web, DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull, RespectNullableAnnotations = true, RespectRequiredConstructorParameters = true,
     Converters = [typeof(Kebab<ColumnKind>), typeof(Kebab<RunStage>), typeof(Kebab<ModelKind>), typeof(Kebab<Activation>), typeof(Kebab<Normalisation>), typeof(Kebab<Loss>),

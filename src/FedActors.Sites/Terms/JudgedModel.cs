@@ -1,17 +1,24 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>What a node says when it has judged the last model of a run whose updates are masked: nothing of how good it is, only what kind of answers can be added up.</summary>
-/// <param name="Classes">How many classes the model tells; 0 where it gives values, or the node has no examples for testing.</param>
-/// <param name="Outputs">How many values it gives; 0 as above.</param>
+/// <summary>
+/// A node's report that it has evaluated the final model of a masked run. It contains only the shape of the scores that can be
+/// summed, not their values.
+/// </summary>
+/// <param name="Classes">
+/// The number of classes that the model predicts; 0 for regression, or if the node has no test examples.
+/// </param>
+/// <param name="Outputs">
+/// The number of values that the model predicts; 0 if it predicts none, or if the node has no test examples.
+/// </param>
 internal sealed record JudgedModel(int Classes, int Outputs)
 {
-    /// <summary>The site's disclosure threshold, which the seed applies to the totals; null from nodes that have none.</summary>
+    /// <summary>The site's disclosure threshold, which the seed node applies to the totals; null if the node has none.</summary>
     public int? CellMin { get; init; }
 
-    /// <summary>Whether the site's script has named metrics to add.</summary>
+    /// <summary>Whether the site's script has named metrics to contribute.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool HasMetrics { get; init; }
 
-    /// <summary>Whether the node can take part in a sum of the model's answers.</summary>
+    /// <summary>Whether the node can contribute to the sum of the model's test scores.</summary>
     public bool HasScores => Classes > 0 || Outputs > 0;
 }

@@ -1,25 +1,31 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>What a node has to know of the run that is led, before it opens a session.</summary>
+/// <summary>The information that a node needs about the current run before it opens a session.</summary>
 internal sealed record RunBrief(string Run, RunStage Stage)
 {
-    /// <summary>Rises whenever something has changed, so that a node can wait for news.</summary>
+    /// <summary>Incremented on every change, so that a node can long-poll for updates.</summary>
     public int Version { get; init; }
 
-    /// <summary>What the run asks and promises; null from seeds of earlier releases.</summary>
+    /// <summary>The run's requests and guarantees; null from seed nodes of earlier releases.</summary>
     public RunDescription? Description { get; init; }
 
-    /// <summary>How rows become examples; null where columns are taken by position.</summary>
+    /// <summary>The mapping from rows to examples; null if columns are matched by position.</summary>
     public Schema? Schema { get; init; }
 
-    /// <summary>Whether the schema has no scales, because no site told its sums: each scales numbers by its own rows then.</summary>
+    /// <summary>
+    /// Whether the schema has no scaling because no site disclosed its column sums. Each site then scales by its own rows.
+    /// </summary>
     public bool IsUnscaled { get; init; }
 
-    /// <summary>With <see cref="RunStage.AddScores"/>: whether sites add up only their scripts' metrics, and no counts of answers.</summary>
+    /// <summary>
+    /// With <see cref="RunStage.AddScores"/>: whether sites sum only their scripts' metrics, without prediction counts.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfMetricsOnly { get; init; }
 
-    /// <summary>With <see cref="RunStage.Sum"/>, whose schema is a draft: so many rows are 1 in the sums.</summary>
+    /// <summary>
+    /// With <see cref="RunStage.Sum"/>, whose schema is a draft: the number of rows that one unit in the sums represents.
+    /// </summary>
     public long RowsUnit { get; init; }
 
     /// <summary>With <see cref="RunStage.Wait"/>: whether updates will be masked, so that nodes can prepare for it.</summary>
@@ -28,25 +34,27 @@ internal sealed record RunBrief(string Run, RunStage Stage)
     /// <summary>With <see cref="RunStage.Compute"/>: the sites that answer every query, in ordinal order.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
-    /// <summary>With <see cref="RunStage.Compute"/>, from a region: its place in the run above; else null.</summary>
+    /// <summary>
+    /// With <see cref="RunStage.Compute"/>, from a region: the region's place in the parent run. Otherwise null.
+    /// </summary>
     public RegionPlacement? Region { get; init; }
 
-    /// <summary>The run's model; null where the node's own file says it.</summary>
+    /// <summary>The run's model; null if the node's own configuration defines it.</summary>
     public ModelTerms? Model { get; init; }
 
-    /// <summary>How many rounds the run has, for regions; null from seeds that do not say it.</summary>
+    /// <summary>The run's number of rounds, for regions; null if the seed node does not send it.</summary>
     public int? Rounds { get; init; }
 
-    /// <summary>What a region must have as the run has it; null from seeds that do not say it.</summary>
+    /// <summary>The settings that a region must share with the run; null if the seed node does not send them.</summary>
     public IReadOnlyDictionary<string, string>? Settings { get; init; }
 
-    /// <summary>What is waited for, or what is wrong, as a sentence.</summary>
+    /// <summary>A sentence that describes what the run is waiting for, or what is wrong.</summary>
     public string? Detail { get; init; }
 
-    /// <summary>Whether what <see cref="Detail"/> says has to be mended before anything trains.</summary>
+    /// <summary>Whether <see cref="Detail"/> describes an error that must be fixed before training can start.</summary>
     public bool IsRefused { get; init; }
 }
 
-/// <summary>A region in the study of the run above. Its sites answer under its name.</summary>
-/// <param name="Sites">The sites of that study, the region among them.</param>
+/// <summary>A region's place in the parent run's study. The region's sites answer under its name.</summary>
+/// <param name="Sites">The sites of the parent study, including the region.</param>
 internal sealed record RegionPlacement(string Name, IReadOnlyList<string> Sites);

@@ -1,15 +1,18 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>What a run asks of its sites and what it promises them. A site decides on it before anything about its data leaves.</summary>
+/// <summary>
+/// What a run requests from its sites and what it guarantees them. A site accepts or declines it before disclosing anything
+/// about its data.
+/// </summary>
 internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Method, RunProtection Protection)
 {
-    /// <summary>The operator who started the run; null for the run in the seeds' own configuration.</summary>
+    /// <summary>The operator who started the run; null for the run defined in the seed nodes' configuration.</summary>
     public string? RequestedBy { get; init; }
 
     /// <summary>The run's <c>description</c> setting.</summary>
     public string? Purpose { get; init; }
 
-    /// <summary>The schema that the run's file states, whole or in part; null if it states none.</summary>
+    /// <summary>The full or partial schema from the run file; null if the file has none.</summary>
     [JsonConverter(typeof(PartialSchemaConverter))]
     public Schema? Schema { get; init; }
 
@@ -19,10 +22,10 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     /// <summary>The analyses that the run computes instead of training; null if it trains or evaluates a model.</summary>
     public StudyPlan? Study { get; init; }
 
-    /// <summary>The sites of a run of analyses, in ordinal order; null if it takes whichever accept it.</summary>
+    /// <summary>The sites of a run of analyses, in ordinal order; null if any site that accepts the run may take part.</summary>
     public IReadOnlyList<string>? Sites { get; init; }
 
-    /// <summary>The folds in which a trained model is cross-validated first; null if it is not.</summary>
+    /// <summary>The folds for cross-validation before the final training; null if the run has none.</summary>
     public FoldTerms? Validation { get; init; }
 
     public static RunDescription Of(FederationOptions options)
@@ -50,15 +53,17 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
 
     public Sha256Digest Digest() => Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(this, AgreementJson.Default.RunDescription));
 
-    /// <summary>Whether that is this run, or one of the sub-runs for its column statistics, folds and test scores.</summary>
+    /// <summary>
+    /// Whether the name is that of this run, or of one of its sub-runs for column statistics, folds and test scores.
+    /// </summary>
     public bool Covers(string run) => run == Run || SumsRun.RunOf(run) == Run || ScoresRun.Of(run)?.Run == Run
         || (ValidationRuns.Of(run) is var (main, fold, _) && main == Run && (fold ?? 0) < Validation?.Count);
 
-    /// <summary>Whether these may be the sites of a run of analyses with this description.</summary>
+    /// <summary>Whether this description allows a run of analyses with the given sites.</summary>
     public bool Admits(IReadOnlyList<string> sites) =>
         sites.Count >= Protection.UploadsMin && Sites?.SequenceEqual(sites) != false;
 
-    /// <summary>How a task goes beyond this description, as a clause; null if it does not.</summary>
+    /// <summary>Returns a clause that explains how a task violates this description, or null if it complies.</summary>
     public string? Violation(ClientMessage.TrainTask task)
     {
         if (task.Terms is not { } terms || !Covers(terms.RunId))
@@ -82,7 +87,7 @@ internal sealed record RunDescription(string Run, DataRequest Data, RunMethod Me
     }
 }
 
-/// <summary>What a run trains, and how much of it a site does.</summary>
+/// <summary>The model that a run trains and the amount of work per site.</summary>
 /// <param name="SendsGradients">Whether sites send one gradient instead of training.</param>
 internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, int Epochs, int BatchSize, bool SendsGradients)
 {
@@ -96,7 +101,7 @@ internal sealed record RunMethod(ModelTerms Model, string Strategy, int Rounds, 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool WantsMetrics { get; init; }
 
-    /// <summary>What the run passes to the site's script; null for nothing.</summary>
+    /// <summary>The inputs that the run passes to the site's script; null if there are none.</summary>
     public ScriptInputs? Script { get; init; }
 
     /// <inheritdoc cref="RunDescription.Violation"/>

@@ -1,10 +1,10 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>What a run promises about the updates of its sites.</summary>
-/// <param name="UploadsMin">The fewest updates that a round combines.</param>
+/// <summary>The protections that a run guarantees for its sites' updates.</summary>
+/// <param name="UploadsMin">The minimum number of updates that a round combines.</param>
 internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, ReceiptDemand Receipts)
 {
-    /// <summary>The masks of a round with the full cohort; null without masks, or if such a round cannot be planned.</summary>
+    /// <summary>The masking parameters for a full cohort; null without masking, or if such a round cannot be planned.</summary>
     public MaskPlan? Masks { get; init; }
 
     public double? ClipNorm { get; init; }
@@ -30,7 +30,9 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
         ExamplePrivacy = run.Local.ExamplePrivacy,
     };
 
-    /// <summary>The first rule of a site's policy that a run with these promises breaks; null if it breaks none.</summary>
+    /// <summary>
+    /// Returns the first rule of a site's policy that these protections violate, or null if they satisfy the policy.
+    /// </summary>
     public PolicyRefusal? Judge(SitePolicy policy, string run, ISiteMemory memory) => policy.JudgePromises(
         new RunTerms(run, Cohort, UploadsMin, Privacy, Receipts), new LocalTraining { ClipNorm = ClipNorm, ExamplePrivacy = ExamplePrivacy },
         IsMasked, Masks, memory);
@@ -40,12 +42,13 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
     {
         if (Privacy is { } promised)
         {
-            // An adaptive bound changes from round to round, and a private round may have fewer slots than the quorum.
+            // Compare only the privacy terms. An adaptive clip bound changes every round, and a private round may have fewer
+            // slots than the quorum.
             return terms.Privacy is { } given && given with { ClipNorm = promised.ClipNorm } == promised ? null
-                : "its differential privacy is not the described one";
+                : "its differential privacy settings differ from the run's description";
         }
 
-        return task.Local.ExamplePrivacy != ExamplePrivacy ? "its example privacy is not the described one"
+        return task.Local.ExamplePrivacy != ExamplePrivacy ? "its example privacy settings differ from the run's description"
             : ClipNorm is { } bound && !(task.Local.ClipNorm <= bound) ? $"it does not clip updates to {bound}"
             : terms.UploadsMin < UploadsMin ? $"its round may combine as few as {terms.UploadsMin} updates"
             : null;
@@ -60,14 +63,14 @@ internal sealed record RunProtection(int Cohort, int UploadsMin, bool IsMasked, 
 
         try
         {
-            // An evaluation asks however many sites are there, so it promises only what its smallest round keeps.
+            // An evaluation uses all available sites, so it guarantees only the protection of its smallest possible round.
             int cohort = run.IsEvaluation ? Math.Max(run.MembersMin, run.UploadsMin) : run.Versions?.BufferSize ?? run.CohortSize;
             return MaskPlan.Of((encryption with { Dimension = 1 }).TaskFor(
                 run.RunId, new RoundNumber(1), 1, default, cohort, Math.Min(run.UploadsMin, cohort), clip: 1, privacy: null).Setting);
         }
         catch (ArgumentException)
         {
-            // Sites still judge the masks of each task.
+            // Sites still validate the masking parameters of each task.
             return null;
         }
     }

@@ -1,35 +1,35 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>What a seed wants of a node that holds a table.</summary>
+/// <summary>The action that a seed node requests from a node that holds a table.</summary>
 internal enum RunStage
 {
-    /// <summary>To say what its table is like.</summary>
+    /// <summary>Describe the table's columns.</summary>
     Describe,
 
-    /// <summary>To wait until other sites have said so too.</summary>
+    /// <summary>Wait until the other sites have described their tables.</summary>
     Wait,
 
-    /// <summary>To take part in adding up columns.</summary>
+    /// <summary>Contribute to the column statistics.</summary>
     Sum,
 
-    /// <summary>To train: by the schema that comes with this, or by the position of its columns where none does.</summary>
+    /// <summary>Train, using the brief's schema, or matching columns by position if there is none.</summary>
     Train,
 
-    /// <summary>Nothing: the run has ended, and no other is led.</summary>
+    /// <summary>Do nothing: the run has ended and no other run is active.</summary>
     Ended,
 
-    /// <summary>To judge the model of a run that has ended, and to say so.</summary>
+    /// <summary>Evaluate the model of a finished run and report completion.</summary>
     Judge,
 
-    /// <summary>To take part in adding up what that model answers.</summary>
+    /// <summary>Contribute to the sum of the final model's test scores.</summary>
     AddScores,
 
-    /// <summary>To answer the queries of a run of analyses, if the site is one of <see cref="RunBrief.Sites"/>.</summary>
+    /// <summary>Answer the queries of a run of analyses, if the site is in <see cref="RunBrief.Sites"/>.</summary>
     Compute,
 
-    /// <summary>To train as for <see cref="Train"/>, without the fold that the brief's run names.</summary>
+    /// <summary>Train as for <see cref="Train"/>, excluding the fold identified by the brief's run name.</summary>
     TrainFold,
 
-    /// <summary>To answer the queries that score the held-out rows of all folds.</summary>
+    /// <summary>Answer the queries that score the held-out rows of all folds.</summary>
     ScoreFolds,
 }

@@ -1,15 +1,16 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>Makes text that operators wrote safe to show in a terminal or on a page.</summary>
+/// <summary>Sanitises operator input for display in a terminal or on a web page.</summary>
 internal static class SafeText
 {
-    /// <summary>
-    /// The text on one line. Control characters, and invisible ones that hide or reorder text, appear as escapes.
-    /// </summary>
+    /// <summary>Escapes control characters, line breaks, and invisible characters that can hide or reorder text.</summary>
     public static string Visible(string text) =>
         !text.Any(IsHidden) ? text : string.Concat(text.Select(c => IsHidden(c) ? $"\\u{(int)c:x4}" : $"{c}"));
 
-    /// <summary>Also without runs of spaces, which could wrap a terminal's line and pose as the next heading.</summary>
+    /// <summary>
+    /// Returns the escaped text on one line with whitespace collapsed. Long runs of spaces could wrap a terminal line and
+    /// imitate a heading.
+    /// </summary>
     public static string Line(string text) =>
         string.Join(' ', Visible(text.ReplaceLineEndings(" ")).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
 

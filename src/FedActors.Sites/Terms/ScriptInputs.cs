@@ -5,18 +5,20 @@ namespace FedActors.Sites.Terms;
 /// <summary>What a run passes to each site's script: <c>model.settings</c> and <c>model.arguments</c>.</summary>
 internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> Arguments)
 {
-    /// <summary>Null if the run passes nothing, so that such a run keeps its description.</summary>
+    /// <summary>Returns null if the run passes no inputs, so that the digest of its description is unchanged.</summary>
     public static ScriptInputs? Of(ModelOptions model) => model.HasScriptInputs ? new(JsonElement.Parse(model.Settings), model.Arguments) : null;
 
-    /// <summary>A node's model with the run's inputs instead of those in its own file.</summary>
+    /// <summary>Returns a node's model options with the run's inputs replacing those from the node's configuration.</summary>
     public static ModelOptions Over(ScriptInputs? run, ModelOptions own) => own with
     {
         Settings = run?.Settings is { ValueKind: JsonValueKind.Object } settings ? settings.GetRawText() : ModelOptions.NoSettings,
         Arguments = run?.Arguments ?? [],
     };
 
-    /// <summary>The first input that a site's policy does not list; null if it lists all.</summary>
-    /// <remarks>A text can name a file, a host or code to load, so a name alone allows only numbers, true and false.</remarks>
+    /// <summary>Returns a refusal for the first input that the site's policy does not allow, or null if it allows all.</summary>
+    /// <remarks>
+    /// A string can name a file, a host or code to load, so a policy entry with only a name allows only numbers and Booleans.
+    /// </remarks>
     public PolicyRefusal? Judge(SitePolicy policy, string run)
     {
         foreach ((string name, JsonElement value) in Leaves("", Settings))
@@ -48,7 +50,7 @@ internal sealed record ScriptInputs(JsonElement Settings, IReadOnlyList<string> 
             rule, SafeText.Line($"run {run}: its model.{rule} pass {found} to the script. To allow that, add \"{entry}\" to node.policy.{rule}"));
     }
 
-    /// <summary>The inputs in words, for the person who approves the run.</summary>
+    /// <summary>Describes the inputs for the person who approves the run.</summary>
     public override string ToString() => string.Join(" and ", new[]
     {
         Leaves("", Settings).Any() ? $"the settings {Settings.GetRawText()}" : null,

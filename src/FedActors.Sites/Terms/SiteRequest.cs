@@ -1,28 +1,30 @@
 namespace FedActors.Sites.Terms;
 
-/// <summary>A run's description together with what it means at one site. A person approves exactly this.</summary>
+/// <summary>A run's description combined with its effect at one site. This is exactly what a person approves.</summary>
 /// <param name="DataSet">The name of the site's data set; <see cref="DefaultDataSet"/> for its <c>data</c> section.</param>
-/// <param name="Allowed">What the site's policy lets leave beside updates.</param>
+/// <param name="Allowed">The metrics that the site's policy allows it to disclose in addition to updates.</param>
 internal sealed record SiteRequest(string Federation, RunDescription Description, string DataSet, int CellMin, SiteMetrics Allowed)
 {
     public const string DefaultDataSet = DataSetRules.DefaultName;
 
-    /// <summary>The column to predict; null if the data are no table.</summary>
+    /// <summary>The column to predict; null if the data are not a table.</summary>
     public string? Label { get; init; }
 
-    /// <summary>The other columns that the run may use; null if the data are no table.</summary>
+    /// <summary>The other columns that the run may use; null if the data are not a table.</summary>
     public IReadOnlyList<string>? Columns { get; init; }
 
-    /// <summary>How many rows the run selects at present; null if that is not known. New rows need no new approval.</summary>
+    /// <summary>
+    /// The number of rows that the run currently selects; null if unknown. New rows do not require a new approval.
+    /// </summary>
     public long? Rows { get; init; }
 
-    /// <summary>Null if the run trains.</summary>
+    /// <summary>The details of the analyses; null for a training run.</summary>
     public StudyRequest? Study { get; init; }
 
-    /// <summary>Without what may change while an approval lasts.</summary>
+    /// <summary>Returns a copy without the fields that may change while an approval remains valid.</summary>
     public SiteRequest Lasting() => this with { Rows = null, Study = Study?.Lasting() };
 
-    /// <summary>What an approval is bound to.</summary>
+    /// <summary>Returns the digest that an approval is bound to.</summary>
     public Sha256Digest Digest() =>
         Sha256Digest.Of(JsonSerializer.SerializeToUtf8Bytes(Lasting(), AgreementJson.Default.SiteRequest));
 }

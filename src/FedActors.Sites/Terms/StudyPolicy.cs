@@ -8,8 +8,10 @@ internal static class StudyPolicy
     private const SiteMetrics Needed = SiteMetrics.Columns | SiteMetrics.Examples;
     private const SiteMetrics Scores = SiteMetrics.TestLoss | SiteMetrics.TestAccuracy | SiteMetrics.TestScores;
 
-    /// <summary>The first rule that the run breaks; null if it breaks none.</summary>
-    /// <param name="forOperator">A clause for the seed that names the setting. It has nothing of the site's rows.</param>
+    /// <summary>Returns the first rule that the run violates, or null if it complies.</summary>
+    /// <param name="forOperator">
+    /// A clause for the seed node that names the setting. It discloses nothing about the site's rows.
+    /// </param>
     public static PolicyRefusal? Validate(RunDescription run, AnalysisNeeds needs, DataSetRules rules, out string? forOperator)
     {
         (string Rule, string Problem)? broken = OwnRule(run.Study!, needs, rules);
@@ -20,17 +22,21 @@ internal static class StudyPolicy
             return new PolicyRefusal(rule, $"run {run.Run}: {problem}");
         }
 
-        // Only a privacy budget would read the site's memory, and that has excluded the run already.
+        // An empty run history is enough: only a privacy budget would read it, and a budget has already excluded this run
+        // above.
         refusal ??= ForQueries(rules.Policy) is { } policy ? run.Protection.Judge(policy, run.Run, new SiteMemory(() => default))
             : null;
         forOperator = refusal is null ? null : $"policy: {refusal.Rule}";
         return refusal;
     }
 
-    /// <summary>A site's policy without the bound for clipping, which concerns updates only.</summary>
+    /// <summary>Returns a site's policy without the clip bound, which applies only to model updates.</summary>
     public static SitePolicy? ForQueries(SitePolicy? policy) => policy is null ? null : policy with { ClipMax = null };
 
-    /// <summary>What the site allows a computation: its <c>permissions</c>, and what follows from its <c>metrics</c>.</summary>
+    /// <summary>
+    /// Returns the site's permissions for computations: its <c>permissions</c> setting plus those implied by its <c>metrics</c>
+    /// setting.
+    /// </summary>
     public static SitePermissions PermissionsOf(DataSetRules rules) => rules.Permissions
         | (rules.Metrics is { Noise: 0 } exact && exact.Allows(SiteMetrics.TestScores) ? SitePermissions.TestScores : 0)
         | (rules.Metrics is { Noise: 0 } all && all.Allows(Scores | SiteMetrics.Examples) ? SitePermissions.FiguresBySite : 0);
@@ -40,7 +46,7 @@ internal static class StudyPolicy
         if (rules.ExampleBudget is not null || rules.Policy is { PrivacyRequired: not PrivacyUnit.None }
             or { EpsilonMax: not null } or { TotalEpsilonMax: not null } or { NoiseMin: not null })
         {
-            return ("privacy-required", "analyses are exact, and the site demands differential privacy in "
+            return ("privacy-required", "analyses are exact, but the site requires differential privacy in "
                 + (rules.ExampleBudget is null ? "node.policy.privacy" : "node.example-privacy"));
         }
 
@@ -51,7 +57,7 @@ internal static class StudyPolicy
 
         if (!rules.Metrics.Allows(Needed))
         {
-            return ("metrics", "analyses name columns and count rows, so the site must add columns and examples to "
+            return ("metrics", "analyses disclose column names and row counts, so the site must add columns and examples to "
                 + "node.policy.metrics");
         }
 

@@ -52,12 +52,12 @@ public sealed class QueryClientTests : IDisposable
         site.Take(new ClientInput.FromAggregator(new ClientMessage.Answer(site.Task.Key, UpdateAnswer.RefusedInvalid)));
 
         Assert.Null(site.Answer(site.Next(2, Second, attempt: 3), 8));
-        Assert.Equal("its keys have masked another answer in round 2", site.Declined);
+        Assert.Equal("its keys were already used to mask another answer in round 2", site.Declined);
     }
 
     [Theory]
-    [InlineData("shrunk", "the list of keys has 3 sites; the task promises 4")]
-    [InlineData("twice", "the key in slot 3 is not valid: site client-2 sits in another slot")]
+    [InlineData("shrunk", "the list of keys has 3 sites, but the task specifies 4")]
+    [InlineData("twice", "the key in slot 3 is not valid: site client-2 already has another slot")]
     [InlineData("swapped", "the key in slot 3 is not valid: its site has not signed it")]
     [InlineData("other run", "the key in slot 3 is not valid: its site has not signed it")]
     [InlineData("own key replayed", "the list of keys lacks this site's key")]
@@ -84,7 +84,7 @@ public sealed class QueryClientTests : IDisposable
         ClientMessage.TrainTask task = TaskOf("run", slot: 0, sites: 4);
 
         Assert.Contains("has approved masked answers", DeclineOf(task with { Query = task.Query! with { IsMasked = false } }));
-        Assert.Contains("the task is no query", DeclineOf(task with { Query = null }));
+        Assert.Contains("the task is not a query", DeclineOf(task with { Query = null }));
         Assert.Contains("masks need 3", DeclineOf(TaskOf("run", slot: 0, sites: 2)));
         Assert.Equal("policy: cohort-min", DeclineOf(task, new SitePolicy { Runs = ["*"], CohortMin = 5 }));
         Assert.Null(DeclineOf(task, new SitePolicy { Runs = ["*"], CohortMin = 4, EncryptionRequired = true, Dimensions = [7] }));

@@ -76,7 +76,7 @@ public sealed class MaskedRoundTests
         }
 
         run.ExpectEnd(RunEndReason.Failed, 0);
-        Assert.StartsWith("round 1 failed 2 times in a row; centres that open no further sum of it, after 2 from the same model: 4 (", run.End.Detail, StringComparison.Ordinal);
+        Assert.StartsWith("round 1 failed 2 times in a row; sites that refuse to unmask again, after 2 sums from the same model: 4 (", run.End.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

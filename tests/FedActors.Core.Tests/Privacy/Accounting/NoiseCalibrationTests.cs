@@ -22,7 +22,7 @@ public sealed class NoiseCalibrationTests
     }
 
     [Fact]
-    public void An_impossible_wish_is_refused() => Assert.Contains("larger epsilon", Assert.Throws<ArgumentException>(() => NoiseCalibration.NoiseMultiplier(
+    public void An_impossible_wish_is_refused() => Assert.Contains("Increase epsilon", Assert.Throws<ArgumentException>(() => NoiseCalibration.NoiseMultiplier(
         new RdpAccountant(), noise => [new PrivacyEvent.SampledGaussian(noise, 1, long.MaxValue / 2)], 1e-3, 1e-9)).Message, StringComparison.Ordinal);
 
     [Fact]
