@@ -1,6 +1,9 @@
 namespace FedActors.Configuration;
 
-/// <summary>The section <c>akka</c> of a seed or node: any of Akka.NET's own settings but those on which the trust between members rests.</summary>
+/// <summary>
+/// The <c>akka</c> section of a seed node or node. It accepts any Akka.NET setting except those that trust between cluster
+/// members depends on.
+/// </summary>
 internal static class AkkaSettings
 {
     private const string Name = "akka";
@@ -8,32 +11,35 @@ internal static class AkkaSettings
     private static readonly (string[] Settings, string Reason)[] Refused =
     [
         (["actor.serializers", "actor.serialization-bindings", "actor.serialization-identifiers"],
-            "a serializer decides which objects another member can make here. Register messages of your own in the program instead, with akka.WithMessages (docs/CLUSTER.md)."),
+            "a serializer decides which objects another cluster member can create in this process. Register your own messages "
+            + "in the program instead, with akka.WithMessages (docs/CLUSTER.md)."),
         (["actor.provider", "remote.enabled-transports", "remote.fed", "remote.dot-netty"],
-            "members talk over the connection that a node has with its seed, and over no other. Remove it."),
-        (["cluster.roles"], "a member's role is that of its certificate. Remove it."),
+            "cluster members communicate only over the connection between a node and its seed node. Remove it."),
+        (["cluster.roles"], "a member's role comes from its certificate. Remove it."),
         (["cluster.seed-nodes", "cluster.downing-provider-class", "cluster.split-brain-resolver", "cluster.run-coordinated-shutdown-when-down", "cluster.failure-detector.implementation-class"],
-            "the seeds decide who is a member, by the lease in their store. Remove it."),
+            "the seed nodes decide cluster membership, using the lease in their store. Remove it."),
     ];
 
     public static SettingEntry Entry { get; } = new(
         Name,
-        "Settings of Akka.NET for the actor system that makes this process a member of the cluster, as Akka.NET names them, for example actor.ask-timeout = 5 s or "
-        + "loglevel = INFO. They go before those of FedActors; serializers, transports, roles and who decides about members cannot be changed.",
-        "section of Akka.NET", "{}", [])
+        "Akka.NET settings for the actor system through which this process joins the cluster, for example actor.ask-timeout = "
+        + "5 s or loglevel = INFO. They override the values that FedActors sets. Serializers, transports, roles and membership "
+        + "management cannot be changed.",
+        "Akka.NET section", "{}", [])
     {
         Scope = SettingScope.Of(SettingPlace.Seed | SettingPlace.Region) | (Scopes.Nodes & Scopes.Written("node.membership", NodeMembership.Member, NodeMembership.Member)),
         IsDefault = root => root.Json(Name) == "{}",
     };
 
-    /// <exception cref="HoconException">It has a setting that cannot be changed.</exception>
+    /// <exception cref="HoconException">The section contains a setting that cannot be changed.</exception>
     public static string Read(ConfigSection root)
     {
         string json = root.Json(Name) ?? "{}";
         using JsonDocument section = JsonDocument.Parse(json);
         if (section.RootElement.ValueKind != JsonValueKind.Object)
         {
-            throw root.Error(Name, "found a value; wanted is a section in braces, for example akka { actor.ask-timeout = 5 s }.");
+            throw root.Error(Name,
+                "found a value; expected a section in braces, for example akka { actor.ask-timeout = 5 s }.");
         }
 
         foreach ((string[] settings, string reason) in Refused)

@@ -1,8 +1,8 @@
 namespace FedActors.Configuration;
 
 /// <summary>
-/// Reads a federated run from a configuration. Every setting has a default and a range; a mistake is a <see cref="HoconException"/> that
-/// names the place, the setting, what is allowed and the fix.
+/// Reads a federated run from a configuration. Every setting has a default and a range. An invalid value causes a
+/// <see cref="HoconException"/> that gives the location, the setting, the allowed values and the fix.
 /// </summary>
 internal static class FederationReader
 {
@@ -11,7 +11,9 @@ internal static class FederationReader
     public static IReadOnlyList<string> SimulatorSections { get; } =
         ["cluster", "devices", "network", "membership", "faults", "concurrent", "table"];
 
-    /// <summary>Reads a configuration that no one else reads: the simulator's sections are passed over, unknown settings are refused.</summary>
+    /// <summary>
+    /// Reads a configuration that has no other reader. Simulator sections are skipped and unknown settings are rejected.
+    /// </summary>
     public static FederationOptions ReadAlone(ConfigSection root)
     {
         FederationOptions options = Read(root);
@@ -19,30 +21,33 @@ internal static class FederationReader
         return options;
     }
 
-    /// <summary>Reads a configuration that is no file, such as one in a store.</summary>
-    /// <param name="source">What messages call it.</param>
+    /// <summary>Reads a configuration from text, such as the settings in a store.</summary>
+    /// <param name="source">The name of the source in error messages.</param>
     public static FederationOptions ReadText(string text, string source) => ReadAlone(new ConfigSection(HoconDocument.ParseText(text, source)));
 
-    /// <summary>Reads the settings of a run; the caller reads its own sections and then has the root reject what is unknown.</summary>
+    /// <summary>Reads the settings of a run. The caller then reads its own sections and rejects unknown settings.</summary>
     public static FederationOptions Read(ConfigSection root) =>
         Read(root, StudySettings.AreIn(root) ? StudyRun.Usual(root, isLocal: false) : TableTraining.Usual(root), isNode: false);
 
-    /// <summary>Reads a run of analyses for a process that holds the tables of all sites, and must have every method.</summary>
+    /// <summary>
+    /// Reads an analysis run for a process that holds the tables of all sites. Every method must be installed in that process.
+    /// </summary>
     public static FederationOptions ReadLocalStudy(ConfigSection root)
     {
         FederationOptions options = Read(root, StudyRun.Usual(root, isLocal: true), isNode: false);
         StudyReader.RequireInstalled(root, options);
-        return options.Data.IsTable ? options : throw root.Error("data", "found no table. Within one process, name each site's file in "
-            + "data.csv.files, or one file in data.csv.file and its column of sites in data.csv.key. fedactors start uses the sites' own tables.");
+        return options.Data.IsTable ? options : throw root.Error("data",
+            "found no table. To run in one process, list each site's file in data.csv.files, or name one file in data.csv.file "
+            + "and its site column in data.csv.key. fedactors start uses the sites' own tables.");
     }
 
-    /// <summary>The same with the defaults that earlier releases gave a seed's file.</summary>
+    /// <summary>Reads a run with the defaults that earlier releases applied to a seed node's file.</summary>
     internal static FederationOptions ReadAsEarlierSeed(ConfigSection root) =>
         StudySettings.AreIn(root) ? Read(root) : Read(root, TableTraining.EarlierForSeed(root), isNode: false);
 
     /// <summary>
-    /// Reads the settings that a worker node shares with the run. Its data are its own unless <c>data.centres</c> says that they are to be
-    /// divided; settings of the run that a node has no use for are read and checked all the same, so that one file may serve both.
+    /// Reads the settings that a node shares with the run. The node uses all of its data unless <c>data.centres</c> partitions
+    /// it. Run settings that a node does not use are still read and validated, so that one file can serve both.
     /// </summary>
     internal static FederationOptions ReadForNode(ConfigSection root) => Read(root, FederationSettings.Defaults with { Data = FederationSettings.Defaults.Data with { Centres = 1, RunMayNameLabel = true } }, isNode: true);
 
@@ -56,10 +61,11 @@ internal static class FederationReader
 
         if (options.Data.Csv.Files.Count > 0 && !isNode)
         {
-            throw root.Error("data.csv.files", "it applies to analyses only. To train, join the files and divide them with data.csv.key.");
+            throw root.Error("data.csv.files",
+                "this setting applies only to analyses. To train, concatenate the files and partition them with data.csv.key.");
         }
 
-        // A node's file may include the run's, and takes its analyses from the seeds in any case.
+        // A node's file may include the run file, but a node always receives its analyses from the seed nodes.
         options = options with { Study = null, Validation = isNode ? null : options.Validation };
         options = isNode ? options : WithCohort(root, StartedFrom(options));
         options = options is { SyntheticTraining: true } or { Data.Schema.Picture: not null } ? TableTraining.WithoutTables(options) : options;
@@ -67,7 +73,7 @@ internal static class FederationReader
         LocalTraining local = options.Run.Local with
         {
             GradientOnly = options.Strategy.IsFedSgd,
-            // Who has no test examples asks those who have.
+            // A leader without test examples asks the sites to evaluate the model.
             Measure = isNode ? null : (options.Data.Source, options.Run.BestBy) switch
             {
                 (_, ModelMeasure.Named) or (DataSource.None, ModelMeasure.Loss or ModelMeasure.Accuracy) => null,
@@ -91,7 +97,7 @@ internal static class FederationReader
         };
         options = options with
         {
-            // What concerns a round's updates as a whole is nothing that a node could keep or break.
+            // These options apply to a round's updates as a whole, so a single node cannot enforce or violate them.
             Run = isNode
                 ? run with { Rule = null, Privacy = null, Encryption = null, Selection = new() }
                 : RuleSettings.WithQuorum(run, isSet: root.Section("run").HasValue("uploads-min")),
@@ -105,11 +111,14 @@ internal static class FederationReader
         return options;
     }
 
-    /// <summary>Where the file does not say how many centres are asked in a round, no more are than there are.</summary>
+    /// <summary>Limits the default cohort to the number of sites.</summary>
     private static FederationOptions WithCohort(ConfigSection root, FederationOptions options) =>
         root.Section("run").HasValue("cohort") || options.Data.Centres >= options.Run.CohortSize ? options : options with { Run = options.Run with { CohortSize = options.Data.Centres } };
 
-    /// <summary>Reads the weights that a run starts from. They have learnt from columns in certain scales, which go with them.</summary>
+    /// <summary>
+    /// Identifies the initial weights and adopts their schema, because the weights are valid only for the column scaling that
+    /// they were trained with.
+    /// </summary>
     private static FederationOptions StartedFrom(FederationOptions options)
     {
         if (options.Model.From is not { } from)

@@ -6,7 +6,7 @@ internal static class HostSettings
 {
     private const int SeedsMax = 100;
 
-    /// <summary>A directory, relative to the file that names it, or to the configuration where none does.</summary>
+    /// <summary>A directory, relative to the file that sets it. The default is relative to the configuration file.</summary>
     public static SettingType<string> Place { get; } = Text with
     {
         Words = "directory",
@@ -14,7 +14,7 @@ internal static class HostSettings
             Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf(name)), section.HasValue(name) ? section.RequiredString(name) : usual),
     };
 
-    /// <summary>Where a seed listens.</summary>
+    /// <summary>The address and port on which a seed node listens.</summary>
     public static SettingType<string> Endpoint { get; } = Text.Unless(written => ValidateEndpoint(written, 7443));
 
     public static SettingType<string?> EndpointOrNull { get; } = TextOrNull.Unless(written => written is null ? null : ValidateEndpoint(written, 8080));
@@ -30,10 +30,10 @@ internal static class HostSettings
         Words = $"list of https addresses, at most {SeedsMax}",
         Read = (section, name, usual) => section.Strings(name, usual) is { Count: <= SeedsMax } written
             ? [.. written.Select(address => Address(section, name, address)).Distinct(StringComparer.OrdinalIgnoreCase)]
-            : throw section.Error(name, $"found {section.Strings(name).Count} addresses; wanted are at most {SeedsMax}."),
+            : throw section.Error(name, $"found {section.Strings(name).Count} addresses; expected at most {SeedsMax}."),
     };
 
-    /// <summary>The same, where one address needs no list, and null is none.</summary>
+    /// <summary>A list of addresses, a single address, or null for none.</summary>
     public static SettingType<IReadOnlyList<string>> AddressOrSeveral { get; } = Addresses with
     {
         Words = $"https address, list of at most {SeedsMax}, or null",
@@ -41,23 +41,30 @@ internal static class HostSettings
         Text = addresses => addresses.Count == 0 ? "null" : Addresses.Text(addresses),
     };
 
-    /// <summary>How seeds are dialled: <c>environment</c>, <c>none</c>, or the address of an HTTP proxy. What is wrong is not quoted: it may hold a password.</summary>
+    /// <summary>
+    /// How to connect to seed nodes: <c>environment</c>, <c>none</c>, or the address of an HTTP proxy. Errors do not quote the
+    /// value, because it may contain a password.
+    /// </summary>
     public static SettingType<string> Proxy { get; } = (Text with { Words = "environment, none, or http address" }).Unless(written =>
         written is "environment" or "none"
         || (Uri.TryCreate(written, UriKind.Absolute, out Uri? address) && address.Scheme == Uri.UriSchemeHttp && address.Host.Length > 0 && address.PathAndQuery == "/")
             ? null
-            : "wanted is environment, none, or http, a host and a port, for example http://proxy.example:3128 or http://USER:PASSWORD@proxy.example:3128.");
+            : "expected environment, none, or an http address with a host and port, for example http://proxy.example:3128 or "
+                + "http://USER:PASSWORD@proxy.example:3128.");
 
     public static SettingSection<LogOptions> Log { get; } = new SettingSection<LogOptions>()
-        .Set("format", OneOf<LogFormat>(), o => o.Format, "text, or json with one object a line.")
-        .Set("level", OneOf<LogVerbosity>(), o => o.Level, "error, warning, info (a line for each round or task, and for whoever comes and goes) or debug.");
+        .Set("format", OneOf<LogFormat>(), o => o.Format, "The log format: text, or json with one object per line.")
+        .Set("level", OneOf<LogVerbosity>(), o => o.Level,
+            "The log level: error, warning, info or debug. info logs each round or task, and each node that joins or leaves.");
 
-    /// <summary>Refuses what nobody reads; the sections of a simulated world are passed over, so that one file of a run serves all.</summary>
+    /// <summary>
+    /// Rejects unknown settings. Simulator sections are skipped, so that every command can use the same run file.
+    /// </summary>
     public static void RejectUnknown(ConfigSection root)
     {
         foreach (string section in FederationReader.SimulatorSections)
         {
-            // Asking makes the name known.
+            // Querying a name marks it as known.
             root.HasValue(section);
         }
 
@@ -67,7 +74,8 @@ internal static class HostSettings
         }
         catch (HoconException error) when (error.Path is "node" or "seed-node" or "akka" or "operator")
         {
-            string file = error.Path switch { "node" => "a node's file", "seed-node" => "a seed's file", "akka" => "the file of a seed or node", _ => "operator.conf" };
+            string file = error.Path switch { "node" => "a node's file", "seed-node" => "a seed node's file", "akka" =>
+                "the file of a seed node or node", _ => "operator.conf" };
             throw root.Error(error.Path, $"found a section that has no effect here; it belongs in {file}.");
         }
         catch (HoconException error) when (error.Path is { } path && root.String("model.kind", "") is "python" or "flower" or "nvflare"
@@ -80,12 +88,15 @@ internal static class HostSettings
 
     private static string? ValidateEndpoint(string written, int example) => System.Net.IPEndPoint.TryParse(written, out _) && written.Contains(':', StringComparison.Ordinal)
         ? null
-        : $"found \"{written}\"; wanted is an IP address of this machine and a port, for example 0.0.0.0:{example} for all of its addresses, or [::]:{example}.";
+        : $"found \"{written}\"; expected a local IP address and a port, for example 0.0.0.0:{example} or [::]:{example} for "
+            + "all addresses of this machine.";
 
-    /// <summary>An https address without a path, as it is compared and dialled.</summary>
+    /// <summary>Returns the normalised form of an https address, which must not have a path.</summary>
     private static string Address(ConfigSection section, string name, string written) =>
         Uri.TryCreate(written, UriKind.Absolute, out Uri? address) && address.Scheme == Uri.UriSchemeHttps && address.PathAndQuery == "/"
             && address.UserInfo.Length == 0 && address.Fragment.Length == 0
             ? address.GetLeftPart(UriPartial.Authority)
-            : throw section.Error(name, $"found \"{written}\"; wanted is https, a host and a port and nothing else, for example https://seed.example:7443.");
+            : throw section.Error(name,
+                $"found \"{written}\"; expected an https address with only a host and port, for example "
+                + "https://seed.example:7443.");
 }

@@ -1,30 +1,35 @@
 namespace FedActors.Configuration;
 
-/// <summary>A setting that is written where it has no effect.</summary>
-/// <param name="Problem">Why it has none, and where it belongs.</param>
+/// <summary>A setting that appears in a file in which it has no effect.</summary>
+/// <param name="Problem">Why the setting has no effect, and where it belongs.</param>
 internal sealed record IneffectiveSetting(string Path, HoconOrigin Origin, string Problem)
 {
     public override string ToString() => $"{Origin}: {Path} {Problem}";
 }
 
-/// <summary>Compares what a configuration sets with the scopes of the declarations.</summary>
+/// <summary>Checks the settings of a configuration against their declared scopes.</summary>
 internal static class IneffectiveSettings
 {
     private static readonly (string Path, SettingEntry Entry)[] OfRun = [.. ReferenceConfiguration.Run.Settings];
 
-    // The simulator declares what is in these sections.
+    // The contents of these sections are declared by the simulator.
     private static readonly (string Path, SettingEntry Entry)[] OfWorld =
     [
         .. FederationReader.SimulatorSections.Select(name => (name, new SettingEntry(name, "", "section", "", []) { Scope = SettingScope.Of(SettingPlace.Simulate) })),
     ];
 
-    /// <summary>Those of a run's file. <c>fedactors run</c> has a line of its own for the simulator's sections.</summary>
-    /// <param name="more">The settings that the reader has beside those of a run.</param>
-    /// <exception cref="HoconException">One of them is refused outside its scope.</exception>
+    /// <summary>
+    /// Finds the ineffective settings of a run file. <c>fedactors run</c> reports simulator sections separately.
+    /// </summary>
+    /// <param name="more">The caller's settings in addition to those of a run.</param>
+    /// <exception cref="HoconException">A setting with a strict scope is used outside that scope.</exception>
     public static IneffectiveSetting[] In(SettingPlace place, ConfigSection root, FederationOptions options, SettingFile? more = null) =>
         [.. Find([.. OfRun, .. place == SettingPlace.Run ? [] : OfWorld, .. more?.Settings ?? []], root, _ => new SettingUse(place, options, root))];
 
-    /// <summary>Those of a seed's or a region's file. The run's file that it includes may also serve nodes and trials.</summary>
+    /// <summary>
+    /// Finds the ineffective settings of a seed node's or region's file. An included run file may also be used by nodes and
+    /// local trials.
+    /// </summary>
     /// <inheritdoc cref="In"/>
     public static IneffectiveSetting[] InSeed(ConfigSection root, SeedOptions seed)
     {
@@ -39,7 +44,9 @@ internal static class IneffectiveSettings
         ];
     }
 
-    /// <summary>Those of a node's file. The run's file that it includes is for the seeds to check.</summary>
+    /// <summary>
+    /// Finds the ineffective settings of a node's file. An included run file is checked by the seed nodes instead.
+    /// </summary>
     /// <inheritdoc cref="In"/>
     public static IneffectiveSetting[] InNode(ConfigSection root, NodeOptions node)
     {
@@ -56,7 +63,7 @@ internal static class IneffectiveSettings
         ];
     }
 
-    /// <summary>Those that have no effect in any variant of a file, such as the trials of a sweep.</summary>
+    /// <summary>Returns the settings that are ineffective in every variant of a file, such as every trial of a sweep.</summary>
     public static IneffectiveSetting[] InAll(IEnumerable<IneffectiveSetting[]> variants)
     {
         IneffectiveSetting[]? common = null;
@@ -72,7 +79,7 @@ internal static class IneffectiveSettings
         return common ?? [];
     }
 
-    /// <param name="useOf">How a setting that is written there is used; null if somebody else checks it.</param>
+    /// <param name="useOf">Returns how a setting from the given origin is used, or null if another process checks it.</param>
     private static IEnumerable<IneffectiveSetting> Find(
         IEnumerable<(string Path, SettingEntry Entry)> settings, ConfigSection root, Func<HoconOrigin, SettingUse?> useOf)
     {
@@ -98,7 +105,8 @@ internal static class IneffectiveSettings
                 continue;
             }
 
-            // Files that list every setting repeat the defaults. In the file of a node or region even a default may contradict the run.
+            // Defaults are accepted, because some files list every setting. In a node's or region's file, however, even a
+            // default may contradict the run.
             bool contradictsRun = use.Place is SettingPlace.Node or SettingPlace.Region && !scope.Has(use.Place);
             if (contradictsRun || !IsDefault(path, entry, root))
             {
@@ -110,7 +118,10 @@ internal static class IneffectiveSettings
     private static bool IsDefault(string path, SettingEntry entry, ConfigSection root) =>
         entry.IsDefault?.Invoke(path.LastIndexOf('.') is > 0 and var dot ? root.Section(path[..dot]) : root) == true;
 
-    /// <summary>The files that describe a run and no process: they name the run or set its rounds, and have none of the host's own settings.</summary>
+    /// <summary>
+    /// Returns the files that describe only a run: they set its name or a <c>run</c> setting, and none of the host's own
+    /// settings.
+    /// </summary>
     private static HashSet<string> RunFilesOf(ConfigSection root, SettingFile host)
     {
         IEnumerable<string> FilesOf(IEnumerable<string> paths) =>

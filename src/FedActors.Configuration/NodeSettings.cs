@@ -2,10 +2,12 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration;
 
-/// <summary>A worker node's process as its configuration describes it: the section <c>node</c>, its data and its model.</summary>
+/// <summary>The configuration of a node: the <c>node</c> section, the data and the model.</summary>
 internal sealed record NodeOptions
 {
-    /// <summary>The settings that the node shares with the run: data, partition, model, clipping, seed, threads.</summary>
+    /// <summary>
+    /// The settings that the node shares with the run: data, partition, model, clipping, random seed and threads.
+    /// </summary>
     public required FederationOptions Federation { get; init; }
 
     public required string Kit { get; init; }
@@ -36,24 +38,27 @@ internal sealed record NodeOptions
     /// <summary>The rules for the data in <see cref="Federation"/>, and the defaults for those of <see cref="DataSets"/>.</summary>
     public DataSetRules Rules { get; init; } = new();
 
-    /// <summary>The data sets that runs may choose by name.</summary>
+    /// <summary>The data sets that runs can select by name.</summary>
     public IReadOnlyList<NamedDataSet> DataSets { get; init; } = [];
 
-    /// <summary>Whether the file has a <c>data</c> section, which is the data set of runs that name none.</summary>
+    /// <summary>Whether the file has a <c>data</c> section. Runs that do not name a data set use it.</summary>
     public bool HasDefaultDataSet { get; init; } = true;
 
     public int ReceiptsMax { get; init; } = 10_000;
 
-    /// <summary>Akka.NET's own settings for the process's part in the cluster, as JSON.</summary>
+    /// <summary>The Akka.NET settings of the process's cluster actor system, as JSON.</summary>
     public string Akka { get; init; } = "{}";
 
     public LogOptions Log { get; init; } = new();
 
-    /// <summary>What the file sets without effect, for the log.</summary>
+    /// <summary>The settings in the file that have no effect, to be logged as warnings.</summary>
     public IReadOnlyList<IneffectiveSetting> Ineffective { get; init; } = [];
 
-    /// <summary>This node with one of its data sets as its data, under that set's rules and with its ledgers; null if it has no such set.</summary>
-    /// <param name="name">Null for the default one.</param>
+    /// <summary>
+    /// Returns the options for the named data set, with that set's data, rules and ledgers, or null if the node has no such
+    /// set.
+    /// </summary>
+    /// <param name="name">The name of the data set; null for the default set.</param>
     public NodeOptions? WithDataSet(string? name) => name is null or DataSetRules.DefaultName ? HasDefaultDataSet ? this : null
         : DataSets.FirstOrDefault(set => set.Name.Equals(name, StringComparison.OrdinalIgnoreCase)) is not { } found ? null
         : this with
@@ -65,12 +70,16 @@ internal sealed record NodeOptions
 
 internal enum NodeMembership { Guest, Member }
 
-/// <summary>Reads a worker node's configuration: the section <c>node</c> and what it shares with the run.</summary>
+/// <summary>Reads a node's configuration: the <c>node</c> section and the settings that it shares with the run.</summary>
 internal static class NodeReader
 {
-    /// <summary>Reads it; sections of the simulator are passed over, unknown settings are refused.</summary>
-    /// <param name="hasTrainer">Whether somebody else trains: then the data may be declared, as for a seed.</param>
-    /// <exception cref="HoconException">A setting is wrong; the message names the place, the setting, what is allowed and the fix.</exception>
+    /// <summary>Reads the configuration. Simulator sections are skipped and unknown settings are rejected.</summary>
+    /// <param name="hasTrainer">
+    /// Whether the host supplies its own trainer, in which case <c>data.source = declared</c> is allowed.
+    /// </param>
+    /// <exception cref="HoconException">
+    /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
+    /// </exception>
     public static NodeOptions Read(ConfigSection root, bool hasTrainer = false)
     {
         ConfigSection section = root.Section("node");
@@ -78,12 +87,16 @@ internal static class NodeReader
         options = options with { HasDefaultDataSet = options.DataSets.Count == 0 || root.HasValue("data") };
         if (options.Seeds.Count == 0)
         {
-            throw section.Error("seeds", "found no seed; wanted is the https address of one or more, for example seeds = [\"https://seed.example:7443\"].");
+            throw section.Error("seeds",
+                "found no seed node; expected one or more https addresses, for example seeds = "
+                + "[\"https://seed.example:7443\"].");
         }
 
         if (options.Federation.Data.Source == DataSource.Declared && !options.Federation.SyntheticTraining && !hasTrainer)
         {
-            throw root.Error("data.source", "found declared, which is for seeds without data; a node trains on examples: use csv, pictures, text, idx or a generator.");
+            throw root.Error("data.source",
+                "found declared, which is only for seed nodes without data. A node needs examples to train on: use csv, "
+                + "pictures, text, idx or a generator.");
         }
 
         HostSettings.RejectUnknown(root);
@@ -96,35 +109,47 @@ internal static class NodeSettings
     public static NodeOptions Defaults { get; } = new() { Federation = FederationSettings.Defaults, Kit = ".", Seeds = [], Proxy = "environment", State = "state" };
 
     public static SettingSection<NodeOptions> Section { get; } = new SettingSection<NodeOptions>()
-        .Set("kit", HostSettings.Place, o => o.Kit, "The directory with this node's certificate and key and the federation's roots, from fedactors provision.")
+        .Set("kit", HostSettings.Place, o => o.Kit,
+            "The directory with this node's certificate and key and the federation's root certificates, as written by "
+            + "fedactors provision.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
-            "The https addresses of seeds, one or more; required. Others are learnt from the first that answers.")
+            "The https addresses of one or more seed nodes; required. The node discovers the other seed nodes from the first "
+            + "one that responds.")
         .Set("proxy", HostSettings.Proxy, o => o.Proxy,
-            "How seeds are dialled. environment: through the HTTP proxy of HTTPS_PROXY or ALL_PROXY, but for what NO_PROXY names and for this machine. "
-            + "\"http://proxy.example:3128\" (or USER:PASSWORD@ before the host) is used for all seeds, whatever the environment says. none: directly.")
+            "How the node connects to seed nodes. environment: through the HTTP proxy in HTTPS_PROXY or ALL_PROXY, except for "
+            + "this machine and the hosts in NO_PROXY. An address such as \"http://proxy.example:3128\", optionally with "
+            + "USER:PASSWORD@ before the host: through that proxy, regardless of the environment. none: directly.")
         .Set("membership", OneOf<NodeMembership>(), o => o.Membership,
-            "member: the node is also a member of the seeds' Akka.NET cluster, over the connection that it has. guest: it takes part in rounds and nothing else. "
-            + "Seeds of earlier releases, and those with as many members as they allow, take members as guests.")
+            "member: the node also joins the seed nodes' Akka.NET cluster, over its existing connection. guest: the node takes "
+            + "part in rounds without joining the cluster. A seed node treats a member as a guest if it runs an earlier "
+            + "release or has reached its member limit.")
         .Set("state", HostSettings.Place, o => o.State,
-            "A directory that keeps a finished update until its round is committed: a node that is killed then need not train it again. This site's own models are "
-            + "there too, in own-models, where the run's strategy makes some.")
+            "The node's state directory. It holds each finished update until its round is committed, so that a restarted node "
+            + "does not have to train again. If the strategy produces personal models, they are stored in its own-models "
+            + "subdirectory.")
         .Set("probes", HostSettings.EndpointOrNull, o => o.Probes,
-            "An address and port, such as \"0.0.0.0:8080\", at which the node answers probes by plain HTTP: /livez while its process runs, /readyz with 200 while a "
-            + "seed answers it and with 503 otherwise. null: the node listens nowhere.")
+            "The address and port, such as \"0.0.0.0:8080\", on which the node serves health probes over plain HTTP. /livez "
+            + "succeeds while the process runs. /readyz returns 200 while a seed node responds, and 503 otherwise. null "
+            + "disables the probes.")
         .Set("centre", Whole(0, Roster.PopulationMax).OrNull(0), o => o.Centre,
-            "Which part of divided data this node trains on, from 0; null takes the number in its certificate.")
+            "The zero-based index of the partition that this node trains on, if the data is partitioned. null uses the number "
+            + "in the node's certificate.")
         .Set("tell-examples-per-class", Flag, o => o.TellsExamplesPerClass,
-            "true: tells the seeds how many examples of each class there are here. false: they learn how many there are in all, and nothing more.")
+            "Whether the node reports the number of examples of each class to the seed nodes. If false, it reports only the "
+            + "total.")
         .Set("exit-when-run-ends", Flag, o => o.ExitWhenRunEnds,
-            "true: the process ends when the queue's run and all runs beside it have ended. false: it stays for the next one.")
+            "Whether the process exits when the queued run and all concurrent runs have ended. If false, it waits for the next "
+            + "run.")
         .Set("runs-max", Whole(1, 256), o => o.RunsMax,
-            "The most runs that this node takes part in at once. It joins a further one when one of them ends, and tells the seeds "
-            + "so meanwhile. A run that is declined or waits for approval here does not count.")
+            "The maximum number of runs that this node takes part in at the same time. Further runs wait until one ends, and "
+            + "the node reports this to the seed nodes. Runs that are declined or awaiting approval do not count.")
         .Set("training-slots", Whole(1, 256), o => o.TrainingSlots,
-            "How many runs may train here at the same moment, each with its own threads and memory. A free slot goes to the run that "
-            + "has used the least training time. Column statistics, scores and evaluations need no slot.")
+            "The number of runs that may train on this node at the same time, each with its own threads and memory. A free "
+            + "slot goes to the run that has used the least training time. Column statistics, scores and evaluations do not "
+            + "need a slot.")
         .Set("receipts-max", Whole(0, 10_000_000), o => o.ReceiptsMax,
-            "So many receipts of counted updates are kept in the state directory, one file each; of more, the oldest is deleted. 0 keeps none.")
+            "The maximum number of update receipts kept in the state directory, one file each. The oldest is deleted first. 0 "
+            + "keeps none.")
         .With(DataSetSettings.Rules, o => o.Rules)
         .Several(DataSetSettings.Read, (_, _) => [], () => [DataSetSettings.Entry])
         .Section("log", HostSettings.Log, o => o.Log);

@@ -1,17 +1,22 @@
 namespace FedActors.Configuration;
 
-/// <summary>With which identity, and at which seeds, an operator asks.</summary>
-/// <param name="Kit">The directory with the certificate, its key and the federation's roots.</param>
-/// <param name="Seeds">The https addresses of seeds; perhaps none.</param>
-/// <param name="Proxy">How they are dialled: <c>environment</c>, <c>none</c>, or the address of an HTTP proxy.</param>
+/// <summary>The identity that an operator uses, and the seed nodes to connect to.</summary>
+/// <param name="Kit">The directory with the certificate, its key and the federation's root certificates.</param>
+/// <param name="Seeds">The https addresses of the seed nodes; may be empty.</param>
+/// <param name="Proxy">How to connect: <c>environment</c>, <c>none</c>, or the address of an HTTP proxy.</param>
 internal sealed record OperatorOptions(string Kit, IReadOnlyList<string> Seeds, string Proxy);
 
-/// <summary>Reads the <c>operator.conf</c> of a kit; a seed's or node's own configuration serves too, for whoever is at its machine.</summary>
+/// <summary>
+/// Reads the <c>operator.conf</c> of a kit. An operator on the machine of a seed node or node can use that process's
+/// configuration instead.
+/// </summary>
 internal static class OperatorReader
 {
     private const string OperatorSection = "operator", SeedSection = "seed-node", NodeSection = "node";
 
-    /// <exception cref="HoconException">A setting is wrong; the message names the place, the setting, what is allowed and the fix.</exception>
+    /// <exception cref="HoconException">
+    /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
+    /// </exception>
     public static OperatorOptions Read(ConfigSection root)
     {
         string name = new[] { OperatorSection, SeedSection, NodeSection }.FirstOrDefault(root.HasValue, OperatorSection);
@@ -20,7 +25,7 @@ internal static class OperatorReader
         var options = new OperatorOptions(HostSettings.Place.Read(section, "kit", "."), HostSettings.Addresses.Read(section, "seeds", []), isSeed ? "environment" : HostSettings.Proxy.Read(section, "proxy", "environment"));
         if (name == OperatorSection)
         {
-            // The other settings of a seed or node are its own to check.
+            // In the file of a seed node or node, that process validates the other settings.
             root.RejectUnknown();
         }
         else if (isSeed && HostSettings.AddressOrNull.Read(section, "advertise", null) is { } own)

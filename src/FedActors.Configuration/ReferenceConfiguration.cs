@@ -5,23 +5,24 @@ internal static class ReferenceConfiguration
     public static SettingFile Run { get; } = new(
         "reference.conf",
         """
-        Every setting of a federated run with its default, and what it does. A configuration file needs only what differs from this.
-        The simulator's own sections (devices, cluster, network, membership, faults, table) are in simulation.conf.
+        Every setting of a federated run, with its description and default. A run file needs only the settings that differ.
+        The simulator's sections (devices, cluster, network, membership, faults, table) are in simulation.conf.
         """,
         FederationSettings.Section.Describe(FederationSettings.Defaults));
 
     public static SettingFile Seed { get; } = new(
         "seed.conf",
         """
-        Every setting of a seed process with its default, and what it does: fedactors seed --config FILE. A file needs only what differs from this.
-        The same file describes the run, with all settings of reference.conf: write them here, or include the run's file, which the node trials,
-        `fedactors run` and `fedactors simulate` can use too. All seeds of a federation describe the run alike, or they refuse to lead it.
-        Of clients, heartbeat (1 s) counts here: each node is told when it connects.
+        Every setting of a seed node (fedactors seed --config FILE), with its description and default. A file needs only the
+        settings that differ. The same file also describes the run, with the settings of reference.conf. Write them here, or
+        include the run file, which nodes, `fedactors run` and `fedactors simulate` can also use. All seed nodes of a
+        federation must describe the run identically, or they refuse to lead it. Of the clients section, only heartbeat
+        applies here: the seed node sends it to each node that connects.
 
           include "quickstart.conf"
           seed-node { advertise = "https://seed-1.example:7443" }
 
-        Relative paths start at the file that has them.
+        Relative paths are resolved against the file that contains them.
         """,
         [
             new SettingEntry("seed-node", "", "", "", SeedSettings.Section.Describe(SeedSettings.Defaults))
@@ -32,22 +33,26 @@ internal static class ReferenceConfiguration
     public static SettingFile Node { get; } = new(
         "node.conf",
         """
-        Every setting of a worker node with its default, and what it does: fedactors node --config FILE. A file needs only what differs from this.
-        The same file says what the node trains on, with these sections of reference.conf: data, partition, model, training.synthetic, clients, threads,
-        and seed (the run's, which draws generated data). Other settings of a run get a warning, unless they come from the run's file by an include.
-        How long and how fast it trains, and how updates are clipped, the seed tells it with every
-        task; a training.clip-norm in this file is a bound of the node's own, and the tighter of the two holds. The model has to be the run's: a node
-        whose tensors differ says which, and stops; one that has taken part in a run before passes this one over.
+        Every setting of a node (fedactors node --config FILE), with its description and default. A file needs only the
+        settings that differ. The same file also describes the node's data and model, with these settings of reference.conf:
+        data, partition, model, training.synthetic, clients, threads and seed (the run's random seed, for generated data).
+        Other run settings cause a warning, unless they come from an included run file.
+
+        The seed node sends the training and clipping settings with every task. If this file also sets training.clip-norm,
+        the smaller norm applies. The node's model must match the run's. If its tensors differ, the node reports the
+        difference and stops; a node that has already taken part in another run skips this run instead.
 
           node.seeds = ["https://seed-1.example:7443"]
           data { source = csv, csv { file = "patients.csv", label = outcome, test-share = 0 } }
 
-        The data are this node's own as long as data.centres is 1, as it is for nodes unless the file says otherwise. For a trial on one machine,
-        data.centres = 4 divides them as `fedactors run` does, and the node takes one part. A table is read by the schema that the run has or its sites
-        agree on (docs/TABLES.md). Where there is none, columns are taken by position and scaled by the node's own rows; what one centre may lack is
-        then declared in data.csv.categories, alike in all.
+        A node uses all of its data, because data.centres defaults to 1 in a node's file. For a trial on one machine,
+        data.centres = 4 partitions the data as `fedactors run` does, and the node uses one partition.
 
-        Relative paths start at the file that has them.
+        A table is read with the run's schema, or the schema that the sites agree on (docs/TABLES.md). Without a schema,
+        columns are matched by position and scaled using the node's own rows. In that case, declare any levels that a site
+        may lack in data.csv.categories, identically at all sites.
+
+        Relative paths are resolved against the file that contains them.
         """,
         [new SettingEntry("node", "", "", "", NodeSettings.Section.Describe(NodeSettings.Defaults)).Within(Scopes.Nodes), AkkaSettings.Entry]);
 }

@@ -5,92 +5,119 @@ namespace FedActors.Configuration;
 internal static class SeedLimitSettings
 {
     public static SettingSection<ServerLimits> Section { get; } = new SettingSection<ServerLimits>()
-        .Set("connections", Whole(4, 1_000_000), o => o.ConnectionsMax, "The most connections; a node has up to two. More are not accepted until one ends.")
-        .Set("sessions", Whole(1, 1_000_000), o => o.SessionsMax, "The most nodes at a time; more are refused as overloaded and told when to come again.")
+        .Set("connections", Whole(4, 1_000_000), o => o.ConnectionsMax,
+            "The maximum number of connections; a node uses up to two. Further connections are not accepted until one closes.")
+        .Set("sessions", Whole(1, 1_000_000), o => o.SessionsMax,
+            "The maximum number of connected nodes. Further nodes are refused as overloaded, with a retry time.")
         .Set("members", Whole(0, 1000), o => o.MembersMax,
-            "The most nodes that are members of the Akka.NET cluster; further ones take part in rounds as guests. 0: all are guests.")
+            "The maximum number of nodes that join the Akka.NET cluster. Further nodes take part in rounds as non-member nodes "
+            + "(guests). 0 admits no node as a member.")
         .Set("runs-max", Whole(1, 1000), o => o.RunsMax,
-            "The most runs under way at a time: the present run of the queue and those of `fedactors start --now`. One more is refused.")
-        .Set("watchers", Whole(1, 1000), o => o.WatchersMax, "The most seeds that watch this one while it leads.")
+            "The maximum number of concurrent runs: the current run of the queue plus those started with `fedactors start "
+            + "--now`. Further runs are refused.")
+        .Set("watchers", Whole(1, 1000), o => o.WatchersMax,
+            "The maximum number of standby seed nodes that watch this one while it leads.")
         .Set("handshake-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.HandshakeTimeout,
-            "How long a TLS handshake may take; then the connection is closed.")
+            "How long a TLS handshake may take before the connection is closed.")
         .Set("head-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.HeadTimeout,
-            "How long the first line and headers of a request may take; a head that dribbles is cut off.")
+            "How long a peer may take to send the request line and headers before the connection is closed.")
         .Set("idle-timeout", Duration(Seconds(1), Seconds(86400)), o => o.IdleTimeout,
-            "How long a connection stays open between requests; too short costs nodes a handshake for each model and update.")
-        .Set("request-line", SmallSize(512, 65536), o => o.RequestLineBytesMax, "The longest first line of a request.")
-        .Set("header", SmallSize(1024, 1 << 20), o => o.HeaderBytesMax, "The most bytes of all headers of a request together; more are refused with 431.")
-        .Set("headers", Whole(10, 1000), o => o.HeadersMax, "The most headers of a request.")
-        .Set("body", SmallSize(1024, 1 << 20), o => o.BodyBytesMax, "The longest body of a request that is no update: what operators post.")
+            "How long an idle connection stays open between requests. If it is too short, nodes need a new handshake for each "
+            + "model and update.")
+        .Set("request-line", SmallSize(512, 65536), o => o.RequestLineBytesMax, "The maximum length of a request line.")
+        .Set("header", SmallSize(1024, 1 << 20), o => o.HeaderBytesMax,
+            "The maximum total size of a request's headers. Larger requests are refused with status 431.")
+        .Set("headers", Whole(10, 1000), o => o.HeadersMax, "The maximum number of headers in a request.")
+        .Set("body", SmallSize(1024, 1 << 20), o => o.BodyBytesMax,
+            "The maximum size of a request body other than an update, such as an operator's request.")
         .Set("bytes-per-second-min", SmallSize(1, 1_000_000_000), o => o.BytesPerSecondMin,
-            "A body that comes, or an answer that is read, more slowly than so much a second is cut off, so that nobody holds a connection by dribbling. What came "
-            + "of an update is kept.")
+            "The minimum transfer rate of request and response bodies, per second. Slower transfers are aborted, so that a "
+            + "peer cannot hold a connection indefinitely. The received part of an update is kept.")
         .Set("slow-grace", Duration(Seconds(2), Seconds(3600)), o => o.SlowGrace,
-            "How long a body or an answer may be slower than that: links that stall for a moment are forgiven.")
-        .Set("streams", Whole(1, 1000), o => o.StreamsMax, "The most requests at a time on one HTTP/2 connection.")
+            "How long a transfer may stay below bytes-per-second-min, which allows for brief stalls.")
+        .Set("streams", Whole(1, 1000), o => o.StreamsMax, "The maximum number of concurrent requests on one HTTP/2 connection.")
         .Set("stream-window", SmallSize(65535, int.MaxValue), o => o.StreamWindowBytes,
-            "What one HTTP/2 request may send ahead: the window over the round trip is the most it reaches, 160 MiB/s at 50 ms. That much memory per request at "
-            + "worst.")
+            "The HTTP/2 flow-control window of one request. Throughput is limited to the window divided by the round-trip "
+            + "time: 160 MiB/s at 50 ms with the default. Each request may use this much memory.")
         .Set("connection-window", SmallSize(65535, int.MaxValue), o => o.ConnectionWindowBytes,
-            "What all requests of one HTTP/2 connection may send ahead together; at least stream-window.")
+            "The HTTP/2 flow-control window of one connection. It must be at least stream-window.")
         .Set("requests-per-second", Whole(1, 1_000_000), o => (int)o.RequestsPerSecond, (o, v) => o with { RequestsPerSecond = v },
-            "The most requests of one certificate in a second, in the long run; more are refused and told when to come again.")
+            "The maximum sustained request rate per certificate. Excess requests are refused with a retry time.")
         .Set("requests-burst", Whole(1, 2_000_000).OrNull(2), o => o.RequestsBurst,
-            "The most requests of one certificate at once. null is twice requests-per-second.")
+            "The maximum burst of requests per certificate. null uses twice requests-per-second.")
         .Set("requests-at-once", Whole(1, 1000), o => o.RequestsPerIdentityMax,
-            "The most requests of one certificate under way at a time, without its sessions; more are refused and told when to come again.")
+            "The maximum number of concurrent requests per certificate, excluding sessions. Excess requests are refused with a "
+            + "retry time.")
         .Set("sessions-at-once", Whole(2, 1000), o => o.SessionsPerIdentityMax,
-            "The most sessions of one certificate at a time, 2 or more, those included that have not said yet who they are; a node needs one, and a second one for "
-            + "a moment when its line has broken.")
+            "The maximum number of concurrent sessions per certificate, including sessions that have not identified themselves "
+            + "yet. It must be at least 2: a node needs one, and briefly a second when it reconnects.")
         .Set("upload-per-second", Size(1, 1L << 46), o => o.UploadBytesPerSecond,
-            "The most bytes of updates of one certificate in a second, in the long run; more are refused and told when to come again.")
-        .Set("upload-burst", Size(1, 1L << 46), o => o.UploadBytesBurst, "The most bytes of updates of one certificate at once.")
-        .Set("uploads", Whole(1, 1000), o => o.UploadsPerIdentityMax, "The most uploads of one certificate at a time.")
-        .Set("update", Size(64 << 10, 1L << 42), o => o.UploadBytesMax, "The longest update; a model of d parameters needs 4 d bytes and a little.")
+            "The maximum sustained upload rate per certificate, in bytes per second. Excess uploads are refused with a retry "
+            + "time.")
+        .Set("upload-burst", Size(1, 1L << 46), o => o.UploadBytesBurst, "The maximum burst of uploaded bytes per certificate.")
+        .Set("uploads", Whole(1, 1000), o => o.UploadsPerIdentityMax,
+            "The maximum number of concurrent uploads per certificate.")
+        .Set("update", Size(64 << 10, 1L << 42), o => o.UploadBytesMax,
+            "The maximum size of an update. A model with d parameters needs slightly more than 4 d bytes.")
         .Set("chunk", Size(64 << 10, 1L << 42), o => o.ChunkBytesMax,
-            "The longest piece of an update in one request; smaller ones lose less when a link is cut, and need a round trip each.")
-        .Set("update-head", SmallSize(256, 100_000_000), o => o.UpdateHeadBytesMax, "The longest head of an update: names and shapes of its tensors.")
+            "The maximum size of one upload request. Smaller chunks lose less data when a connection breaks, but each needs a "
+            + "round trip.")
+        .Set("update-head", SmallSize(256, 100_000_000), o => o.UpdateHeadBytesMax,
+            "The maximum size of an update's header, which lists the names and shapes of its tensors.")
         .Set("spool", Size(64 << 10, 1L << 46), o => o.SpoolBytesMax,
-            "What all updates that wait to be added may take on disk; when it is full, nodes are told to come again.")
-        .Set("updates-per-node", Whole(1, 100), o => o.UpdatesPerClientMax, "The most updates of one node that wait; the oldest makes room.")
+            "The maximum disk space for updates that are waiting to be aggregated. When it is full, nodes are asked to retry "
+            + "later.")
+        .Set("updates-per-node", Whole(1, 100), o => o.UpdatesPerClientMax,
+            "The maximum number of waiting updates per node. The oldest is discarded first.")
         .Set("memory-update", SmallSize(0, 16 << 20), o => o.MemoryUpdateBytesMax,
-            "Updates up to this long wait in memory, which is much faster than files; a node whose seed dies sends such a one again.")
-        .Set("memory-updates", Size(0, 1L << 39), o => o.MemoryUpdatesBytesMax, "What all updates in memory may take; further ones go to disk.")
+            "Updates up to this size wait in memory, which is much faster than on disk. If the seed node fails, the node sends "
+            + "such an update again.")
+        .Set("memory-updates", Size(0, 1L << 39), o => o.MemoryUpdatesBytesMax,
+            "The maximum memory for all waiting updates. Further updates are written to disk.")
         .Set("enclosed", SmallSize(0, ServerLimits.EnclosedBytesTop), o => o.EnclosedBytesMax,
-            "Models and updates up to this long travel within their messages, which saves small rounds a request each; 0 for none, at most 16 KiB.")
-        .Set("open-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.OpenTimeout, "How long a connected node may take to say who it is.")
+            "Models and updates up to this size are embedded in control messages, which saves one request each. 0 disables "
+            + "this; the maximum is 16 KiB.")
+        .Set("open-timeout", Duration(Seconds(0.1), Seconds(300)), o => o.OpenTimeout,
+            "How long a connected node may take to identify itself.")
         .Set("ping-interval", Duration(Seconds(0.1), Seconds(3600)), o => o.PingInterval,
-            "A session on which nothing came for so long is asked for a sign of life.")
-        .Set("ping-timeout", Duration(Seconds(0.1), Seconds(3600)), o => o.PingTimeout, "How long that sign may take; then the session counts as lost.")
+            "How long a session may be idle before it is pinged.")
+        .Set("ping-timeout", Duration(Seconds(0.1), Seconds(3600)), o => o.PingTimeout,
+            "How long to wait for the reply to a ping before the session is considered lost.")
         .Set("session-queue", Whole(4, 1_000_000), o => o.SessionQueueMax,
-            "The most messages that wait for a node that does not read; one more, and its session is cut.")
-        .Set("fragments", Whole(1, 65536), o => o.FragmentsMax, "The most pieces that one message may come in without bringing a byte.")
+            "The maximum number of messages queued for a node that is not reading. If the queue overflows, the session is "
+            + "closed.")
+        .Set("fragments", Whole(1, 65536), o => o.FragmentsMax, "The maximum number of empty fragments in one message.")
         .Set("messages-per-second", Whole(1, 1_000_000), o => o.MessagesPerSecond,
-            "The most messages of one session in a second, in the long run; a session that sends more is read more slowly.")
-        .Set("messages-burst", Whole(1, 2_000_000), o => o.MessagesBurst, "The most messages of one session at once.")
+            "The maximum sustained message rate per session. A faster session is throttled.")
+        .Set("messages-burst", Whole(1, 2_000_000), o => o.MessagesBurst, "The maximum burst of messages per session.")
         .Set("greetings-per-second", Whole(1, 1_000_000), o => o.GreetingsPerSecond,
-            "About so many greetings a second come from all nodes together: more nodes are told to greet less often, and silence is then noticed later.")
+            "The approximate limit on heartbeats per second from all nodes together. With more nodes, each is given a longer "
+            + "heartbeat interval, so failures are detected later.")
         .Set("pings-per-second", Whole(1, 1_000_000), o => o.PingsPerSecond,
-            "About so often in a second nodes ask this seed for a sign of life, all together: more nodes are told to ask less often, and a seed that hangs is then "
-            + "noticed later. Up to this many nodes ask each second.")
+            "The approximate limit on pings per second from all nodes to this seed node. Up to this many nodes ping once per "
+            + "second. With more nodes, each pings less often, so a hung seed node is detected later.")
         .Set("mailbox-patience", Duration(Seconds(0.1), Seconds(3600)), o => o.MailboxPatience,
-            "How long a message waits for an aggregator that does not keep up before its session is told to come again.")
+            "How long a message waits for an overloaded aggregator before its session is asked to reconnect later.")
         .Set("registrations", Whole(1, 1000), o => o.RegistrationsMax,
-            "The most processes that are noted in the store at a time: when all nodes come at once, they do not take the store from the lease.")
+            "The maximum number of node registrations written to the store concurrently. This keeps the store available for "
+            + "lease renewals when all nodes connect at once.")
         .Set("sweep", Duration(Seconds(0.05), Seconds(60)), o => o.SweepInterval,
-            "How often open sessions are checked for certificates that were revoked or have expired.")
+            "How often open sessions are checked for revoked or expired certificates.")
         .Set("stop-timeout", Duration(TimeSpan.Zero, Seconds(3)), o => o.StopTimeout,
-            "How long a stop waits for requests that are under way; the whole stop has 10 s.")
+            "How long shutdown waits for requests in progress. The whole shutdown is limited to 10 s.")
         .Set("refusal-lines-per-second", Whole(1, 1_000_000), o => o.RefusalLinesPerSecond,
-            "The most log lines a second about refusals; further ones are counted, so that nobody can fill the disk.")
+            "The maximum number of refusals logged per second. Further refusals are only counted, so that a peer cannot fill "
+            + "the disk.")
         .Then((section, o) => o.SpoolBytesMax >= o.UploadBytesMax
             ? o
             : throw section.Error("spool",
-                $"found {o.SpoolBytesMax} bytes, less than one update may have (seed-node.limits.update, {o.UploadBytesMax} bytes); wanted is as much or more."))
+                $"found {o.SpoolBytesMax} bytes, less than the maximum size of one update (seed-node.limits.update, "
+                + $"{o.UploadBytesMax} bytes); expected at least that size."))
         .Then((section, o) => o.ConnectionWindowBytes >= o.StreamWindowBytes
             ? o
             : throw section.Error("connection-window",
-                $"found {o.ConnectionWindowBytes} bytes, less than one request may send ahead (seed-node.limits.stream-window, {o.StreamWindowBytes} bytes); wanted is as much or more."));
+                $"found {o.ConnectionWindowBytes} bytes, less than the window of one request (seed-node.limits.stream-window, "
+                + $"{o.StreamWindowBytes} bytes); expected at least that size."));
 
     private static TimeSpan Seconds(double seconds) => TimeSpan.FromSeconds(seconds);
 }

@@ -2,16 +2,22 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration;
 
-/// <summary>A seed process as its configuration describes it: the section <c>seed-node</c> and the run that it leads.</summary>
+/// <summary>The configuration of a seed node: the <c>seed-node</c> section and the run that it leads.</summary>
 internal sealed record SeedOptions
 {
-    /// <summary>The run, which every seed of the federation has to describe alike.</summary>
+    /// <summary>The run. All seed nodes of a federation must configure it identically.</summary>
     public required FederationOptions Federation { get; init; }
 
-    /// <summary>No setting: the seed rehearses a take-over within another seed's process. It joins no cluster and exports nothing.</summary>
+    /// <summary>
+    /// Whether this instance only rehearses a failover inside another seed node's process, so that it joins no cluster and
+    /// exports nothing. This is not a setting.
+    /// </summary>
     public bool IsRehearsal { get; init; }
 
-    /// <summary>The same file with the defaults of earlier releases, for a run that began under those; null if they are the same.</summary>
+    /// <summary>
+    /// The same file read with the defaults of earlier releases, for resuming a run that started with them; null if the
+    /// defaults do not differ.
+    /// </summary>
     public FederationOptions? WithEarlierDefaults { get; init; }
 
     public required string Kit { get; init; }
@@ -26,7 +32,7 @@ internal sealed record SeedOptions
 
     public IReadOnlyList<string> Seeds { get; init; } = [];
 
-    /// <summary>Seeds of the federation above; none where this one is no region.</summary>
+    /// <summary>The seed nodes of the parent federation; empty unless this federation is a region.</summary>
     public IReadOnlyList<string> Upstream { get; init; } = [];
 
     public required string UpstreamKit { get; init; }
@@ -45,25 +51,28 @@ internal sealed record SeedOptions
 
     public bool ExitWhenRunEnds { get; init; }
 
-    /// <summary>Akka.NET's own settings for the process's part in the cluster, as JSON.</summary>
+    /// <summary>The Akka.NET settings of the process's cluster actor system, as JSON.</summary>
     public string Akka { get; init; } = "{}";
 
     public LogOptions Log { get; init; } = new();
 
-    /// <summary>What the file sets without effect, for the log.</summary>
+    /// <summary>The settings in the file that have no effect, to be logged as warnings.</summary>
     public IReadOnlyList<IneffectiveSetting> Ineffective { get; init; } = [];
 }
 
-/// <summary>Reads a seed's configuration: the section <c>seed-node</c> and all settings of the run.</summary>
+/// <summary>Reads a seed node's configuration: the <c>seed-node</c> section and all settings of the run.</summary>
 internal static class SeedReader
 {
-    /// <summary>Reads it; sections of the simulator are passed over, unknown settings are refused.</summary>
-    /// <exception cref="HoconException">A setting is wrong; the message names the place, the setting, what is allowed and the fix.</exception>
+    /// <summary>Reads the configuration. Simulator sections are skipped and unknown settings are rejected.</summary>
+    /// <exception cref="HoconException">
+    /// A setting is invalid. The message gives the location, the setting, the allowed values and the fix.
+    /// </exception>
     public static SeedOptions Read(ConfigSection root)
     {
         SeedOptions options = SeedSettings.Section.Read(root.Section("seed-node"), SeedSettings.Defaults with { Akka = AkkaSettings.Read(root) });
 
-        // A region trains as the run above says; other defaults would only change the identity of its stored runs.
+        // A region takes its training settings from the parent run. Newer defaults would only change the identity of its stored
+        // runs.
         if (root.HasValue("data.sql.query"))
         {
             throw root.Error("data.sql.query", SqlSettings.OnlyAtSites);
@@ -84,71 +93,87 @@ internal static class SeedSettings
 
     private static readonly TimeSpan LeaseMin = TimeSpan.FromMilliseconds(100), LeaseMax = TimeSpan.FromMinutes(10), RenewUsual = TimeSpan.FromMilliseconds(750);
 
-    // The one seed of an embedded store has nobody to give way to: however slow its machine is, stepping down would only cost rounds.
+    // An embedded store has only one seed node and no standby, so the lease is long: giving up leadership on a slow machine
+    // would only lose rounds.
     private static readonly LeadershipOptions Embedded = new() { TimeToLive = TimeSpan.FromMinutes(2) };
 
     private static readonly SettingType<TimeSpan> Pause = Duration(LeaseMin / 10, LeaseMax);
 
-    private static readonly SettingScope Regions = SettingScope.Of(SettingPlace.Region) with { Advice = _ => "seed-node.upstream makes a seed that of a region." };
+    private static readonly SettingScope Regions = SettingScope.Of(SettingPlace.Region) with { Advice = _ =>
+        "Set seed-node.upstream to make this the seed node of a region." };
 
     private static readonly SettingType<string> Store = Text with { Read = ReadStore };
 
     private static readonly SettingSection<LeadershipOptions> Lease = new SettingSection<LeadershipOptions>()
         .Set("ttl", Duration(LeaseMin, LeaseMax), o => o.TimeToLive,
-            "How long the lease lasts by the store's clock unless it is renewed: how long a leader that hangs, or is cut off, is waited for. One that is known to "
-            + "be dead is not waited for. null is 3 s, and 2 min with sqlite, whose one seed has nobody to give way to.", usual: "null")
+            "How long the lease lasts without renewal, by the store's clock. Standbys wait this long for a leader that hangs "
+            + "or is cut off, but not for one that is known to have exited. null uses 3 s, or 2 min with sqlite, which has no "
+            + "standby.", usual: "null")
         .Then((_, o) => o with { DemoteAfter = o.TimeToLive * 0.75, RenewInterval = o.TimeToLive / 4 < RenewUsual ? o.TimeToLive / 4 : RenewUsual })
         .Set("demote", Pause, o => o.DemoteAfter,
-            "So long after its last renewal the leader stops deciding by itself; less than ttl. null is three quarters of it.", usual: "null")
+            "How long after its last renewal the leader steps down. It must be less than ttl. null uses three quarters of "
+            + "ttl.", usual: "null")
         .Set("renew", Pause, o => o.RenewInterval,
-            "How often the leader renews; at most half of demote, so that one slow answer of the store costs nothing. null is a quarter of ttl, at most 750 ms.", usual: "null")
+            "How often the leader renews the lease. It must be at most half of demote, so that one slow response from the "
+            + "store is harmless. null uses a quarter of ttl, at most 750 ms.", usual: "null")
         .Then((section, o) => o.DemoteAfter < o.TimeToLive
             ? o
             : throw section.Error("demote",
-                $"found {Show(o.DemoteAfter)}, not less than seed-node.lease.ttl ({Show(o.TimeToLive)}): a leader would decide after its lease has ended; "
-                + $"wanted is less, for example three quarters: {Show(o.TimeToLive * 0.75)}."))
+                $"found {Show(o.DemoteAfter)}, not less than seed-node.lease.ttl ({Show(o.TimeToLive)}), so a leader could act "
+                + $"after its lease has expired; expected less, for example three quarters: {Show(o.TimeToLive * 0.75)}."))
         .Then((section, o) => o.RenewInterval <= o.DemoteAfter / 2
             ? o
             : throw section.Error("renew",
-                $"found {Show(o.RenewInterval)}, more than half of seed-node.lease.demote ({Show(o.DemoteAfter)}): one renewal that is lost would cost the leader its lease; "
-                + $"wanted is less, for example a third: {Show(o.DemoteAfter / 3)}."));
+                $"found {Show(o.RenewInterval)}, more than half of seed-node.lease.demote ({Show(o.DemoteAfter)}), so one lost "
+                + $"renewal would cost the leader its lease; expected less, for example a third: {Show(o.DemoteAfter / 3)}."));
 
     public static SeedOptions Defaults { get; } = new() { Federation = FederationSettings.Defaults, Kit = ".", Store = "sqlite:store", State = "state", UpstreamKit = "upstream" };
 
     public static SettingSection<SeedOptions> Section { get; } = new SettingSection<SeedOptions>()
         .Set("kit", HostSettings.Place, o => o.Kit,
-            "The directory with this seed's certificate and key, the federation's roots and its list of revoked certificates, from fedactors provision.")
+            "The directory with this seed node's certificate and key, the federation's root certificates and its revocation "
+            + "list, as written by fedactors provision.")
         .Set("listen", HostSettings.Endpoint, o => o.Listen,
-            "The address and port to listen on: 0.0.0.0 is all IPv4 addresses of the machine, \"[::]:7443\" its IPv6 addresses too, 127.0.0.1 only itself. Port 0 "
-            + "takes a free one.")
+            "The address and port to listen on. 0.0.0.0 means all IPv4 addresses of the machine, \"[::]:7443\" also includes "
+            + "IPv6, and 127.0.0.1 accepts only local connections. Port 0 selects a free port.")
         .Set("advertise", HostSettings.AddressOrNull, o => o.Advertise,
-            "The https address that nodes and other seeds dial; null takes the first host name of the certificate and the port of listen.")
+            "The https address at which nodes and other seed nodes reach this one. null uses the certificate's first host name "
+            + "and the port of listen.")
         .Set("store", Store, o => o.Store,
-            "Where rounds, lease, members and models are kept. sqlite:DIRECTORY serves one seed; postgres://USER@HOST:PORT/DATABASE serves several, which take over "
-            + "from each other. The password may stand in ${?FEDACTORS_STORE_PASSWORD} or in libpq's ~/.pgpass, not in this file. A database on another machine must "
-            + "show a certificate for its name, issued by a root in $PGSSLROOTCERT or ~/.postgresql/root.crt (sslmode=verify-full); on this machine encryption is up "
-            + "to it. ?sslmode=disable|allow|prefer|require|verify-ca|verify-full at the address's end asks for another: with less than verify-full whoever sits on "
-            + "the way can read and change everything.")
+            "The store for rounds, the lease, members and models. sqlite:DIRECTORY supports one seed node. "
+            + "postgres://USER@HOST:PORT/DATABASE supports several, with failover. Put the password in "
+            + "${?FEDACTORS_STORE_PASSWORD} or libpq's ~/.pgpass, not in this file. A remote database must present a "
+            + "certificate for its host name, issued by a root in $PGSSLROOTCERT or ~/.postgresql/root.crt "
+            + "(sslmode=verify-full). For a local database, encryption is optional. Append "
+            + "?sslmode=disable|allow|prefer|require|verify-ca|verify-full to override this. With any mode below verify-full, "
+            + "an attacker on the network path can read and modify all traffic.")
         .Set("state", HostSettings.Place, o => o.State,
-            "A directory of this machine for updates on their way in and for copies of models. Losing it costs time, no rounds.")
+            "A local directory for incoming updates and cached models. Losing it costs time but no committed rounds.")
         .Set("seeds", HostSettings.Addresses, o => o.Seeds,
-            "The https addresses of the other seeds, which nodes are told; those that hold the lease are found without it.")
+            "The https addresses of the other seed nodes, which are passed on to nodes. The leader is discovered even if it is "
+            + "not listed.")
         .Set("upstream", HostSettings.AddressOrSeveral, o => o.Upstream,
-            "The https address of a seed of another federation, or a list of several, of which this one is a region: in the run there it is one centre, whose update is "
-            + "the sum of its own centres' updates. Models, the run's seed and how centres train come from there. null: a federation of its own.")
+            "Makes this federation a region of a parent federation: the https address of one of the parent's seed nodes, or a "
+            + "list of them. In the parent run, the region acts as one site whose update is the sum of its own sites' updates. "
+            + "Models, the random seed and the training settings come from the parent run. null means an independent "
+            + "federation.")
         .Set("upstream-kit", HostSettings.Place, o => o.UpstreamKit,
-            "The directory with the region's kit for the federation above, which the operator there makes as that of a node. All seeds of the region have the same.")
+            "The directory with the region's kit for the parent federation, which the parent's operator issues as a node kit. "
+            + "All seed nodes of the region use the same kit.")
             .In(Regions)
         .Set("ask-all-centres", Flag, o => o.AskAllCentres,
-            "true: a region asks all its centres in each round, whatever run.cohort says. For a region with the file of the run above, whose cohort counts the nodes "
-            + "there. A run that has begun goes on when this changes.").In(Regions)
+            "Whether a region selects all of its sites in every round, regardless of run.cohort. Use it if the region shares "
+            + "the parent's run file, whose cohort counts the parent's nodes. It can be changed during a run.")
+        .In(Regions)
         .Then((_, o) => o with { Lease = o.Store.StartsWith("postgres", StringComparison.Ordinal) ? new LeadershipOptions() : Embedded })
         .Section("lease", Lease, o => o.Lease)
         .Section("limits", SeedLimitSettings.Section, o => o.Limits,
-            "What peers may do. Honest ones should never notice these limits; beyond them whoever asks is told in words, or cut off.")
-        .Set("models-kept", Whole(2, 1_000_000), o => o.ModelsKept, "How many committed models stay in the store, 2 or more; their records stay all.")
+            "Resource limits for peers. Well-behaved peers should never reach them. A peer that exceeds a limit is refused "
+            + "with an explanation, or disconnected.")
+        .Set("models-kept", Whole(2, 1_000_000), o => o.ModelsKept,
+            "The number of committed models to keep in the store, at least 2. Round records are always kept.")
         .Set("exit-when-run-ends", Flag, o => o.ExitWhenRunEnds,
-            "true: the process ends when the run has ended. false: it goes on answering questions about it.")
+            "Whether the process exits when the run has ended. If false, it keeps serving the run's status and results.")
         .Section("log", HostSettings.Log, o => o.Log);
 
     private static string ReadStore(ConfigSection section, string name, string usual)
@@ -162,7 +187,8 @@ internal static class SeedSettings
         return text.StartsWith("postgres://", StringComparison.Ordinal) || text.StartsWith("postgresql://", StringComparison.Ordinal)
             ? text
             : throw section.Error(name,
-                "found neither of the two kinds of store; wanted is sqlite:DIRECTORY for one seed, for example sqlite:store, or postgres://USER@HOST/DATABASE for several.");
+                "found an unknown kind of store; expected sqlite:DIRECTORY for one seed node, for example sqlite:store, or "
+                + "postgres://USER@HOST/DATABASE for several.");
     }
 
     private static string Show(TimeSpan span) => $"{span.TotalSeconds:0.###} s";

@@ -1,23 +1,28 @@
 namespace FedActors.Configuration;
 
 /// <summary>
-/// The defaults for training on tables: most have few rows, and a model needs many passes over them. They follow from the data alone, so
-/// that a file trains the same way in one process and on a cluster.
+/// The training defaults for tables, which usually have few rows and need many epochs. They depend only on the data, so a file
+/// trains the same way in one process and on a cluster.
 /// </summary>
 internal static class TableTraining
 {
     public const int Rounds = 200;
 
-    /// <summary>Passes over a centre's rows in each round.</summary>
+    /// <summary>The number of passes over a site's rows per round.</summary>
     public const int Epochs = 5;
 
-    /// <summary>The step of models that tell classes apart without hidden layers: they cannot run away, and find rare classes sooner.</summary>
+    /// <summary>
+    /// The learning rate of classifiers without hidden layers. They cannot diverge, and a high rate learns rare classes sooner.
+    /// </summary>
     public const double LearningRate = 0.3;
 
     private const string RoundsName = "run.rounds", EpochsName = "training.epochs", RateName = "training.learning-rate";
     private const string ScheduleName = "strategy.schedule.kind";
 
-    /// <summary>The defaults of a run's file. If only the sites know what the data are, they are those for tables until the sites have said it.</summary>
+    /// <summary>
+    /// Returns the defaults for a run file. If only the sites know the kind of data, the table defaults apply until the sites
+    /// report it.
+    /// </summary>
     public static FederationOptions Usual(ConfigSection root)
     {
         if (!MayHaveTables(root))
@@ -36,12 +41,14 @@ internal static class TableTraining
         return usual with { TableDefaults = [.. settings.Where(each => each.Differs && !root.HasValue(each.Name)).Select(each => each.Name)] };
     }
 
-    /// <summary>The defaults that earlier releases gave a seed's file. Runs that began under them keep them.</summary>
+    /// <summary>
+    /// Returns the defaults that earlier releases applied to a seed node's file. Runs that started with them keep them.
+    /// </summary>
     public static FederationOptions EarlierForSeed(ConfigSection root) => MayHaveTables(root) ? ForTables(root) : FederationSettings.Defaults;
 
     public static bool WasOtherForSeed(ConfigSection root) => HasTable(root) || (MayHaveTables(root) && root.Bool("training.synthetic", false));
 
-    /// <summary>The run once it is known that no site has a table.</summary>
+    /// <summary>Reverts the table defaults, once it is known that no site has a table.</summary>
     public static FederationOptions WithoutTables(FederationOptions run)
     {
         FederationOptions other = FederationSettings.Defaults;
@@ -61,7 +68,9 @@ internal static class TableTraining
         };
     }
 
-    /// <summary>The run with the defaults that it has committed rounds with: those for tables, or the others.</summary>
+    /// <summary>
+    /// Returns the run with the defaults under which it has committed rounds: either the table defaults or the general ones.
+    /// </summary>
     public static FederationOptions AsBegun(FederationOptions run, RegisteredRun known)
     {
         FederationOptions other = WithoutTables(run);
@@ -70,7 +79,7 @@ internal static class TableTraining
             return run;
         }
 
-        // The number of rounds is no part of the identity.
+        // The number of rounds is not part of the run identity, so compare it separately.
         return run.Configuration != known.Configuration
             || FederationReader.ReadText(known.Settings, $"settings of run {run.Name}").Run.RoundsMax == other.Run.RoundsMax ? other : run;
     }
@@ -81,8 +90,8 @@ internal static class TableTraining
         root.String("data.source", "") == "declared" && !root.HasValue("data.declared") && root.String("model.kind", "") is not ("cnn" or "resnet18" or "lstm");
 
     /// <summary>
-    /// If passes cost privacy, or there are none, the defaults are those of other data. So are they if the file sets the number of passes,
-    /// which is how runs of earlier releases resume as they began.
+    /// Returns the table defaults. The general defaults apply instead if extra epochs would spend privacy budget or the
+    /// strategy has no epochs. They also apply if the file sets the epochs, so that runs of earlier releases resume unchanged.
     /// </summary>
     private static FederationOptions ForTables(ConfigSection root)
     {

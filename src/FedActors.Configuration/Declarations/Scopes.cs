@@ -5,36 +5,36 @@ internal static class Scopes
 {
     public static SettingScope Everywhere { get; } = SettingScope.Of(SettingPlace.AnyFile);
 
-    /// <summary>Whoever leads the run decides it; nodes and regions are told.</summary>
+    /// <summary>Settings that the run's leader decides and sends to nodes and regions.</summary>
     public static SettingScope TheRun { get; } = SettingScope.Of(SettingPlace.RunFile);
 
-    /// <summary>A region decides it for its own rounds.</summary>
+    /// <summary>Settings that a region decides for its own rounds.</summary>
     public static SettingScope RunOrRegion { get; } = SettingScope.Of(SettingPlace.RunFile | SettingPlace.Region);
 
-    /// <summary>Within one process nobody falls silent or loses a connection.</summary>
+    /// <summary>Settings about timeouts and lost connections, which cannot occur within one process.</summary>
     public static SettingScope OverNetwork { get; } =
         SettingScope.Of(SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region);
 
-    /// <summary>Processes that train.</summary>
+    /// <summary>Settings of the processes that train.</summary>
     public static SettingScope Trainers { get; } = SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Node);
 
     public static SettingScope Nodes { get; } = SettingScope.Of(SettingPlace.Node);
 
     public static SettingScope Stored { get; } = SettingScope.Of(SettingPlace.Store);
 
-    /// <summary>A run whose sites are asked for their data.</summary>
+    /// <summary>Settings of a run whose data is held by the sites.</summary>
     public static SettingScope SentToSites => SettingScope.Of(SettingPlace.Seed | SettingPlace.Start) & Source(DataSource.Declared);
 
-    /// <summary>The process reads a table itself.</summary>
+    /// <summary>Settings of a process that reads a table itself.</summary>
     public static SettingScope OwnTable => Source(DataSource.Csv, DataSource.Sql);
 
     public static SettingScope When(string words, Func<FederationOptions, bool> holds) => SettingScope.When(words, use => holds(use.Options));
 
-    /// <summary>The setting at that path has one of these values.</summary>
+    /// <summary>A scope that holds if the setting at <paramref name="path"/> has one of the given values.</summary>
     public static SettingScope When<T>(string path, Func<FederationOptions, T?> get, params T[] values)
         where T : struct, Enum => When(Either(path, values), options => get(options) is { } value && values.Contains(value));
 
-    /// <summary>The same for a setting that is not among the run's options.</summary>
+    /// <summary>A scope that holds if a setting outside the run's options has one of the given values.</summary>
     public static SettingScope Written<T>(string path, T usual, params T[] values)
         where T : struct, Enum => SettingScope.When(Either(path, values), use => values.Contains(use.Root.Choice(path, usual)));
 
@@ -43,7 +43,8 @@ internal static class Scopes
     public static SettingScope Source(params DataSource[] sources) => When("data.source", o => o.Data.Source, sources) with
     {
         Advice = use => use.Options.Data.Source != DataSource.Declared || use.Place == SettingPlace.Node || sources.Contains(DataSource.Declared) ? null
-            : "With data.source = declared the sites hold the data, so it belongs in each node's file; a run picks a site's table with data.set.",
+            : "With data.source = declared the sites hold the data, so put this setting in each node's file. A run selects a "
+                + "site's table with data.set.",
     };
 
     /// <summary>Whether a node with these options takes the model and the data request from each run.</summary>

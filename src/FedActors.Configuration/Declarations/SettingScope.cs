@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Declarations;
 
-/// <summary>Where a setting can be written.</summary>
+/// <summary>The kinds of file in which a setting can appear.</summary>
 [Flags]
 internal enum SettingPlace
 {
@@ -12,44 +12,49 @@ internal enum SettingPlace
     Node = 16,
     Region = 32,
 
-    /// <summary>The stored settings of a run, which seeds write.</summary>
+    /// <summary>The stored settings of a run, which seed nodes write.</summary>
     Store = 64,
 
-    /// <summary>The places of a file that describes a whole run.</summary>
+    /// <summary>Any file that describes a whole run.</summary>
     RunFile = Run | Simulate | Seed | Start,
 
     AnyFile = RunFile | Node | Region,
 }
 
-/// <summary>A configuration that has been read, and where it is used; with several places, in any of them.</summary>
+/// <summary>
+/// A parsed configuration and the place where it is used. If several places are given, it may be used in any of them.
+/// </summary>
 internal sealed record SettingUse(SettingPlace Place, FederationOptions Options, ConfigSection Root);
 
-/// <param name="Words">What must hold, such as <c>run.late = carry</c>.</param>
+/// <param name="Words">The condition as shown to users, such as <c>run.late = carry</c>.</param>
 internal sealed record SettingCondition(string Words, Func<SettingUse, bool> Holds);
 
-/// <summary>Where a setting takes effect, and under which conditions. One of its cases must hold.</summary>
+/// <summary>Where, and under which conditions, a setting takes effect. At least one of the cases must hold.</summary>
 internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingCondition[] Conditions)> Cases)
 {
     private static readonly (SettingPlace Place, string Brief, string Words)[] Names =
     [
         (SettingPlace.Run, "run", "a file for fedactors run"),
         (SettingPlace.Simulate, "simulate", "a file for fedactors simulate"),
-        (SettingPlace.Seed, "seed", "a seed's file"),
+        (SettingPlace.Seed, "seed", "a seed node's file"),
         (SettingPlace.Start, "start", "a file for fedactors start"),
         (SettingPlace.Node, "node", "a node's file"),
         (SettingPlace.Region, "region", "a region's file"),
-        (SettingPlace.Store, "store", "the store, where the seeds write it"),
+        (SettingPlace.Store, "store", "the store, where the seed nodes write it"),
     ];
 
-    /// <summary>Whether the setting is refused outside its scope. Settings that earlier releases accepted there get a warning.</summary>
+    /// <summary>
+    /// Whether using the setting outside its scope is an error. Settings that earlier releases accepted there only cause a
+    /// warning.
+    /// </summary>
     public bool IsStrict { get; init; }
 
-    /// <summary>What to do instead, as a sentence; it returns null if the scope says enough.</summary>
+    /// <summary>Returns a sentence that suggests what to do instead, or null if the scope is explanation enough.</summary>
     public Func<SettingUse, string?>? Advice { get; init; }
 
     public SettingScope Strictly => this with { IsStrict = true };
 
-    /// <summary>The scope for the documentation, such as <c>run, seed with run.late = carry</c>.</summary>
+    /// <summary>The scope as shown in the documentation, such as <c>run, seed with run.late = carry</c>.</summary>
     public string Words => string.Join("; ", Cases.Select(each => string.Join(" with ", new[]
     {
         each.Places == SettingPlace.AnyFile ? "everywhere" : string.Join(", ", Names.Where(name => each.Places.HasFlag(name.Place)).Select(name => name.Brief)),
@@ -58,7 +63,7 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
 
     public static SettingScope Of(SettingPlace places) => new([(places, [])]);
 
-    /// <summary>Any place, if the condition holds.</summary>
+    /// <summary>A scope that covers every file, provided that the condition holds.</summary>
     public static SettingScope When(string words, Func<SettingUse, bool> holds) => new([(SettingPlace.AnyFile, [new SettingCondition(words, holds)])]);
 
     public static SettingScope operator &(SettingScope left, SettingScope right) => Joined(left, right,
@@ -73,7 +78,7 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
 
     public bool Has(SettingPlace place) => Cases.Any(each => (each.Places & place) != 0);
 
-    /// <summary>Why the setting has no effect in that use, and where it belongs.</summary>
+    /// <summary>Explains why the setting has no effect in <paramref name="use"/>, and where it belongs.</summary>
     public string Explain(SettingUse use)
     {
         string[] unmet =
@@ -88,7 +93,7 @@ internal sealed record SettingScope(IReadOnlyList<(SettingPlace Places, SettingC
     }
 
     private static string WordsOf(SettingPlace places) => places.HasFlag(SettingPlace.RunFile)
-        ? "the run's file, which a seed, fedactors start, run or simulate reads"
+        ? "the run file, which a seed node, fedactors start, run or simulate reads"
         : string.Join(" or ", Names.Where(name => places.HasFlag(name.Place)).Select(name => name.Words));
 
     private static SettingScope Joined(SettingScope left, SettingScope right, IReadOnlyList<(SettingPlace, SettingCondition[])> cases) =>

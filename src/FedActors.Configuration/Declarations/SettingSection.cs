@@ -4,36 +4,38 @@ using System.Text.Json.Nodes;
 namespace FedActors.Configuration.Declarations;
 
 /// <summary>
-/// The settings of one section, each declared once: reader, effective configuration, the run's identity, reference, help and documentation follow.
+/// The settings of one section. Each is declared once, and the reader, effective configuration, run identity, reference, help
+/// and documentation are derived from the declaration.
 /// </summary>
 /// <remarks>
-/// To add a setting, give the options record a property with its default, and its section one line:
-/// <code>
-/// .Set("test-share", Number(min: 0, below: 1), o => o.TestShare, "The share of rows kept for the test set; 0 measures nothing.")
-/// </code>
-/// Then <c>FEDACTORS_WRITE_SETTINGS=1 dotnet FedActors.Simulation.Tests.dll --filter-class "*SettingFilesTests"</c> writes the generated files anew.
-/// <see cref="In"/> says where it takes effect, unless its section does; a file that sets it elsewhere gets a warning.
-/// The setting counts for a run's identity where it differs from its default, so that runs of before keep theirs; <see cref="CountsNever"/> is for what
-/// changes no committed round. What several settings have to agree on is checked in <see cref="Then"/>, or in <c>Contradictions</c>.
+/// To add a setting, add a property with its default to the options record, and one line to its section:
+/// <code>.Set("test-share", Number(min: 0, below: 1), o => o.TestShare, "The fraction of rows held out for testing.")</code>
+/// Then regenerate the reference files with <c>FEDACTORS_WRITE_SETTINGS=1 dotnet FedActors.Simulation.Tests.dll --filter-class
+/// "*SettingFilesTests"</c>. Call <see cref="In"/> to declare where the setting takes effect, unless its section already does;
+/// a file that sets it elsewhere gets a warning. A setting is part of the run identity only if it differs from its default, so
+/// existing runs keep their identity. Use <see cref="CountsNever"/> for settings that do not affect committed rounds. Check
+/// constraints between settings in <see cref="Then"/> or in <c>Contradictions</c>.
 /// </remarks>
-/// <typeparam name="TOptions">The record with the values.</typeparam>
+/// <typeparam name="TOptions">The options record that holds the values.</typeparam>
 internal sealed class SettingSection<TOptions>
 {
     private readonly List<Step> _steps = [];
 
-    // The first step of the last declaration.
+    // The index of the first step of the most recent declaration.
     private int _latest;
 
-    /// <param name="type">What it may be; see <see cref="SettingType"/>.</param>
-    /// <param name="get">Its property of the options, whose default is the setting's.</param>
-    /// <param name="sentence">What it does, for somebody who has to decide.</param>
-    /// <param name="usual">The default as people read it, where it follows from other settings; a step of <see cref="Then"/> before this one sets it.</param>
+    /// <param name="type">The type and range; see <see cref="SettingType"/>.</param>
+    /// <param name="get">Selects the options property. The property's default is the setting's default.</param>
+    /// <param name="sentence">The description for users, with enough detail to choose a value.</param>
+    /// <param name="usual">
+    /// The default as shown to users, if it depends on other settings. An earlier <see cref="Then"/> step must compute it.
+    /// </param>
     public SettingSection<TOptions> Set<T>(
         string name, SettingType<T> type, Func<TOptions, T> get, string sentence, string? usual = null, [CallerArgumentExpression(nameof(get))] string property = "") =>
         Set(name, type, get, SetterOf<T>(property), sentence, usual);
 
-    /// <summary>Declares a setting that is more than a property.</summary>
-    /// <param name="set">The options with another value.</param>
+    /// <summary>Declares a setting that does not map directly to one property.</summary>
+    /// <param name="set">Returns a copy of the options with the new value.</param>
     public SettingSection<TOptions> Set<T>(
         string name, SettingType<T> type, Func<TOptions, T> get, Func<TOptions, T, TOptions> set, string sentence, string? usual = null) => Add(new Step(
         name,
@@ -41,7 +43,7 @@ internal sealed class SettingSection<TOptions>
         (options, _, _) => type.Json(get(options)),
         defaults => new SettingEntry(name, sentence, type.Words, usual ?? type.Text(get(defaults)), []) { IsDefault = type.Matcher(name, get(defaults)) }));
 
-    /// <summary>Declares a section inside this one, which a property of the options has.</summary>
+    /// <summary>Declares a nested section that maps to a property of the options.</summary>
     public SettingSection<TOptions> Section<TPart>(
         string name, SettingSection<TPart> inner, Func<TOptions, TPart> get, string sentence = "", [CallerArgumentExpression(nameof(get))] string property = "") =>
         Section(name, inner, get, SetterOf<TPart>(property), sentence);
@@ -53,10 +55,10 @@ internal sealed class SettingSection<TOptions>
         (options, defaults, isIdentity) => inner.Write(get(options), get(defaults), isIdentity),
         defaults => new SettingEntry(name, sentence, "", "", inner.Describe(get(defaults)))));
 
-    /// <summary>Declares a list of sections, none of which is there unless a file says so.</summary>
+    /// <summary>Declares a list of sections, which is empty by default.</summary>
     /// <param name="item">The settings of each section.</param>
-    /// <param name="usual">A section in which nothing is set.</param>
-    /// <param name="brief">Reads a shorter way to write it, one section in the place of the list; null where there is none.</param>
+    /// <param name="usual">The default values of each section.</param>
+    /// <param name="brief">Reads a shorthand that uses one section instead of the list; null if there is no shorthand.</param>
     public SettingSection<TOptions> List<TItem>(
         string name, SettingSection<TItem> item, TItem usual, Func<TOptions, IReadOnlyList<TItem>> get, string sentence,
         Func<ConfigSection, string, IReadOnlyList<TItem>>? brief = null, [CallerArgumentExpression(nameof(get))] string property = "") => Add(new Step(
@@ -65,13 +67,13 @@ internal sealed class SettingSection<TOptions>
         (options, _, isIdentity) => new JsonArray([.. get(options).Select(each => item.Write(each, usual, isIdentity))]),
         _ => new SettingEntry(name, sentence, "list of sections", "[]", item.Describe(usual)) { IsDefault = section => section.Json(name) == "[]" }));
 
-    /// <summary>Takes over the settings of a part of the options that has no section of its own, but a property.</summary>
+    /// <summary>Adds the settings of a property of the options directly to this section, without a nested section.</summary>
     public SettingSection<TOptions> With<TPart>(SettingSection<TPart> part, Func<TOptions, TPart> get, [CallerArgumentExpression(nameof(get))] string property = "") =>
         With(part, get, SetterOf<TPart>(property));
 
-    /// <summary>The same where the part is more than a property.</summary>
-    /// <param name="set">The options with another one.</param>
-    /// <param name="when">Which runs have the part in their identity; all, unless said otherwise.</param>
+    /// <summary>Adds the settings of a part of the options that does not map directly to one property.</summary>
+    /// <param name="set">Returns a copy of the options with the new part.</param>
+    /// <param name="when">Selects the runs whose identity includes the part; null for all runs.</param>
     public SettingSection<TOptions> With<TPart>(
         SettingSection<TPart> part, Func<TOptions, TPart> get, Func<TOptions, TPart, TOptions> set, Func<TOptions, bool>? when = null)
     {
@@ -87,34 +89,43 @@ internal sealed class SettingSection<TOptions>
         return this;
     }
 
-    /// <summary>Completes or refuses what was read up to here.</summary>
+    /// <summary>Adds a step that completes or validates the options read so far.</summary>
     public SettingSection<TOptions> Then(Func<ConfigSection, TOptions, TOptions> complete) => Add(new Step(null, complete, (_, _, _) => new JsonObject(), null));
 
-    /// <summary>Declares settings whose names are known only when they are read, such as those of strategies.</summary>
-    /// <param name="write">Writes them all, or those in the identity.</param>
-    /// <param name="describe">Those that are known before.</param>
+    /// <summary>Declares settings whose names are known only at read time, such as those of strategies.</summary>
+    /// <param name="write">Writes all of the settings, or only those in the run identity.</param>
+    /// <param name="describe">Describes the settings that are known in advance.</param>
     public SettingSection<TOptions> Several(
         Func<ConfigSection, TOptions, TOptions> read, Func<TOptions, bool, JsonObject> write, Func<IReadOnlyList<SettingEntry>> describe) => Add(new Step(
         null, read, (options, _, isIdentity) => write(options, isIdentity), _ => new SettingEntry("", "", "", "", describe())));
 
-    /// <summary>Writes into the identity what is no setting (any more), so that runs keep theirs.</summary>
+    /// <summary>Adds a value that is not a setting to the run identity, so that existing runs keep their identity.</summary>
     public SettingSection<TOptions> OnlyIdentity(string name, Func<TOptions, JsonNode?> write) =>
         Add(new Step(name, (_, options) => options, (options, _, _) => write(options), null) { Counts = _ => true });
 
-    /// <summary>The last setting is in the identity also where it has its default. Only for those that were there before identities left defaults out.</summary>
+    /// <summary>
+    /// Includes the last setting in the run identity even at its default value. Use it only for settings that existing
+    /// identities already include that way.
+    /// </summary>
     public SettingSection<TOptions> CountsAlways() => CountsWhen(_ => true);
 
-    /// <summary>The last setting changes no committed round: a run may go on with another value.</summary>
+    /// <summary>
+    /// Excludes the last setting from the run identity. It must not affect committed rounds, because a run can resume with a
+    /// different value.
+    /// </summary>
     public SettingSection<TOptions> CountsNever() => CountsWhen(_ => false);
 
-    /// <summary>The last setting, or section, is in the identity of such runs.</summary>
+    /// <summary>Includes the last setting or section in the run identity if <paramref name="counts"/> returns true.</summary>
     public SettingSection<TOptions> CountsWhen(Func<TOptions, bool> counts)
     {
         _steps[^1] = _steps[^1] with { Counts = options => counts(options) };
         return this;
     }
 
-    /// <summary>The last declaration takes effect only within this scope, and within those of the sections around it. Every setting needs one.</summary>
+    /// <summary>
+    /// Restricts the last declaration to <paramref name="scope"/>, in addition to the scopes of the enclosing sections. Every
+    /// setting needs a scope.
+    /// </summary>
     public SettingSection<TOptions> In(SettingScope scope)
     {
         for (int i = _latest; i < _steps.Count; i++)
@@ -128,10 +139,10 @@ internal sealed class SettingSection<TOptions>
         return this;
     }
 
-    /// <summary>Reads all settings; those that a file leaves out stay as they are in <paramref name="defaults"/>.</summary>
+    /// <summary>Reads all settings. Omitted settings keep their values from <paramref name="defaults"/>.</summary>
     public TOptions Read(ConfigSection section, TOptions defaults) => _steps.Aggregate(defaults, (options, step) => step.Read(section, options));
 
-    /// <summary>Writes all settings, or those that make a run what it is.</summary>
+    /// <summary>Writes all settings, or only those in the run identity.</summary>
     public JsonObject Write(TOptions options, TOptions defaults, bool isIdentity)
     {
         var json = new JsonObject();
@@ -157,8 +168,8 @@ internal sealed class SettingSection<TOptions>
     public IReadOnlyList<SettingEntry> Describe(TOptions defaults) =>
         [.. _steps.Where(step => step.Describe is not null).Select(step => step.Describe!(defaults)).SelectMany(entry => entry.Name.Length == 0 ? entry.Inner : [entry])];
 
-    /// <summary>Copies options with another value of a property, as <c>with</c> does.</summary>
-    /// <param name="lambda">The source text that names it, such as <c>o => o.Alpha</c>.</param>
+    /// <summary>Returns a function that copies the options and sets one property, like a <c>with</c> expression.</summary>
+    /// <param name="lambda">The source text that selects the property, such as <c>o => o.Alpha</c>.</param>
     private static Func<TOptions, T, TOptions> SetterOf<T>(string lambda)
     {
         Action<TOptions, T> set = typeof(TOptions).GetProperty(lambda[(lambda.LastIndexOf('.') + 1)..])!.SetMethod!.CreateDelegate<Action<TOptions, T>>();
@@ -179,14 +190,19 @@ internal sealed class SettingSection<TOptions>
         return this;
     }
 
-    /// <summary>One declaration. Without a name it writes several settings, or none; without a description it is only in the identity.</summary>
+    /// <summary>
+    /// One declaration. A step without a name writes any number of settings. A step without a description appears only in the
+    /// run identity.
+    /// </summary>
     private sealed record Step(
         string? Name,
         Func<ConfigSection, TOptions, TOptions> Read,
         Func<TOptions, TOptions, bool, JsonNode?> Write,
         Func<TOptions, SettingEntry>? Describe)
     {
-        /// <summary>Whether it is in the identity of a run; null: where it differs from its default.</summary>
+        /// <summary>
+        /// Whether the step is part of the run identity; null means only if its value differs from the default.
+        /// </summary>
         public Func<TOptions, bool?> Counts { get; init; } = _ => null;
     }
 }

@@ -8,29 +8,32 @@ internal sealed record DataSetRules
 
     public const int CellMinDefault = 5;
 
-    /// <summary>Which runs may use it, and what may leave; null for any run and everything.</summary>
+    /// <summary>Which runs may use the data set and what may be disclosed; null allows everything.</summary>
     public SitePolicy? Policy { get; init; }
 
-    /// <summary>The fewest rows on which a name or figure that leaves may rest. It holds without a policy too.</summary>
+    /// <summary>
+    /// The disclosure threshold: the minimum number of rows behind any disclosed name or statistic. It also applies without a
+    /// policy.
+    /// </summary>
     public int CellMin { get; init; } = CellMinDefault;
 
     public ApprovalMode Approval { get; init; }
 
-    /// <summary>What analyses may do beyond the usual. It holds without a policy too.</summary>
+    /// <summary>The additional permissions granted to analyses. They also apply without a policy.</summary>
     public SitePermissions Permissions { get; init; }
 
-    /// <summary>What may be learnt about its examples over all tasks; null keeps the account and sets no bound.</summary>
+    /// <summary>The example-level privacy budget across all tasks. If null, the ledger is still kept but has no limit.</summary>
     public ExampleBudget? ExampleBudget { get; init; }
 
-    /// <summary>Whether losses leave although a task has example privacy.</summary>
+    /// <summary>Whether losses are reported even if a task uses example-level privacy.</summary>
     public bool TellsLosses { get; init; }
 
-    /// <summary>What may leave beside updates.</summary>
+    /// <summary>The metrics that may be sent with updates.</summary>
     public MetricsPolicy Metrics => MetricsPolicy.Of(Policy) with { CellMin = CellMin };
 }
 
 internal enum ApprovalMode { Automatic, Manual }
 
-/// <summary>What a site allows to be learnt about each of its examples, over all tasks that it ever takes.</summary>
-/// <param name="Delta">At which epsilon is computed, in (0, 1); the site's own and not the task's.</param>
+/// <summary>A site's example-level privacy budget across all tasks that it ever accepts.</summary>
+/// <param name="Delta">The delta at which epsilon is computed, in (0, 1). It is set by the site, not by the task.</param>
 internal sealed record ExampleBudget(double EpsilonMax, double Delta);

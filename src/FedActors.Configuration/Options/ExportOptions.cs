@@ -1,8 +1,8 @@
 namespace FedActors.Federation.Configuration;
 
-/// <summary>Who outside is told how a run goes.</summary>
+/// <summary>Options for exporting a run's metrics to other tools.</summary>
 public sealed record ExportOptions
 {
-    /// <summary>The directory for TensorBoard's event files; null for none.</summary>
+    /// <summary>The directory for TensorBoard event files, or null to write none.</summary>
     public string? TensorBoard { get; init; }
 }

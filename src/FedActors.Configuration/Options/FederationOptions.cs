@@ -1,9 +1,12 @@
 namespace FedActors.Configuration.Options;
 
-/// <summary>A federated run as its configuration describes it: validated, complete with defaults, free of contradictions.</summary>
+/// <summary>The configuration of a federated run, validated and completed with defaults.</summary>
 internal sealed record FederationOptions
 {
-    /// <summary>Nodes of earlier releases would ignore <c>model.settings</c>. They do not announce <see cref="ScriptKind"/>.</summary>
+    /// <summary>
+    /// Runs with <c>model.settings</c> require <see cref="ScriptKind"/>. This excludes nodes of earlier releases, which would
+    /// ignore those settings.
+    /// </summary>
     public const string ProcessKind = "process", ScriptKind = "script-with-settings";
 
     public string Name { get; init; } = "quickstart";
@@ -18,27 +21,34 @@ internal sealed record FederationOptions
 
     public bool SyntheticTraining { get; init; }
 
-    /// <summary>The settings that have the defaults for tables until the sites have said what their data are.</summary>
+    /// <summary>
+    /// The settings that provisionally use the defaults for tables, until the sites report what kind of data they have.
+    /// </summary>
     public IReadOnlyList<string> TableDefaults { get; init; } = [];
 
     public TrainingDevice Device { get; init; }
 
     public ModelOptions Model { get; init; } = new();
 
-    /// <summary>The analyses that the run computes instead of training a model; null if it trains.</summary>
+    /// <summary>The analyses that the run computes instead of training a model; null for a training run.</summary>
     public StudyPlan? Study { get; init; }
 
-    /// <summary>How the run's models are validated, trained ones too; null if they are not.</summary>
+    /// <summary>The validation plan for fitted or trained models; null for no validation.</summary>
     public ValidationPlan? Validation { get; init; }
 
-    /// <summary>Whether a run of analyses leaves masks to <see cref="ForStudyOf"/>, because its file does not set them.</summary>
+    /// <summary>
+    /// Whether <see cref="ForStudyOf"/> decides on secure aggregation, because the analysis run's file does not set it.
+    /// </summary>
     public bool MasksByDefault { get; init; }
 
-    /// <summary>The options for a study with so many sites: masked from three sites on, unless the file has decided.</summary>
+    /// <summary>
+    /// Returns the options for a study with the given number of sites. Unless the file sets it, secure aggregation is enabled
+    /// for three or more sites.
+    /// </summary>
     public FederationOptions ForStudyOf(int sites) => !MasksByDefault || sites < SecAggSetting.CohortMin ? this
         : this with { MasksByDefault = false, Run = Run with { Encryption = new SecAggOptions { Kind = SecAggKind.Secagg } } };
 
-    /// <summary>The analysis methods that this process has installed. It is no setting.</summary>
+    /// <summary>The analysis methods installed in this process. This is not a setting.</summary>
     public MethodCatalogue Methods { get; init; } = MethodCatalogue.BuiltIn;
 
     public TrainerOptions Trainer { get; init; } = new();
@@ -46,7 +56,7 @@ internal sealed record FederationOptions
     /// <summary>Null if this process trains for all sites.</summary>
     public LocalSite? Site { get; init; }
 
-    /// <summary>The training settings that the file states, by their names in a task, even if they have their defaults.</summary>
+    /// <summary>The training settings that the file sets explicitly, even to their defaults, named as in a task.</summary>
     public IReadOnlyList<string> StatedTraining { get; init; } = [];
 
     public DataOptions Data { get; init; } = new();
@@ -59,13 +69,16 @@ internal sealed record FederationOptions
 
     public int Threads { get; init; }
 
-    /// <summary>In a run that adds up statistics or scores: the highest <c>node.policy.cell-min</c> of its sites, which applies to the totals.</summary>
+    /// <summary>
+    /// The disclosure threshold for totals in a run that sums statistics or scores: the highest <c>node.policy.cell-min</c> of
+    /// its sites.
+    /// </summary>
     public int CellMin { get; init; } = DataSetRules.CellMinDefault;
 
-    /// <summary>The threads to use on this machine, 1 or more.</summary>
+    /// <summary>The number of threads to use on this machine; at least 1.</summary>
     public int ThreadCount => Threads == 0 ? Environment.ProcessorCount : Threads;
 
-    /// <summary>The kind of trainer that the run's tasks need and its nodes have, as they announce it.</summary>
+    /// <summary>The kind of trainer that the run's tasks require. Nodes announce the kind that they have.</summary>
     public string TrainerKind
     {
         get => field ?? (DrawsUpdates ? "synthetic" : !Model.IsOfProcess ? "managed" : Model.HasScriptInputs ? ScriptKind : ProcessKind);
@@ -74,7 +87,10 @@ internal sealed record FederationOptions
 
     public bool DrawsUpdates => SyntheticTraining || Model.Kind == ModelKind.None;
 
-    /// <summary>Whether the run's sites agree on how their tables are read: these are theirs, the run does not say it, and it promises no privacy that sums would break.</summary>
+    /// <summary>
+    /// Whether the sites negotiate a schema. This requires that they hold the data, that the run has no complete schema, and
+    /// that it does not use differential privacy, which column sums would violate.
+    /// </summary>
     public bool SitesAgreeOnColumns =>
         this is { Data: { Source: DataSource.Declared, Schema: null or { IsScaled: false } }, DrawsUpdates: false, Run: { Privacy: null, Local.ExamplePrivacy: null } };
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Options;
 
-/// <summary>The model; its inputs and outputs come from the data.</summary>
+/// <summary>The model's settings. Its inputs and outputs are determined by the data.</summary>
 internal sealed record ModelOptions
 {
     public const string NoSettings = "{}";
@@ -36,32 +36,40 @@ internal sealed record ModelOptions
 
     public IReadOnlyList<string> Layers { get; init; } = ConvolutionalNetwork.Usual;
 
-    /// <summary>The tensors that are trained, as <see cref="Core.Vectors.TensorPatterns"/> reads them; none for all.</summary>
+    /// <summary>
+    /// The patterns that select the trained tensors (see <see cref="Core.Vectors.TensorPatterns"/>); empty selects all.
+    /// </summary>
     public IReadOnlyList<string> Trained { get; init; } = [];
 
     public string? Whole { get; init; }
 
-    /// <summary>The vector of a run that exists already, in a store or at the seeds. It is no setting.</summary>
+    /// <summary>The model shape of an existing run, taken from a store or the seed nodes. This is not a setting.</summary>
     public ModelShape? Layout { get; init; }
 
-    /// <summary>Whether a process beside this one trains the model.</summary>
+    /// <summary>Whether a separate process trains the model.</summary>
     public bool IsOfProcess => IsBuiltInNetwork || IsKnownToSites;
 
-    /// <summary>Whether it is a network of this release that libtorch trains.</summary>
+    /// <summary>Whether the model is a built-in network that libtorch trains.</summary>
     public bool IsBuiltInNetwork => Kind is ModelKind.Cnn or ModelKind.Resnet18 or ModelKind.Lstm;
 
-    /// <summary>Whether only a file at the sites knows the model's tensors, so that seeds take them from <see cref="From"/>.</summary>
+    /// <summary>
+    /// Whether the model is defined only by a file at the sites, so that seed nodes must take its tensors from
+    /// <see cref="From"/>.
+    /// </summary>
     public bool IsKnownToSites => IsOfScript || Kind is ModelKind.Module or ModelKind.Torchscript;
 
-    /// <summary>Whether a script of the site trains, which may have data of its own.</summary>
+    /// <summary>Whether a site's script trains the model. The script may load its own data.</summary>
     public bool IsOfScript => Kind == ModelKind.Python || IsAdapted;
 
-    /// <summary>Whether the script was written for another framework. It has its own data, optimizer and loop.</summary>
+    /// <summary>Whether the script was written for another framework and has its own data, optimiser and training loop.</summary>
     public bool IsAdapted => Kind is ModelKind.Flower or ModelKind.Nvflare;
 
     public int Parameters { get; init; } = 8;
 
-    /// <summary>The settings that make models with the same tensors compute different things; null if this release does not define the model.</summary>
+    /// <summary>
+    /// The settings that distinguish models with identical tensors, or null if the model is not built in. Nodes and seed nodes
+    /// compare this text.
+    /// </summary>
     public string? Design => Kind switch
     {
         ModelKind.Mlp => $"mlp, activation {SettingType.Kebab(Activation)}, normalisation {SettingType.Kebab(Normalisation)}"
@@ -75,10 +83,10 @@ internal enum ModelKind { Softmax, Logistic, Linear, Mlp, None, Python, Cnn, Res
 
 internal enum InitialisationKind
 {
-    /// <summary>Zeros for models without hidden layers, whose loss is convex; pytorch for the others.</summary>
+    /// <summary>Zeros for models without hidden layers, whose loss is convex; <see cref="Pytorch"/> for all others.</summary>
     Auto,
 
-    /// <summary>Uniform in ±1/sqrt(inputs), as PyTorch's Linear.</summary>
+    /// <summary>Uniform in ±1/sqrt(inputs), as in PyTorch's Linear.</summary>
     Pytorch,
 
     /// <summary>Uniform in ±sqrt(6 / (inputs + outputs)), biases zero.</summary>
@@ -87,11 +95,11 @@ internal enum InitialisationKind
     /// <summary>Uniform in ±sqrt(6 / inputs), biases zero.</summary>
     HeUniform,
 
-    /// <summary>All zero; a model with hidden layers never leaves zero.</summary>
+    /// <summary>All zeros. A model with hidden layers cannot learn from this state.</summary>
     Zeros,
 }
 
-/// <summary>The process that trains models which FedActors does not train itself.</summary>
+/// <summary>The settings of the external process that trains models which FedActors does not train itself.</summary>
 internal sealed record TrainerOptions
 {
     public string Python { get; init; } = "python3";
@@ -108,8 +116,8 @@ internal sealed record TrainerOptions
     public long? MemoryBytesMax { get; init; }
 }
 
-/// <summary>The one site that a node trains for.</summary>
-/// <param name="Centre">Its part of the data, from 0.</param>
+/// <summary>The site that a node trains for.</summary>
+/// <param name="Centre">The zero-based index of the site's data partition.</param>
 /// <param name="IsTrial">Whether the script is started before any run is known.</param>
 internal sealed record LocalSite(int Centre, string? Name, bool IsTrial);
 

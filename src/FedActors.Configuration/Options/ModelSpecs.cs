@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Options;
 
-/// <summary>Turns the settings of a dense model into its layers.</summary>
+/// <summary>Builds the layer specification of a dense model from its settings.</summary>
 internal static class ModelSpecs
 {
     public static ModelSpec Of(ModelOptions model, ExampleSet examples) => Of(
@@ -27,7 +27,7 @@ internal static class ModelSpecs
         };
     }
 
-    /// <summary>The model's tensors by name, as many as there will be; how long they are only the examples tell.</summary>
+    /// <summary>Returns the model's tensor names with placeholder sizes. The real sizes depend on the data.</summary>
     public static ModelShape OutlineOf(ModelOptions model) =>
         model.Kind == ModelKind.None || model.IsOfProcess ? ModelShape.Flat(1)
             : Of(model, features: 1, outputs: 2, isClassification: model.Kind != ModelKind.Linear).Shape;

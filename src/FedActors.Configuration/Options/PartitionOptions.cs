@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Options;
 
-/// <summary>How one data set is divided among centres; only for sources that are not split by centre already.</summary>
+/// <summary>How a data set is partitioned among sites. It does not apply to sources that are already partitioned.</summary>
 internal sealed record PartitionOptions
 {
     public PartitionKind Kind { get; init; } = PartitionKind.Iid;
@@ -47,21 +47,21 @@ internal sealed record PartitionOptions
 
 internal enum PartitionKind { Iid, Dirichlet, InnerDirichlet, Pathological, Shards, Quantity, Natural, Continuous }
 
-/// <summary>How the centres' sizes are spread with partition kind quantity.</summary>
+/// <summary>The distribution of site sizes for <c>partition.kind = quantity</c>.</summary>
 internal enum SizeDistribution
 {
-    /// <summary>Sizes in proportion to exp(sigma z), z standard normal.</summary>
+    /// <summary>Sizes proportional to exp(sigma z), where z is standard normal.</summary>
     LogNormal,
 
-    /// <summary>Sizes in proportion to rank^-exponent: a few large centres and a long tail of small ones.</summary>
+    /// <summary>Sizes proportional to rank^-exponent: a few large sites and a long tail of small ones.</summary>
     PowerLaw,
 
-    /// <summary>Centre i is i + 1 times as large as centre 0.</summary>
+    /// <summary>Site i is i + 1 times as large as site 0.</summary>
     Linear,
 
-    /// <summary>Centre i is (i + 1)^2 times as large as centre 0.</summary>
+    /// <summary>Site i is (i + 1)^2 times as large as site 0.</summary>
     Square,
 
-    /// <summary>Each centre is e times as large as the one before.</summary>
+    /// <summary>Each site is e times as large as the previous one.</summary>
     Exponential,
 }

@@ -1,21 +1,22 @@
 namespace FedActors.Configuration.Options;
 
-/// <summary>The words of <c>node.policy.permissions</c>.</summary>
+/// <summary>The values of <c>node.policy.permissions</c>.</summary>
 internal static class PermissionNames
 {
     private static readonly (SitePermissions Permission, string Meaning)[] Known =
     [
         (SitePermissions.EventTimes, "sums for each event time, which often differ by a single person"),
-        (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's part despite masks"),
-        (SitePermissions.ChangedSites, "a masked study again with one or two sites more or fewer, which reveals their part"),
+        (SitePermissions.LeaveOneSiteOut, "sums over all sites but one, which reveal that site's contribution despite masks"),
+        (SitePermissions.ChangedSites,
+            "repeating a masked study with one or two sites added or removed, which reveals their contribution"),
     ];
 
-    /// <summary>Each word with its meaning.</summary>
+    /// <summary>Every permission name with its meaning.</summary>
     public static string Explained => Explain(Known.Aggregate(SitePermissions.None, (all, each) => all | each.Permission));
 
     public static IReadOnlyList<string> All => [.. Known.Select(each => SettingType.Kebab(each.Permission))];
 
-    /// <summary>The words for those of the permissions that a site has to grant.</summary>
+    /// <summary>Returns the names of those permissions that a site must grant explicitly.</summary>
     public static IReadOnlyList<string> Of(SitePermissions permissions) =>
         [.. Among(permissions).Select(each => SettingType.Kebab(each.Permission))];
 

@@ -2,7 +2,7 @@ namespace FedActors.Configuration.Options;
 
 internal sealed record StrategyOptions
 {
-    /// <summary>The one whose centres do not train but send a gradient.</summary>
+    /// <summary>The name of the strategy in which sites send one gradient instead of training.</summary>
     public const string FedSgdName = "fedsgd";
 
     public string Name { get; init; } = "fedavg";
@@ -17,7 +17,7 @@ internal sealed record StrategyOptions
 
     public StrategyCatalogue Catalogue { get; init; } = StrategyCatalogue.BuiltIn;
 
-    /// <summary>The settings of all strategies that have any, whichever is chosen.</summary>
+    /// <summary>The settings of every strategy that has any, not only the selected one.</summary>
     public IReadOnlyList<StrategyTerms> Settings { get; init; } = [];
 
     public bool IsFedSgd => Name == FedSgdName;

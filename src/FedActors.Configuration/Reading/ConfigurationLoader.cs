@@ -3,19 +3,22 @@ namespace FedActors.Configuration.Reading;
 internal static class ConfigurationLoader
 {
     /// <summary>
-    /// As <see cref="Load"/>, for a process of a real federation. Invented examples are for whoever asks for them: one that names no data would work on them and look well.
+    /// Like <see cref="Load"/>, but requires a <c>data</c> section. Otherwise a process of a real federation would train on the
+    /// default synthetic data and appear healthy.
     /// </summary>
-    /// <exception cref="HoconException">It says nothing of data, or cannot be read.</exception>
+    /// <exception cref="HoconException">The file does not specify any data, or cannot be read.</exception>
     public static ConfigSection LoadWithData(string path, IReadOnlyList<string> settings, string example, bool isForNode = false)
     {
         ConfigSection root = Load(path, settings);
         bool isImplied = isForNode ? root.HasValue("node.data-sets") : root.HasValue("analysis") || root.HasValue("analyses");
-        return root.HasValue("data") || isImplied ? root : throw root.Error("data", $"found nothing; wanted is what the run works on, for example data {{ {example} }}, or a kit issued with --run FILE, the run's own file.");
+        return root.HasValue("data") || isImplied ? root : throw root.Error("data",
+            $"found nothing; expected the run's data, for example data {{ {example} }}. Alternatively, issue the kit with --run "
+            + "FILE, where FILE is the run file.");
     }
 
-    /// <summary>Reads the file, lays the overrides over it and resolves substitutions, from the environment too.</summary>
-    /// <param name="settings">Texts <c>path=value</c>, as given to <c>--set</c>.</param>
-    /// <exception cref="HoconException">The file is missing or cannot be read as HOCON.</exception>
+    /// <summary>Reads the file, applies the overrides and resolves substitutions, including environment variables.</summary>
+    /// <param name="settings">Overrides of the form <c>path=value</c>, as given to <c>--set</c>.</param>
+    /// <exception cref="HoconException">The file is missing or is not valid HOCON.</exception>
     public static ConfigSection Load(string path, IReadOnlyList<string> settings) => new(HoconDocument.ParseFile(path, new HoconParseOptions
     {
         Overrides = settings,
@@ -23,19 +26,22 @@ internal static class ConfigurationLoader
     }));
 
     /// <summary>
-    /// As <see cref="Load"/>, for a reader of a few settings. It does not need the environment variables of the others, such as a database
-    /// password. Pass each text that is read through <see cref="Resolved"/>.
+    /// Like <see cref="Load"/>, for callers that read only a few settings. Environment variables used by other settings, such
+    /// as a database password, need not be set. Pass each text value through <see cref="Resolved"/>.
     /// </summary>
     public static ConfigSection LoadPart(string path, IReadOnlyList<string> settings) => new(HoconDocument.ParseFile(
         path, new HoconParseOptions { Overrides = settings, Environment = Environment.GetEnvironmentVariable, KeepsUndefined = true }));
 
-    /// <summary>A setting's text after <see cref="LoadPart"/>.</summary>
-    /// <exception cref="HoconException">It depends on a variable that is not set.</exception>
+    /// <summary>Checks that a value read after <see cref="LoadPart"/> has no unresolved substitution.</summary>
+    /// <exception cref="HoconException">The value depends on a variable that is not set.</exception>
     public static string Resolved(ConfigSection section, string name, string text) => text.IndexOf("${", StringComparison.Ordinal) is >= 0 and var at
         ? throw section.Error(name, $"found {text[at..]}, but no setting or environment variable has that name; set the variable.")
         : text;
 
-    /// <summary>A path in a file is relative to that file; one given on the command line to the current folder.</summary>
+    /// <summary>
+    /// Returns the base directory for relative paths: the file's directory, or the current directory for a value from the
+    /// command line.
+    /// </summary>
     internal static string DirectoryOf(HoconOrigin origin) =>
         origin.Line > 0 && origin.File.Length > 0 ? Path.GetDirectoryName(origin.File) ?? "" : "";
 }

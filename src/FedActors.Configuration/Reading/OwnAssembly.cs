@@ -2,15 +2,15 @@ using System.Runtime.Loader;
 
 namespace FedActors.Configuration.Reading;
 
-/// <summary>Loads a user's assembly. Its code runs in this process with all its rights.</summary>
+/// <summary>Loads a user's assembly. Its code runs in this process with the process's full privileges.</summary>
 internal static class OwnAssembly
 {
-    /// <exception cref="MalformedInputException">There is no such file, or it cannot be loaded.</exception>
+    /// <exception cref="MalformedInputException">The file does not exist or cannot be loaded.</exception>
     public static Type[] PublicTypes(string path)
     {
         if (!File.Exists(path))
         {
-            throw new MalformedInputException(path, "there is no such file. Build your project and name its .dll.");
+            throw new MalformedInputException(path, "there is no such file. Build your project and specify its .dll.");
         }
 
         try
@@ -20,7 +20,7 @@ internal static class OwnAssembly
         catch (Exception error) when (error is IOException or BadImageFormatException or TypeLoadException)
         {
             throw new MalformedInputException(
-                path, $"it is no assembly that can be loaded: {error.Message} Build your project and name its .dll.");
+                path, $"the file cannot be loaded as an assembly: {error.Message} Build your project and specify its .dll.");
         }
     }
 }

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Configuration.Reading;
 
-/// <param name="Words">Type and range, for people.</param>
-/// <param name="Read">Reads it from a section by its name; the last argument is what it is where the section does not say.</param>
-/// <param name="Json">As an effective configuration has it.</param>
-/// <param name="Text">As somebody would write it in a file.</param>
+/// <param name="Words">The type and range, as shown to users.</param>
+/// <param name="Read">Reads the named setting from a section. The last argument is the default.</param>
+/// <param name="Json">Formats a value for the effective configuration.</param>
+/// <param name="Text">Formats a value as a user would write it in a file.</param>
 internal sealed record SettingType<T>(string Words, Func<ConfigSection, string, T, T> Read, Func<T, JsonNode?> Json, Func<T, string> Text);
 
 internal static class SettingType
@@ -15,10 +15,10 @@ internal static class SettingType
 
     public static SettingType<string> Text { get; } = new("text", (section, name, usual) => section.String(name, usual), value => value, Quoted);
 
-    /// <summary>A text that must be there and have a character.</summary>
+    /// <summary>Required, non-empty text.</summary>
     public static SettingType<string> RequiredText { get; } = Text with { Words = "text, required", Read = (section, name, _) => section.RequiredString(name) };
 
-    /// <summary>A text that has a character, or null.</summary>
+    /// <summary>Non-empty text, or null.</summary>
     public static SettingType<string?> TextOrNull { get; } = new(
         "text or null", (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual, value => value, value => value is null ? "null" : Quoted(value));
 
@@ -56,14 +56,14 @@ internal static class SettingType
     public static SettingType<int> SmallSize(int min, int max) => new(
         max == int.MaxValue ? $"size, {Show((long)min)} or more" : $"size, {Show((long)min)} to {Show((long)max)}", (section, name, usual) => (int)section.SizeBytes(name, usual, min, max), value => value, value => Show((long)value));
 
-    /// <summary>One of an enum's members, in lower case with hyphens.</summary>
+    /// <summary>A member of an enum, written in lower case with hyphens.</summary>
     public static SettingType<T> OneOf<T>()
         where T : struct, Enum => new(
         string.Join(", ", Enum.GetValues<T>().Select(Kebab)), (section, name, usual) => section.Choice(name, usual),
         value => Kebab(value), value => Kebab(value));
 
-    /// <summary>The same, or null.</summary>
-    /// <param name="example">What a message shows where the setting is wrong.</param>
+    /// <summary>Makes a setting type nullable.</summary>
+    /// <param name="example">The example value shown in error messages.</param>
     public static SettingType<T?> OrNull<T>(this SettingType<T> type, T example)
         where T : struct => new(
         $"{type.Words}, or null",
@@ -71,13 +71,19 @@ internal static class SettingType
         value => value is { } given ? type.Json(given) : null,
         value => value is { } given ? type.Text(given) : "null");
 
-    /// <param name="flaw">What is wrong with a value: what was found, what is wanted, and an example; null where nothing is.</param>
+    /// <param name="flaw">
+    /// Returns the validation error for a value (what was found, what was expected, and an example), or null if the value is
+    /// valid.
+    /// </param>
     public static SettingType<T> Unless<T>(this SettingType<T> type, Func<T, string?> flaw) => type with
     {
         Read = (section, name, usual) => type.Read(section, name, usual) is var value && flaw(value) is { } found ? throw section.Error(name, found) : value,
     };
 
-    /// <summary>Whether a section sets the setting of that name to this value. A directory is compared as it is written.</summary>
+    /// <summary>
+    /// Returns a test of whether a section sets the named setting to <paramref name="value"/>. Directories are compared as
+    /// written.
+    /// </summary>
     public static Func<ConfigSection, bool> Matcher<T>(this SettingType<T> type, string name, T value) =>
         section => type.Text(type.Read(section, name, value)) == type.Text(value)
             || (value is string text && section.Json(name) is not ['{', ..] && section.String(name, "") == text);
@@ -86,7 +92,7 @@ internal static class SettingType
         where T : struct, Enum =>
         string.Concat(choice.ToString().Select((letter, i) => char.IsUpper(letter) && i > 0 ? $"-{char.ToLowerInvariant(letter)}" : $"{char.ToLowerInvariant(letter)}"));
 
-    /// <summary>A record's copy, as <c>with</c> makes it.</summary>
+    /// <summary>Makes a shallow copy of a record, like a <c>with</c> expression.</summary>
     [UnsafeAccessor(UnsafeAccessorKind.Method, Name = "MemberwiseClone")]
     public static extern object Clone(object options);
 

@@ -6,20 +6,29 @@ namespace FedActors.Configuration.Sections;
 internal static class AggregationSettings
 {
     private static readonly SettingSection<SecAggOptions> Hidden = new SettingSection<SecAggOptions>()
-        .Set("dropout-rate", Number(0, below: 1), o => o.DropoutRate, "The share of a cohort that may drop out without the round's being given up.").CountsAlways()
+        .Set("dropout-rate", Number(0, below: 1), o => o.DropoutRate,
+            "The fraction of a cohort that may drop out without causing the round to fail.")
+        .CountsAlways()
         .Set("corruption-rate", Number(0, below: 1), o => o.CorruptionRate,
-            "The share of a cohort that may collude with the aggregator without seeing anybody's update.").CountsAlways()
+            "The fraction of a cohort that may collude with the aggregator without seeing any other site's update.")
+        .CountsAlways()
         .Set("stage-timeout", RunSettings.Wait, o => o.StageTimeout,
-            "How long each of the short stages (keys, shares, signatures, unmasking) waits for those who have not answered. The last two go on until enough have, "
-            + "while the others are members and for at most run.deadline, because centres open a sum of one round only twice.").CountsAlways()
+            "How long each short stage of secure aggregation (keys, shares, signatures, unmasking) waits for missing "
+            + "responses. The last two stages wait longer if too few sites have responded: as long as the missing sites are "
+            + "still present, and at most for run.deadline. The reason is that a site unmasks a given round at most twice.")
+        .CountsAlways()
         .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,
-            "A centre with more examples counts as if it had this many: greater weights leave less of the ring to values.").CountsAlways()
+            "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. Larger "
+            + "weights leave less precision for the masked values.")
+        .CountsAlways()
         .Set("paillier-key-bits",
             Whole(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax).Unless(v => PaillierPublicKey.IsLength(v)
                 ? null
-                : $"found {v}; wanted is a multiple of {PaillierPublicKey.BitsStep}, for example paillier-key-bits = 3072."),
+                : $"found {v}; expected a multiple of {PaillierPublicKey.BitsStep}, for example paillier-key-bits = 3072."),
             o => o.KeyBits,
-            "The length of paillier keys: 2048 is taken for as strong as a cipher's key of 112 bits, 3072 for 128 and takes three times as long.").CountsWhen(o => o.Kind == SecAggKind.Paillier)
+            "The length of Paillier keys in bits. 2048 gives about 112 bits of security; 3072 gives about 128 and takes three "
+            + "times as long.")
+        .CountsWhen(o => o.Kind == SecAggKind.Paillier)
             .In(When("aggregation.encryption = paillier", o => o.Run.Encryption?.Kind == SecAggKind.Paillier));
 
     private static readonly SettingSection<SecAggOptions?> Encryption = new SettingSection<SecAggOptions?>()
@@ -33,11 +42,13 @@ internal static class AggregationSettings
                 _ => new SecAggOptions { Kind = SecAggKind.SecaggPlus },
             },
 
-            "none; secagg: centres mask their updates so that only the sum over a cohort can be unmasked, everybody sharing secrets with everybody; secagg-plus: "
-            + "the same over a sparse random graph, for cohorts beyond some dozens (smaller ones are complete here too). paillier: centres encrypt their updates for "
-            + "several of them, of whom a threshold open the sum; for models of some thousand parameters and cohorts of at most 128. A model that is too large is "
-            + "refused with the numbers. The sum has the same bits as without encryption. In a cluster at most 8192 centres can be asked, and each can share its "
-            + "secrets with at most 400 others: a seed refuses more when it starts.")
+            "How updates are hidden from the aggregator. none: they are not hidden. secagg: sites mask their updates so that "
+            + "only the cohort's sum can be unmasked, and every site shares secrets with every other. secagg-plus: the same "
+            + "over a sparse random graph, for cohorts of more than a few dozen sites (smaller cohorts use the complete "
+            + "graph). paillier: sites encrypt their updates for several key holders, a threshold of whom decrypt the sum. "
+            + "Paillier suits models of a few thousand parameters and cohorts of at most 128; a model that is too large is "
+            + "rejected. In all cases the sum is bit-identical to the unencrypted sum. In a cluster, a cohort has at most 8192 "
+            + "sites and each site shares secrets with at most 400 others; a seed node checks this at startup.")
         .With(Hidden, o => o ?? new SecAggOptions(), (o, v) => o is null ? null : v, when: o => o is not null)
             .In(When("aggregation.encryption", o => o.Run.Encryption is not null));
 
@@ -46,5 +57,5 @@ internal static class AggregationSettings
         .With(Encryption, o => o.Encryption);
 }
 
-/// <summary>How updates are hidden from the aggregator, as it is named in a configuration.</summary>
+/// <summary>The values of <c>aggregation.encryption</c>.</summary>
 internal enum EncryptionKind { None, Secagg, SecaggPlus, Paillier }

@@ -12,8 +12,8 @@ internal static class AnalysisAssembly
 
     public static SettingEntry Entry { get; } = new(
         Name,
-        "A .dll with analysis methods of your own (docs/ANALYSES.md). It installs them in this process only: each seed and each "
-        + "node that takes part names it in its own file. Its code runs with the rights of the process.",
+        "A .dll with your own analysis methods (docs/ANALYSES.md). They are installed in this process only, so each "
+        + "participating seed node and node must set it in its own file. The code runs with the privileges of the process.",
         SettingType.TextOrNull.Words, "null", []);
 
     public static FederationOptions Read(ConfigSection root, FederationOptions options)
@@ -40,7 +40,7 @@ internal static class AnalysisAssembly
             .Where(type => !type.IsAbstract && type.IsAssignableTo(typeof(IAnalysisMethod)))];
         return found.Length > 0 ? found.Aggregate(catalogue, (installed, type) => Install(path, type, installed))
             : throw new MalformedInputException(
-                path, "it has no analysis method: a public class that implements IAnalysisMethod.");
+                path, "the assembly has no analysis method; expected a public class that implements IAnalysisMethod.");
     }
 
     private static MethodCatalogue Install(string path, Type type, MethodCatalogue catalogue)

@@ -7,21 +7,33 @@ internal static class CompressionSettings
 {
     private static readonly SettingSection<UpdateCompression> Update = new SettingSection<UpdateCompression>()
         .Set("values", OneOf<ValueCode>(), o => o.Values,
-            "float32; float16 or bfloat16 (half the bytes, accuracy rarely notices); int8 or int4 (a quarter, an eighth: rounded at random to multiples of a "
-            + "block's scale, right on average); sign (1/32; alone it needs error feedback).").CountsAlways()
+            "The encoding of update values. float32: uncompressed. float16, bfloat16: half the size, rarely with any loss of "
+            + "accuracy. int8, int4: a quarter or an eighth of the size, with unbiased stochastic rounding to multiples of a "
+            + "per-block scale. sign: 1/32 of the size; without rotation it needs error feedback.")
+        .CountsAlways()
         .Set("top-k", Number(above: 0, max: 1), o => o.TopShare,
-            "Only this share of an update's values travels, the greatest in size, in (0, 1]; each takes four bytes more for its place. 1 sends all.").CountsAlways()
+            "The fraction of an update's values to send, in (0, 1], chosen by largest magnitude. Each value needs four extra "
+            + "bytes for its index. 1 sends all values.")
+        .CountsAlways()
         .Set("rotation", Flag, o => o.Rotation,
-            "Turns each block at random before its values become int8, int4 or sign, so that no single value spoils the scale of the others: less is lost, for some "
-            + "more time. With sign this is DRIVE, with int4 EDEN.").CountsAlways()
-        // What leaves out most of an update, always the same part of it, learns only with what it left out added later.
+            "Applies a random rotation to each block before it is encoded as int8, int4 or sign, so that an outlier does not "
+            + "dominate the block's scale. This reduces the error and takes more time. With sign this is DRIVE; with int4 it "
+            + "is EDEN.")
+        .CountsAlways()
+        // Biased compression drops the same part of every update, so it converges only with error feedback.
         .Then((_, o) => o with { ErrorFeedback = o.TopShare < 1 || (o.Values == ValueCode.Sign && !o.Rotation) })
         .Set("error-feedback", Flag, o => o.ErrorFeedback,
-            "Whether a centre adds what an update lost to its next one; costs it memory and disk for one more model. null: where learning needs it, which is with "
-            + "top-k below 1 and with sign unless rotated.", usual: "null").CountsAlways()
+            "Whether a site adds the compression error of each update to its next update. This needs memory and disk space for "
+            + "one more model. null enables it if convergence requires it: with top-k below 1, and with sign without "
+            + "rotation.", usual: "null")
+        .CountsAlways()
             .In(When("compression.values other than float32, or top-k below 1", o => o.Run.Local.Compression is not { Values: ValueCode.Float32, TopShare: 1 }))
-        .Set("block", Whole(UpdateCompression.BlockMin, UpdateCompression.BlockMax).Unless(v => int.IsPow2(v) ? null : $"found {v}; wanted is a power of two, for example block = 256."),
-            o => o.BlockSize, "So many values share a scale, a power of two from 32 to 2048: fewer lose less, for 32 bits each time.").CountsAlways()
+        .Set("block", Whole(UpdateCompression.BlockMin, UpdateCompression.BlockMax).Unless(v => int.IsPow2(v) ? null :
+            $"found {v}; expected a power of two, for example block = 256."),
+            o => o.BlockSize,
+                "The number of values that share one scale: a power of two from 32 to 2048. Smaller blocks are more accurate, "
+                + "but each block costs 32 bits.")
+            .CountsAlways()
             .In(When("compression.values", o => o.Run.Local.Compression.Values, ValueCode.Int8, ValueCode.Int4, ValueCode.Sign))
         .Then((section, o) => o.Flaw() is { } flaw
             ? throw section.Error(o.TopShare < 1 ? "top-k" : "values", $"{flaw}.")
@@ -33,15 +45,21 @@ internal static class CompressionSettings
             o => o.Download.Values switch { ValueCode.Int8 => DownloadKind.Int8, ValueCode.Int4 => DownloadKind.Int4, _ => DownloadKind.Whole },
             (o, v) => o with { Download = v switch { DownloadKind.Int8 => ModelStep.Int8, DownloadKind.Int4 => ModelStep.Int4, _ => UpdateCompression.None } },
 
-            "whole; int8 or int4: the server rounds the step of each round, and nodes that have the model before fetch only that, a quarter or an eighth of a "
-            + "model. Helps where the same centres take part in every round; costs the aggregator memory for two more models while a round closes.").CountsAlways();
+            "How nodes download each new model. whole: in full. int8, int4: the aggregator quantises each round's step, and "
+            + "nodes that have the previous model download only that step, which is a quarter or an eighth of the size. This "
+            + "helps if the same sites take part in every round. The aggregator needs memory for two more models while a round "
+            + "closes.")
+        .CountsAlways();
 
-    /// <summary>Whether the section is in a run's identity. It once was a setting of training, which still stands there for updates that are only rounded.</summary>
+    /// <summary>
+    /// Whether the section is part of the run identity. For compatibility, plain float16 appears in the identity as
+    /// <c>training.update-precision</c> instead.
+    /// </summary>
     public static bool Counts(RunOptions run) => !run.Download.IsPlain || !(run.Local.Compression == UpdateCompression.None || IsRounded(run.Local.Compression));
 
-    /// <summary>Whether all that is done is to round values to half their bytes.</summary>
+    /// <summary>Whether the compression only rounds values to float16.</summary>
     public static bool IsRounded(UpdateCompression compression) => compression == UpdateCompression.None with { Values = ValueCode.Float16 };
 }
 
-/// <summary>What a node fetches that has the model of the round before.</summary>
+/// <summary>What a node downloads if it already has the previous round's model.</summary>
 internal enum DownloadKind { Whole, Int8, Int4 }

@@ -4,7 +4,10 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The settings of <c>data</c>: those of all sources, so that the settings of one stay known while another is tried.</summary>
+/// <summary>
+/// The <c>data</c> section. The settings of all sources are always read, so that a file can keep those of one source while it
+/// uses another.
+/// </summary>
 internal static class DataSettings
 {
     private const int ExamplesPerCentreMax = 10_000_000, FeaturesMax = 1_000_000, ClassesMax = 100_000;
@@ -14,87 +17,139 @@ internal static class DataSettings
     private static readonly SettingScope WithSchema = Source(DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Declared);
 
     private static readonly SettingSection<DeclaredOptions> Declared = new SettingSection<DeclaredOptions>()
-        .Set("features", Whole(1, FeaturesMax), o => o.Features, "Features per example, after categories have become a feature each.").CountsAlways()
-        .Set("picture", Wholes(1, 100_000), o => o.Picture, "Where examples are pictures: channels, height and width, such as [3, 32, 32], in the place of features.")
+        .Set("features", Whole(1, FeaturesMax), o => o.Features,
+            "The number of features per example, after one-hot encoding of categories.")
+        .CountsAlways()
+        .Set("picture", Wholes(1, 100_000), o => o.Picture,
+            "For images, an alternative to features: the channels, height and width, such as [3, 32, 32].")
         .Then((section, o) => o.Picture.Count == 0 ? o
             : PictureShape.Of(o.Picture) is { } picture && o.Picture.Aggregate(1L, (product, size) => product * size) <= FeaturesMax ? o with { Features = picture.Length }
-            : throw section.Error("picture", $"found [{string.Join(", ", o.Picture)}]; wanted are channels, height and width with at most {FeaturesMax} values together, for example [3, 32, 32]."))
-        .Set("classes", Whole(0, ClassesMax), o => o.Classes, "Classes; 0 where a number is predicted.").CountsAlways()
+            : throw section.Error("picture",
+                $"found [{string.Join(", ", o.Picture)}]; expected channels, height and width with a product of at most "
+                + $"{FeaturesMax}, for example [3, 32, 32]."))
+        .Set("classes", Whole(0, ClassesMax), o => o.Classes, "The number of classes; 0 for regression.").CountsAlways()
         .Then((section, o) => o.Classes != 1
             ? o
-            : throw section.Error("classes", "found 1; one class leaves nothing to tell apart. Wanted is 2 or more, or 0 where a number is predicted."));
+            : throw section.Error("classes", "found 1; expected 2 or more classes, or 0 for regression."));
 
     private static readonly SettingSection<SyntheticOptions> Synthetic = new SettingSection<SyntheticOptions>()
-        .Set("alpha", Number(0, 1000), o => o.Alpha, "How much the centres' true models differ. As in the paper's generator it shifts all classes alike, so that labels hardly change.").CountsAlways().In(Unlike)
-        .Set("beta", Number(0, 1000), o => o.Beta, "How much the centres' features differ.").CountsAlways().In(Unlike)
-        .Set("iid", Flag, o => o.Iid, "All centres alike; alpha and beta are then unused.").CountsAlways()
-        .Set("features", Whole(1, FeaturesMax), o => o.Features, "Features per example.").CountsAlways()
-        .Set("classes", Whole(2, ClassesMax), o => o.Classes, "Classes.").CountsAlways()
+        .Set("alpha", Number(0, 1000), o => o.Alpha,
+            "How much the sites' true models differ. As in the paper's generator, it shifts all classes equally, so the labels "
+            + "hardly change.")
+        .CountsAlways().In(Unlike)
+        .Set("beta", Number(0, 1000), o => o.Beta, "How much the sites' feature distributions differ.").CountsAlways().In(Unlike)
+        .Set("iid", Flag, o => o.Iid,
+            "Whether all sites have the same distribution. If true, alpha and beta are not used.")
+        .CountsAlways()
+        .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
+        .Set("classes", Whole(2, ClassesMax), o => o.Classes, "The number of classes.").CountsAlways()
         .Set("examples-max", Whole(2, ExamplesPerCentreMax).OrNull(1000), o => o.ExamplesMax,
-            "The most examples of one centre, 2 or more; null leaves the heavy tail, where one centre in a thousand has over 26,000.").CountsAlways();
+            "The maximum number of examples per site, at least 2. null keeps the heavy tail, in which one site in a thousand "
+            + "has over 26,000 examples.")
+        .CountsAlways();
 
     private static readonly SettingSection<IdxOptions> Idx = new SettingSection<IdxOptions>()
         .Set("directory", TextOrNull, o => o.Directory,
-            "Where the files are; null looks for fashion-mnist in $FEDACTORS_DATA and in data/ here and above, and fedactors run and simulate fetch it where it is in none of them.").CountsNever()
-        .Set("mirror", TextOrNull, o => o.Mirror, "An http or https address from which it is fetched in the place of the official one; the contents are checked all the same.").CountsNever()
+            "The directory with the IDX files. null looks for fashion-mnist in $FEDACTORS_DATA, then in data/ under the "
+            + "current directory and its parents. If it is not found, fedactors run and simulate download it.")
+        .CountsNever()
+        .Set("mirror", TextOrNull, o => o.Mirror,
+            "An http or https address to download from instead of the official one. The contents are verified in either case.")
+        .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate))
-        .Set("classes", Wholes(0, 9), o => o.Classes, "Only these of the ten classes, numbered anew in this order, for example [0, 2, 6]; none takes all.")
+        .Set("classes", Wholes(0, 9), o => o.Classes,
+            "The classes to keep, renumbered in this order, for example [0, 2, 6]. An empty list keeps all ten.")
         .Then((section, o) => o.Classes.Count != 1 && o.Classes.Distinct().Count() == o.Classes.Count
             ? o
-            : throw section.Error("classes", $"found {o.Classes.Count} classes, {o.Classes.Distinct().Count()} of them different; wanted are 2 or more, all different, or none for all ten."))
+            : throw section.Error("classes",
+                $"found {o.Classes.Count} classes, {o.Classes.Distinct().Count()} of them distinct; expected 2 or more distinct "
+                + "classes, or an empty list for all ten."))
         .Set("drawn-if-absent", Flag, o => o.DrawnIfAbsent,
-            "Draw pictures of ten kinds where the files are not found, so that a rehearsal runs anywhere; false ends the start then.").CountsNever()
-        .Set("train-max", Whole(), o => o.TrainMax, "Only the first so many train images; 0 uses all.").CountsAlways()
-        .Set("test-max", Whole(), o => o.TestMax, "Only the first so many test images; 0 uses all.").CountsAlways();
+            "Whether to generate synthetic images of ten classes if the files are not found, so that a trial runs on any "
+            + "machine. If false, missing files are an error.")
+        .CountsNever()
+        .Set("train-max", Whole(), o => o.TrainMax,
+            "The maximum number of training images, taken from the start of the file; 0 uses all.")
+        .CountsAlways()
+        .Set("test-max", Whole(), o => o.TestMax,
+            "The maximum number of test images, taken from the start of the file; 0 uses all.")
+        .CountsAlways();
 
     private static readonly SettingSection<LinearRegressionOptions> Linear = new SettingSection<LinearRegressionOptions>()
-        .Set("features", Whole(1, FeaturesMax), o => o.Features, "Features per example.").CountsAlways()
-        .Set("examples", Whole(1, ExamplesPerCentreMax), o => o.TrainPerCentre, "Train examples of each centre.").CountsAlways()
-        .Set("test-examples", Whole(0, ExamplesPerCentreMax), o => o.TestPerCentre, "Test examples of each centre.").CountsAlways()
-        .Set("noise", Number(0, 1e6), o => o.NoiseDeviation, "Deviation of the noise on the targets; its square is the least possible loss.").CountsAlways();
+        .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
+        .Set("examples", Whole(1, ExamplesPerCentreMax), o => o.TrainPerCentre,
+            "The number of training examples per site.")
+        .CountsAlways()
+        .Set("test-examples", Whole(0, ExamplesPerCentreMax), o => o.TestPerCentre,
+            "The number of test examples per site.")
+        .CountsAlways()
+        .Set("noise", Number(0, 1e6), o => o.NoiseDeviation,
+            "The standard deviation of the noise on the targets. Its square is the lowest achievable loss.")
+        .CountsAlways();
 
     private static readonly SettingSection<BlobOptions> Blobs = new SettingSection<BlobOptions>()
-        .Set("features", Whole(1, FeaturesMax), o => o.Features, "Features per example.").CountsAlways()
-        .Set("classes", Whole(2, ClassesMax), o => o.Classes, "Classes.").CountsAlways()
-        .Set("examples", Whole(1, ExamplesPerCentreMax), o => o.TrainPerCentre, "Train examples of each centre.").CountsAlways()
-        .Set("test-examples", Whole(0, ExamplesPerCentreMax), o => o.TestPerCentre, "Test examples of each centre.").CountsAlways()
-        .Set("separation", Number(0, 1e6), o => o.Separation, "How far apart the blobs are, in deviations of a blob: lower is harder.").CountsAlways();
+        .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
+        .Set("classes", Whole(2, ClassesMax), o => o.Classes, "The number of classes.").CountsAlways()
+        .Set("examples", Whole(1, ExamplesPerCentreMax), o => o.TrainPerCentre,
+            "The number of training examples per site.")
+        .CountsAlways()
+        .Set("test-examples", Whole(0, ExamplesPerCentreMax), o => o.TestPerCentre,
+            "The number of test examples per site.")
+        .CountsAlways()
+        .Set("separation", Number(0, 1e6), o => o.Separation,
+            "The distance between the blobs, in standard deviations of a blob. Lower values make the problem harder.")
+        .CountsAlways();
 
     private static readonly SettingSection<ExampleCountOptions> None = new SettingSection<ExampleCountOptions>()
-        .Set("examples", Long(1, 1_000_000_000), o => o.Examples, "The least of any centre.").CountsAlways()
-        .Set("spread", Number(0, 2), o => o.Spread, "0 makes all centres alike; up to 2, sizes follow a power law with an ever heavier tail.").CountsAlways();
+        .Set("examples", Long(1, 1_000_000_000), o => o.Examples, "The minimum number of examples per site.").CountsAlways()
+        .Set("spread", Number(0, 2), o => o.Spread,
+            "How much site sizes vary. 0 makes them equal; higher values, up to 2, give a power law with a heavier tail.")
+        .CountsAlways();
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
-        .Set("source", OneOf<DataSource>(), o => o.Source, "synthetic, idx, csv, sql, pictures, text, linear, blobs, none, or declared: a seed's, whose nodes hold the data.").CountsAlways()
+        .Set("source", OneOf<DataSource>(), o => o.Source,
+            "Where the examples come from. csv, sql, pictures, text, idx: files or a database. synthetic, linear, blobs: "
+            + "generated data. none: no data. declared: for a seed node, when the nodes hold the data.")
+        .CountsAlways()
             .In(Everywhere)
-        .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "How many centres hold data.").CountsAlways()
+        .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "The number of sites that hold data.").CountsAlways()
             .In(Everywhere)
         .Section("csv", CsvSettings.Section, o => o.Csv, "A table in a file.")
         .With(SqlSettings.Section, o => o, (_, v) => v)
         .With(RequestSettings.Section, o => o, (_, v) => v)
         .Section("declared", Declared, o => o.Declared,
-            "Examples that others hold: what a seed without data has to know of them. Nothing is evaluated then but what nodes report.")
+            "The shape of the sites' examples, for a seed node that has no data. The only metrics are then those that the "
+            + "nodes report.")
             .In(Source(DataSource.Declared))
         .Set("schema", SchemaSetting.Type, o => o.Schema,
-            "How the rows of all sites' tables are read, for a seed whose nodes hold the data (source = declared); null: the sites agree on it before the first round. For example "
-            + "{ label = outcome, classes = [no, yes], columns = [{ name = age, kind = number }, { name = ward, kind = category, values = [icu, surgery] }] }; kinds are number, category, yes-no and date. "
-            + "Without columns the sites agree on them, without mean and deviation on these. \"fedactors data show FILE\" prints it for a table.")
+            "The schema with which all sites read their tables, for a seed node with source = declared. If null, the sites "
+            + "agree on a schema before the first round. Example: { label = outcome, classes = [no, yes], columns = [{ name "
+            + "= age, kind = number }, { name = ward, kind = category, values = [icu, surgery] }] }. The kinds are number, "
+            + "category, yes-no and date. If columns, or their mean and deviation, are omitted, the sites agree on them. "
+            + "\"fedactors data show FILE\" prints the schema of a table.")
             .In(WithSchema)
-        .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema, "Written by seeds into the store: what the sites have agreed on.").CountsNever()
+        .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
+            "Written to the store by seed nodes: the schema that the sites agreed on.")
+        .CountsNever()
             .In(WithSchema)
-        .Section("idx", Idx, o => o.Idx, "An MNIST-like image set: four IDX files.").In(Source(DataSource.Idx))
-        .Section("pictures", ImageSettings.Section, o => o.Pictures, "Pictures in folders by class.")
+        .Section("idx", Idx, o => o.Idx, "An image set in the MNIST format: four IDX files.").In(Source(DataSource.Idx))
+        .Section("pictures", ImageSettings.Section, o => o.Pictures, "Images in one folder per class.")
             .In(Source(DataSource.Pictures))
-        .Section("text", TextSettings.Section, o => o.Text, "Texts, from which a model learns which character comes next.")
+        .Section("text", TextSettings.Section, o => o.Text, "Text for training a model to predict the next character.")
             .In(Source(DataSource.Text))
         .Section("synthetic", Synthetic, o => o.Synthetic,
-            "Synthetic(alpha, beta) of the FedProx paper: centres of very different size, each with its own classifier and features.")
+            "The Synthetic(alpha, beta) data of the FedProx paper. Sites vary widely in size, and each has its own classifier "
+            + "and feature distribution.")
             .In(Source(DataSource.Synthetic))
-        .Section("linear", Linear, o => o.Linear, "A linear regression problem: one true line, each centre its own examples.")
+        .Section("linear", Linear, o => o.Linear,
+            "A generated linear regression problem. All sites share one true model, and each has its own examples.")
             .In(Source(DataSource.Linear))
-        .Section("blobs", Blobs, o => o.Blobs, "Gaussian blobs, one per class: an easy problem.").In(Source(DataSource.Blobs))
-        .Section("none", None, o => o.None, "No data: how many examples centres pretend to have, which weighs their drawn updates.")
-            .In(Trainers & When("drawn updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
+        .Section("blobs", Blobs, o => o.Blobs,
+            "A generated, easy classification problem with one Gaussian blob per class.")
+        .In(Source(DataSource.Blobs))
+        .Section("none", None, o => o.None,
+            "For runs without data: the number of examples that each site reports, which is the weight of its synthetic update.")
+            .In(Trainers & When("synthetic updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
         .Then((section, o) =>
         {
             if (o is { Source: DataSource.Csv, Csv.Files: [] })
@@ -122,27 +177,47 @@ internal static class ImageSettings
 
     public static SettingSection<ImageOptions> Section { get; } = new SettingSection<ImageOptions>()
         .Set("directory", ModelSettings.OwnFile, o => o.Directory,
-            "Where they are, relative to the configuration that names it: a folder for each class with PNG and JPEG files, perhaps below train/ and test/; or the binary files of CIFAR-10 or CIFAR-100.").CountsNever()
-        .Set("size", Wholes(1, SideMax), o => o.Size, "Height and width to which all pictures are scaled, such as [64, 64]; none where they all have one size.")
-        .Then((section, o) => o.Size.Count is 0 or 2 ? o : throw section.Error("size", $"found {o.Size.Count} numbers; wanted are height and width, for example size = [64, 64]."))
-        .Set("grey", Flag, o => o.Grey, "One channel in the place of red, green and blue.")
-        .Set("classes", Texts, o => o.Classes, "Only these classes, in this order; none takes all folders by name. Sites of a cluster agree on them.")
-        .List("spellings", CsvSettings.Spellings, new Spelling("", ""), o => o.Spellings, "What folders here are called otherwise than in the run: { katze = cat }.", SpellingsSetting.Read)
-        .Set("broken", OneOf<BrokenImages>(), o => o.Broken, "What becomes of a picture that cannot be read: skip leaves it out and names it, refuse ends the start.")
-        .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of pictures kept for testing, where no folder test/ has them.");
+            "The image directory, relative to the configuration file. It contains one folder of PNG and JPEG files per class, "
+            + "optionally under train/ and test/, or the binary files of CIFAR-10 or CIFAR-100.")
+        .CountsNever()
+        .Set("size", Wholes(1, SideMax), o => o.Size,
+            "The height and width to which all images are scaled, such as [64, 64]. It may be empty if all images have the "
+            + "same size.")
+        .Then((section, o) => o.Size.Count is 0 or 2 ? o : throw section.Error("size",
+            $"found {o.Size.Count} numbers; expected height and width, for example size = [64, 64]."))
+        .Set("grey", Flag, o => o.Grey, "Whether to convert images to one greyscale channel instead of red, green and blue.")
+        .Set("classes", Texts, o => o.Classes,
+            "The classes to use, in order. An empty list uses all folders, sorted by name. In a cluster, the sites agree on "
+            + "the classes.")
+        .List("spellings", CsvSettings.Spellings, new Spelling("", ""), o => o.Spellings,
+            "Maps this site's folder names to the run's class names, for example { katze = cat }.", SpellingsSetting.Read)
+        .Set("broken", OneOf<BrokenImages>(), o => o.Broken,
+            "How to handle an unreadable image. skip: omit it and report its name. refuse: fail at startup.")
+        .Set("test-share", Number(0, below: 1), o => o.TestShare,
+            "The fraction of images held out for testing, if there is no test/ folder.");
 }
 
 internal static class TextSettings
 {
     public static SettingSection<TextOptions> Section { get; } = new SettingSection<TextOptions>()
-        .Set("file", ModelSettings.OwnFile, o => o.File, "A text, or a folder with several, relative to the configuration that names it; packed with gzip, too.").CountsNever()
-        .Set("length", Whole(1, 100_000), o => o.Length, "Characters that a model reads before it says the next one: its features.")
-        .Set("step", Whole(1, 1_000_000), o => o.Step, "After so many characters the next example begins. Less makes more examples, which have more in common.")
-        .Set("characters", Text, o => o.Characters, "Characters with a class of their own beside the 96 of ASCII, such as \"äöüß\", alike at all sites; all others share one class.")
-        .Set("by", OneOf<TextOwner>(), o => o.By, "Whose text an example is, for partition.kind = natural: file, or speaker in plays and chats, whose name stands before what is said.")
+        .Set("file", ModelSettings.OwnFile, o => o.File,
+            "A text file or a folder of text files, relative to the configuration file. Files may be compressed with gzip.")
+        .CountsNever()
+        .Set("length", Whole(1, 100_000), o => o.Length,
+            "The number of characters that the model reads before it predicts the next one.")
+        .Set("step", Whole(1, 1_000_000), o => o.Step,
+            "The number of characters between the starts of consecutive examples. Smaller values give more examples, with more "
+            + "overlap.")
+        .Set("characters", Text, o => o.Characters,
+            "Characters to recognise in addition to the 96 ASCII characters, such as \"äöüß\". It must be the same at all "
+            + "sites. All other characters share one class.")
+        .Set("by", OneOf<TextOwner>(), o => o.By,
+            "How examples are assigned to sites with partition.kind = natural: by file, or by speaker for plays and chats in "
+            + "which each speech starts with a name.")
             .In(When("partition.kind", o => o.Partition.Kind, PartitionKind.Natural, PartitionKind.Continuous))
-        .Set("encoding", TextOrNull, o => o.Encoding, "The encoding, such as windows-1250; null finds UTF-8 and UTF-16, and takes others for windows-1252.")
-        .Set("test-share", Number(0, below: 1), o => o.TestShare, "The share of examples kept for testing.");
+        .Set("encoding", TextOrNull, o => o.Encoding,
+            "The text encoding, such as windows-1250. null detects UTF-8 and UTF-16, and otherwise assumes windows-1252.")
+        .Set("test-share", Number(0, below: 1), o => o.TestShare, "The fraction of examples held out for testing.");
 }
 
 internal static class SchemaSetting
@@ -158,7 +233,9 @@ internal static class SchemaSetting
             }
             catch (MalformedInputException error)
             {
-                throw section.Error(name, $"{error.Message.TrimStart(':', ' ')} Wanted is, for example, {{ label = outcome, columns = [{{ name = age, kind = number }}] }}.");
+                throw section.Error(name,
+                    $"{error.Message.TrimStart(':', ' ')} Expected a schema such as {{ label = outcome, columns = [{{ name = "
+                    + "age, kind = number }] }.");
             }
         },
         value => value is null ? null : JsonNode.Parse(SchemaJson.Write(value)),

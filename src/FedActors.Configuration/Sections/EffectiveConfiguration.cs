@@ -1,16 +1,17 @@
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// Writes options as the configuration that would give them: every setting with its value, null where unset. It reads back to the same
-/// options, since JSON is HOCON. Durations are written in milliseconds.
+/// Writes options as a complete configuration: every setting with its value, or null if unset. The output is JSON, which is
+/// valid HOCON and reads back to the same options. Durations are in milliseconds.
 /// </summary>
 internal static class EffectiveConfiguration
 {
     extension(FederationOptions options)
     {
         /// <summary>
-        /// SHA-256 of the canonical JSON of everything that determines the committed rounds. What only says when to stop, what the run is
-        /// for, how many threads it may use or where on this machine an image set lies is left out, so that a run may go on elsewhere.
+        /// The run identity: the SHA-256 digest of the canonical JSON of all settings that determine the committed rounds.
+        /// Stopping criteria, the description, the thread count and local image paths are excluded, so that a run can resume on
+        /// another machine.
         /// </summary>
         public Sha256Digest Configuration => Sha256Digest.Of(Encoding.UTF8.GetBytes(CanonicalIdentity(options)));
     }
@@ -27,7 +28,7 @@ internal static class EffectiveConfiguration
         System.Text.Json.Nodes.JsonObject json = FederationSettings.Section.Write(options, FederationSettings.Defaults, isIdentity);
         if (options.MasksByDefault)
         {
-            // "none" would read back as a decision against masks.
+            // Write null, because "none" would be read back as explicitly disabling secure aggregation.
             (json["aggregation"] ??= new System.Text.Json.Nodes.JsonObject())["encryption"] = null;
         }
 

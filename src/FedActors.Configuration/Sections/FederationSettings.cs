@@ -5,69 +5,99 @@ namespace FedActors.Configuration.Sections;
 
 internal static class FederationSettings
 {
-    // A region is a client of the run above.
+    // A region acts as a client of its parent run, so it also retries.
     private static readonly SettingScope Retries = Trainers | SettingScope.Of(SettingPlace.Region);
 
-    // The rows that centres train on decide how a seed scales its test rows.
+    // A seed node scales its test rows by the sites' training rows, so it needs the partition.
     private static readonly SettingScope SeedsWithTable = SettingScope.Of(SettingPlace.Seed | SettingPlace.Region) & OwnTable;
 
     private static readonly SettingSection<ClientOptions> Clients = new SettingSection<ClientOptions>()
         .Set("heartbeat", RunSettings.WaitOrNone, o => o.HeartbeatInterval,
-            "Time between greetings; less than run.silence-max, or centres at rest are taken for lost. Longer finds the dead later: with 1 s after 4 to 5 s "
-            + "(run.suspicion). A node greets while it trains, however long that takes. 0 greets once.").CountsAlways()
+            "The interval between heartbeats. It must be less than run.silence-max, or idle sites are considered lost. A "
+            + "longer interval delays failure detection, which takes 4 to 5 s at an interval of 1 s (see run.suspicion). A "
+            + "node keeps sending heartbeats while it trains. 0 sends only one heartbeat.")
+        .CountsAlways()
             .In(OverNetwork)
-        .Set("retry-delay", RunSettings.Wait, o => o.RetryDelay, "The first wait before a failed fetch, upload or offer is tried again; it doubles.").CountsAlways()
+        .Set("retry-delay", RunSettings.Wait, o => o.RetryDelay,
+            "The initial delay before a failed download, upload or offer is retried. It doubles with each retry.")
+        .CountsAlways()
             .In(Retries)
-        .Set("retry-delay-max", RunSettings.Wait, o => o.RetryDelayMax, "The longest such wait.").CountsAlways().In(Retries)
-        .Set("retries-max", Whole(0, 1_000_000), o => o.RetriesMax, "After so many tries the task is given up.").CountsAlways()
+        .Set("retry-delay-max", RunSettings.Wait, o => o.RetryDelayMax,
+            "The maximum delay between retries.")
+        .CountsAlways().In(Retries)
+        .Set("retries-max", Whole(0, 1_000_000), o => o.RetriesMax,
+            "The number of retries after which a site abandons the task.")
+        .CountsAlways()
             .In(Retries);
 
     public static FederationOptions Defaults { get; } = new() { Run = RunSettings.Defaults };
 
     /// <summary>The top level of a file.</summary>
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
-        .Set("name", Text.Unless(v => v.Length is > 0 and <= 200 ? null : $"found {v.Length} characters; wanted are 1 to 200, for example name = quickstart."),
-            o => o.Name, "The run's name in its journal and reports, 1 to 200 characters. A journal goes on only under the name it began with.").CountsAlways()
+        .Set("name", Text.Unless(v => v.Length is > 0 and <= 200 ? null : $"found {v.Length} characters; expected 1 to 200, for "
+            + "example name = quickstart."),
+            o => o.Name,
+                "The run's name in its journal and reports, 1 to 200 characters. A run can be resumed only under its original "
+                + "name.")
+            .CountsAlways()
             .In(RunOrRegion | (Nodes & When("model.from", o => o.Model.From is not null)))
-        .Set("description", Text, o => o.Description, "A sentence for people; it changes nothing.").CountsNever()
+        .Set("description", Text, o => o.Description,
+            "A free-text description of the run. It has no effect on the result.")
+        .CountsNever()
             .In(Everywhere)
         .Set("seed", Long(), o => (long)o.Seed, (o, v) => o with { Seed = (ulong)v },
-            "Determines all that is drawn: data, partition, first model, cohorts, batches. Same seed and settings, same final model, bit for bit.").CountsAlways()
+            "The random seed for generated data, partitions, the initial model, cohorts and batches. The same random seed and "
+            + "settings give a bit-identical final model.")
+        .CountsAlways()
             .In(Everywhere)
         .Several(AnalysisAssembly.Read, (_, _) => [], () => [AnalysisAssembly.Entry]).In(Everywhere)
         .With(ValidationSettings.Section, o => o, (_, v) => v)
         .With(StudySettings.Section, o => o, (_, v) => v)
-        .Section("data", DataSettings.Section, o => o.Data, "What the run learns from.")
+        .Section("data", DataSettings.Section, o => o.Data, "The run's data.")
         .Section("partition", PartitionSettings.Section, o => o.Partition,
-            "How the examples of idx, csv and blobs are divided; the other sources are split by centre already.")
+            "How the examples of idx, csv, sql, pictures, text and blobs are partitioned among sites. The other sources are "
+            + "already partitioned.")
             .In((Trainers & Source(DataSource.Idx, DataSource.Csv, DataSource.Sql, DataSource.Pictures, DataSource.Text, DataSource.Blobs)) | SeedsWithTable)
-        .Section("model", ModelSettings.Section, o => o.Model, "What is trained.")
+        .Section("model", ModelSettings.Section, o => o.Model, "The model to train.")
         .Section("trainer", TrainerSettings.Section, o => o.Trainer,
-            "The process that trains what FedActors does not train itself: model.kind = python, cnn, module or torchscript.").CountsNever()
+            "The external process that trains models which FedActors does not train itself, such as model.kind = python, cnn, "
+            + "module or torchscript.")
+        .CountsNever()
             .In(Trainers)
-        .Section("run", RunSettings.Section, o => o.Run, "How rounds go, and when the run ends.")
-        .Section("strategy", StrategySettings.Section, o => o.Strategy, "How updates make the next model.")
-        .Section("training", TrainingSettings.Section, o => o, (_, v) => v, "How centres train.")
+        .Section("run", RunSettings.Section, o => o.Run, "How rounds are scheduled, and when the run ends.")
+        .Section("strategy", StrategySettings.Section, o => o.Strategy, "How updates are combined into the next model.")
+        .Section("training", TrainingSettings.Section, o => o, (_, v) => v, "How each site trains locally.")
         .Section("compression", CompressionSettings.Section, o => o.Run,
-            "In how few bytes updates travel. The parts compose: selection first, then rotation, then the code of each value.").CountsWhen(o => CompressionSettings.Counts(o.Run))
+            "How updates are compressed. The steps apply in this order: top-k selection, rotation, value encoding.")
+        .CountsWhen(o => CompressionSettings.Counts(o.Run))
             .In(TheRun)
         .Section("aggregation", AggregationSettings.Section, o => o.Run,
-            "What makes one vector of a round's updates, and whether the aggregator sees them or only their sums. docs/PRIVACY.md says what encryption promises.")
+            "How a round's updates are combined, and whether the aggregator sees individual updates or only their sum. "
+            + "docs/PRIVACY.md describes the guarantees of encryption.")
             .In(RunOrRegion)
         .Section("selection", SelectionSettings.Section, o => o.Run.Selection, (o, v) => o with { Run = o.Run with { Selection = v } },
-            "Who is asked in a round. All but auto, uniform and poisson prefer some centres, so that the model leans towards their data: look at the worst centre "
-            + "in the report. What they have learnt is in the journal and outlives the aggregator.").CountsWhen(o => o.Run.Selection != new Core.Selection.SelectionOptions())
+            "How sites are selected for each round. All methods except auto, uniform and poisson favour some sites and so bias "
+            + "the model towards their data; check the worst site in the report. The selection state is stored in the journal "
+            + "and survives a failover.")
+        .CountsWhen(o => o.Run.Selection != new Core.Selection.SelectionOptions())
             .In(TheRun)
         .Section("privacy", PrivacySettings.Section, o => o.Run.Privacy, (o, v) => o with { Run = o.Run with { Privacy = v } },
-            "Client-level differential privacy: models that nearly do not depend on whether any one centre took part. docs/PRIVACY.md says what it promises and "
-            + "what not.").In(RunOrRegion)
-        .Section("clients", Clients, o => o.Clients, "How centres keep in touch.")
-        .Section("export", ExportSettings.Section, o => o.Export, "Who else is told how the run goes (docs/OPERATIONS.md).").CountsNever()
+            "Client-level differential privacy, which limits how much the models depend on whether any one site took part. "
+            + "docs/PRIVACY.md describes the guarantee and its limits.")
+        .In(RunOrRegion)
+        .Section("clients", Clients, o => o.Clients, "Heartbeats and retries of the sites.")
+        .Section("export", ExportSettings.Section, o => o.Export,
+            "Export of the run's metrics to other tools (docs/OPERATIONS.md).")
+        .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,
-            "Written by seeds into the store: the highest node.policy.cell-min of the sites that add up statistics or scores.").CountsNever()
+            "Written to the store by seed nodes: the highest node.policy.cell-min among the sites that sum statistics or "
+            + "scores.")
+        .CountsNever()
             .In(Stored)
-        .Set("threads", Whole(0, 1024), o => o.Threads, "Threads for training and evaluation; 0 takes one per core. It never changes a result.").CountsNever()
+        .Set("threads", Whole(0, 1024), o => o.Threads,
+            "The number of threads for training and evaluation; 0 uses one per core. It never affects results.")
+        .CountsNever()
             .In(Everywhere);
 }
 
@@ -75,5 +105,6 @@ internal static class ExportSettings
 {
     public static SettingSection<ExportOptions> Section { get; } = new SettingSection<ExportOptions>()
         .Set("tensorboard", ModelSettings.OwnFile with { Words = "directory or null" }, o => o.TensorBoard,
-            "A directory for TensorBoard's event files: a folder for each run, and in it one for each site. A seed writes them while it leads; for runs that operators start, this setting of the seed's own file counts.");
+            "The directory for TensorBoard event files, with one folder per run and a subfolder per site. The leading seed "
+            + "node writes them. Runs that operators start use the value in the seed node's own file.");
 }

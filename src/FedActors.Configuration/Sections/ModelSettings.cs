@@ -6,7 +6,7 @@ namespace FedActors.Configuration.Sections;
 
 internal static class ModelSettings
 {
-    /// <summary>A file, relative to the configuration that names it.</summary>
+    /// <summary>A weights file, relative to the configuration file that sets it.</summary>
     private static readonly SettingType<StartingModel?> From = new(
         "file or null",
         (section, name, usual) =>
@@ -17,20 +17,22 @@ internal static class ModelSettings
             }
             catch (FormatException error)
             {
-                throw section.Error(name, $"{error.Message} Wanted is a safetensors file.");
+                throw section.Error(name, $"{error.Message} Expected a safetensors file.");
             }
         },
         value => value?.ToString(),
         value => value?.ToString() ?? "null");
 
-    /// <summary>The same of a file or folder that is only named.</summary>
+    /// <summary>The path of a file or folder, resolved relative to the configuration file that sets it.</summary>
     public static SettingType<string?> OwnFile { get; } = TextOrNull with
     {
         Words = "file or null",
         Read = (section, name, usual) => section.HasValue(name) ? Path.GetFullPath(Path.Combine(ConfigurationLoader.DirectoryOf(section.OriginOf(name)), section.RequiredString(name))) : usual,
     };
 
-    /// <summary>A section with any keys, as JSON. Numbers stay as they are written, because Python tells 2 from 2.0.</summary>
+    /// <summary>
+    /// A section with any keys, as JSON. Numbers keep their original form, because Python distinguishes 2 from 2.0.
+    /// </summary>
     public static SettingType<string> FreeSection { get; } = new(
         "section with any keys",
         (section, name, usual) => section.FreeSection(name) is { } json ? JsonNode.Parse(json)!.ToJsonString() : usual,
@@ -46,61 +48,88 @@ internal static class ModelSettings
 
     private static readonly SettingType<IReadOnlyList<string>> Layers = Texts.Unless(FlawOf);
 
-    // A node needs a first model only for the tensors that are not trained.
+    // A node needs the initial model only for its frozen tensors.
     private static readonly SettingScope Drawing =
         RunOrRegion | (Nodes & When(
-            "training.parameters, a script, or a table or pictures of its own", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));
+            "training.parameters, a script, or its own table or images", o => o.Model.Trained.Count > 0 || o.Model.IsOfScript || FollowsRun(o)));
 
     private static readonly SettingScope SiteCode = Trainers with
     {
         Advice = use => use.Place is SettingPlace.Seed or SettingPlace.Start or SettingPlace.Region
-            ? "Seeds never send code: each site trains with the script or module that its own file names, whatever this says." : null,
+            ? "Seed nodes never send code: each site trains with the script or module named in its own file." : null,
     };
 
     public static SettingSection<ModelOptions> Section { get; } = new SettingSection<ModelOptions>()
         .Set("kind", OneOf<ModelKind>(), o => o.Kind,
-            "softmax, logistic (2 classes), linear (numbers), mlp, cnn (convolutions, for pictures), resnet18 (deeper, for pictures), lstm (for text by characters), or a network of yours (docs/TRAINERS.md): python, torchscript, module; flower or nvflare for a client of those frameworks (docs/FLOWER-AND-NVFLARE.md). none: a flat vector with drawn updates, together with data.source = none.").CountsAlways()
+            "The kind of model. Built in: softmax, logistic (2 classes), linear (regression), mlp, cnn and resnet18 (images), "
+            + "lstm (character-level text). Your own network (docs/TRAINERS.md): python, torchscript, module. An existing "
+            + "client of another framework (docs/FLOWER-AND-NVFLARE.md): flower, nvflare. none: a flat vector with synthetic "
+            + "updates, used with data.source = none.")
+        .CountsAlways()
             .In(Everywhere)
         .Set("script", OwnFile, o => o.Script,
-            "The Python file that trains, with kind = python or nvflare; the app's pyproject.toml, with flower; the network that PyTorch has saved, with torchscript. Only nodes need it, and runs in one process: seeds take the first model from model.from.").CountsNever()
+            "The Python training script (kind = python or nvflare), the app's pyproject.toml (flower), or the network saved by "
+            + "PyTorch (torchscript). Only nodes and single-process runs need it; seed nodes take the initial model from "
+            + "model.from.")
+        .CountsNever()
             .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", FreeSection, o => o.Settings,
-            "Values for the script, with any keys and nesting: it reads them as the dict fedactors.settings. A site's policy may "
-            + "bound them (node.policy.settings).")
+            "Values for the script, with any keys and nesting. The script reads them from the dict fedactors.settings. A "
+            + "site's policy may restrict them (node.policy.settings).")
             .In(ForScripts & Script)
         .Set("arguments", Texts, o => o.Arguments,
-            "The script's command line (sys.argv), such as [\"--epochs\", 2]. A site's policy may bound it (node.policy.arguments).")
+            "The script's command line (sys.argv), such as [\"--epochs\", 2]. A site's policy may restrict it "
+            + "(node.policy.arguments).")
             .In(ForScripts & Model(ModelKind.Python, ModelKind.Nvflare))
-        .Set("assembly", OwnFile, o => o.Assembly, "The .dll with your module of TorchSharp, with kind = module. Its code runs with the rights of this program.").CountsNever()
+        .Set("assembly", OwnFile, o => o.Assembly,
+            "The .dll with your TorchSharp module, for kind = module. Its code runs with the privileges of this program.")
+        .CountsNever()
             .In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class,
-            "Its class, a torch.nn.Module<Tensor, Tensor>. With kind = nvflare, the Python class or function that makes the first "
-            + "model: \"model.Net\" or \"model.Net(classes=3)\".").CountsNever()
+            "With kind = module, the module's class, a torch.nn.Module<Tensor, Tensor>. With kind = nvflare, the Python class "
+            + "or function that creates the initial model: \"model.Net\" or \"model.Net(classes=3)\".")
+        .CountsNever()
             .In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
         .Set("checkpoint", OwnFile, o => o.Checkpoint,
-            "The first model of kind = nvflare as a .pt, .npy, .npz or .safetensors file.").CountsNever()
+            "The initial model for kind = nvflare, as a .pt, .npy, .npz or .safetensors file.").CountsNever()
             .In((SiteCode & Model(ModelKind.Nvflare)).Strictly)
-        .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden, "Units of an mlp's hidden layers; these are the 2NN of the FedAvg paper.").CountsAlways()
+        .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden,
+            "The number of units in each hidden layer of an mlp. The default is the 2NN of the FedAvg paper.")
+        .CountsAlways()
             .In(Model(ModelKind.Mlp))
-        .Set("layers", Layers, o => o.Layers, $"Layers of a cnn but the last, which has an output for each class: {NetworkLayer.Wanted}. These are those of the FedAvg paper.")
+        .Set("layers", Layers, o => o.Layers,
+            $"The layers of a cnn, excluding the output layer: {NetworkLayer.Wanted}. The default is the CNN of the FedAvg "
+            + "paper.")
             .In(Model(ModelKind.Cnn))
-        .Set("activation", OneOf<Activation>(), o => o.Activation, "relu, tanh or sigmoid after each hidden layer.").CountsAlways()
+        .Set("activation", OneOf<Activation>(), o => o.Activation,
+            "The activation function after each hidden layer.")
+        .CountsAlways()
             .In(Model(ModelKind.Mlp))
         .Set("initialisation", OneOf<InitialisationKind>(), o => o.Initialisation,
-            "auto (zeros without hidden layers, else pytorch), pytorch, glorot-uniform, he-uniform or zeros.").CountsAlways()
+            "How the weights are initialised. auto uses zeros for models without hidden layers, and pytorch otherwise.")
+        .CountsAlways()
             .In(Drawing & When("a built-in model without model.from", o => o.Model is { Design: not null, From: null }))
         .Set("normalisation", OneOf<Normalisation>(), o => o.Normalisation,
-            "Between hidden layers and their activation: none, batch (over the examples of a batch; its statistics travel with the model, or stay with fedbn), "
-            + "layer (over the units of each example, for small or unlike batches) or group (the same over each of so many groups of units).")
+            "The normalisation between each hidden layer and its activation. batch: over the examples of a batch; the running "
+            + "statistics are sent with the model, or stay at the site with fedbn. layer: over the units of each example, "
+            + "which suits small or non-IID batches. group: like layer, but within each of model.groups groups of units.")
             .In(Model(ModelKind.Mlp))
-        .Set("groups", Whole(1, 1_000_000), o => o.Groups, "How many groups with normalisation = group; it must divide each hidden layer's units.").CountsWhen(o => o.Normalisation == Normalisation.Group)
+        .Set("groups", Whole(1, 1_000_000), o => o.Groups,
+            "The number of groups for normalisation = group. It must divide the size of every hidden layer.")
+        .CountsWhen(o => o.Normalisation == Normalisation.Group)
             .In(When("model.normalisation", o => o.Model.Normalisation, Normalisation.Group))
-        .Set("whole", TextOrNull, o => o.Whole, "Written by seeds into the store: the whole first model of a run with training.parameters.").CountsNever()
+        .Set("whole", TextOrNull, o => o.Whole,
+            "Written to the store by seed nodes: the complete initial model of a run that uses training.parameters.")
+        .CountsNever()
             .In(Stored)
-        .Set("parameters", Whole(1, Core.Vectors.ModelShape.DimensionMax), o => o.Parameters, "Length of the flat vector of kind none.").CountsAlways()
+        .Set("parameters", Whole(1, Core.Vectors.ModelShape.DimensionMax), o => o.Parameters,
+            "The length of the flat vector for kind = none.").CountsAlways()
             .In(Model(ModelKind.None))
         .Set("from", From, o => o.From,
-            "A safetensors file with the weights to start from, such as an earlier run's; null draws them. The run reads its tables as the file says, unless data.schema does. Only seeds need the file; with training.parameters nodes take it from them. A node that has the file takes its frozen tensors from it.")
+            "A safetensors file with the initial weights, such as the result of an earlier run; null initialises new weights. "
+            + "Tables are read with the file's schema unless data.schema is set. Only seed nodes need the file. With "
+            + "training.parameters, a node takes the frozen tensors from its own copy if it has one, and otherwise downloads "
+            + "them.")
             .In(Drawing);
 
     private static string? FlawOf(IReadOnlyList<string> layers)
@@ -108,7 +137,7 @@ internal static class ModelSettings
         try
         {
             NetworkLayer[] read = [.. layers.Select(NetworkLayer.Parse)];
-            return read.Length > 0 ? null : $"found none; wanted is a list of {NetworkLayer.Wanted}.";
+            return read.Length > 0 ? null : $"found no layers; expected a list of {NetworkLayer.Wanted}.";
         }
         catch (FormatException error)
         {
@@ -119,25 +148,30 @@ internal static class ModelSettings
 
 internal static class TrainerSettings
 {
-    private static readonly SettingScope Process = When("a model that a process of its own trains", o => o.Model.IsOfProcess)
-        | (Nodes & When("a table or pictures of its own", FollowsRun));
+    private static readonly SettingScope Process = When("a model trained by a separate process", o => o.Model.IsOfProcess)
+        | (Nodes & When("its own table or images", FollowsRun));
 
     public static SettingSection<TrainerOptions> Section { get; } = new SettingSection<TrainerOptions>()
         .Set("python", RequiredText with { Words = "text" , Read = (section, name, usual) => section.HasValue(name) ? section.RequiredString(name) : usual }, o => o.Python,
-            "The command that runs the script of model.kind = python, flower or nvflare, such as that of a virtual environment.")
+            "The Python command that runs the script for model.kind = python, flower or nvflare, such as the interpreter of a "
+            + "virtual environment.")
             .In(Model(ModelKind.Python, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", ModelSettings.FreeSection, o => o.Settings,
             "This site's own values for the script, such as the path of its data. They override those of model.settings.")
             .In(ModelSettings.Script)
-        .Set("arguments", Texts, o => o.Arguments, "This site's own arguments for the script. They follow those of model.arguments.")
+        .Set("arguments", Texts, o => o.Arguments,
+            "This site's own arguments for the script. They are appended to model.arguments.")
             .In(Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("examples-max", Long(1, (1L << 29) - 1).OrNull(5_000_000), o => o.ExamplesMax,
-            "The most examples that the script may count in a task (task.count). null: the size of its data, or 1048575 if it "
-            + "counts them itself. A larger bound makes sums coarser.")
+            "The maximum number of examples that the script may report for a task (task.count). null uses the size of the "
+            + "site's data, or 1048575 if the script counts examples itself. A larger limit reduces the precision of sums.")
             .In(ModelSettings.Script)
-        .Set("silence-max", RunSettings.Wait, o => o.SilenceMax, "A process that neither takes a step nor answers for so long is ended, and its task declined.")
+        .Set("silence-max", RunSettings.Wait, o => o.SilenceMax,
+            "If the trainer process neither completes a step nor responds for this long, it is terminated and its task is "
+            + "declined.")
             .In(Process)
         .Set("memory-max", Size(1 << 20, 1L << 50).OrNull(1 << 30), o => o.MemoryBytesMax,
-            "A process that holds more memory is ended, and its task declined; null is three quarters of this machine's.")
+            "If the trainer process uses more memory than this, it is terminated and its task is declined. null uses three "
+            + "quarters of this machine's memory.")
             .In(Process);
 }

@@ -3,7 +3,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The settings of <c>data</c> that make a <see cref="DataRequest"/>.</summary>
+/// <summary>The settings of <c>data</c> that form a <see cref="DataRequest"/>.</summary>
 internal static class RequestSettings
 {
     private static readonly SettingScope Tables = (OwnTable | SentToSites).Strictly;
@@ -12,37 +12,45 @@ internal static class RequestSettings
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
-            "The data set that the run asks each site for; null for a site's default one.").In(SentToSites.Strictly)
+            "The name of the data set that the run requests from each site; null selects each site's default data set.")
+        .In(SentToSites.Strictly)
         .Set("label", TextOrNull, o => o.Request.Label, (o, v) => o with { Request = o.Request with { Label = v } },
-            "The column that the run predicts; null for the table's own label. If it is another, the table's own label is a feature only if data.columns names it.")
+            "The column that the run predicts; null uses the table's own label. If the run predicts a different column, the "
+            + "table's own label is a feature only if data.columns lists it.")
             .In(Tables)
         .Set("regression", Flag.OrNull(true), o => o.Request.Regression, (o, v) => o with { Request = o.Request with { Regression = v } },
-            "Whether the label is a number and not a class; null keeps the table's setting for its own label, and means false for another.")
+            "Whether the label is a number instead of a class. null uses the table's setting for the table's own label, and "
+            + "false for any other label.")
             .In(Tables)
         .Set("columns", Texts, o => o.Request.Columns, (o, v) => o with { Request = o.Request with { Columns = v } },
-            "The only columns that the run uses as features; none for all that the table offers.").In(Tables)
+            "The columns that the run uses as features. An empty list uses all columns that the table offers.").In(Tables)
         .Set("ignored", Texts, o => o.Request.Ignored, (o, v) => o with { Request = o.Request with { Ignored = v } },
-            "Columns that the run does not use as features. data.where may still name them.").In(Tables)
+            "Columns that the run does not use as features. data.where can still refer to them.").In(Tables)
         .Set("test-share", Number(0, below: 1).OrNull(0.2), o => o.Request.TestShare, (o, v) => o with { Request = o.Request with { TestShare = v } },
-            "The share of rows kept for testing; null for the table's own setting.").In((Split | SentToSites).Strictly)
+            "The fraction of rows held out for testing; null uses the table's own setting.").In((Split | SentToSites).Strictly)
         .Set("where", TextOrNull, o => o.Request.Where, (o, v) => o with { Request = o.Request with { Where = v } },
-            "The rows that the run uses, such as \"age >= 18 and ward in (icu, surgery)\"; null for all. docs/DATA-SETS.md has the grammar.")
+            "A row filter, such as \"age >= 18 and ward in (icu, surgery)\"; null uses all rows. See docs/DATA-SETS.md for the "
+            + "grammar.")
             .In(Tables)
         .Set("split", OneOf<SplitKind>(), o => o.Split,
-            "How rows, pictures and texts are set apart for testing. stable: each keeps its side when others are added. shuffled: one shuffle of all, "
-            + "as in earlier releases. A run that is resumed keeps the split that it began with.").CountsNever().In(Split)
+            "How rows, images and texts are split into training and test sets. stable: an example stays in its set when other "
+            + "examples are added. shuffled: all examples are shuffled once, as in earlier releases. A resumed run keeps its "
+            + "original split.")
+        .CountsNever().In(Split)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
-            "Written into the store: which of data.csv.regression and data.csv.test-share the run's file sets to its default, so that sites are asked for that value.").CountsNever()
+            "Written to the store: which of data.csv.regression and data.csv.test-share the run file explicitly sets to the "
+            + "default, so that the value is still requested from the sites.")
+        .CountsNever()
             .In(Stored)
         .Then(Complete);
 
     private static DataOptions Complete(ConfigSection section, DataOptions data)
     {
-        // An effective configuration has every setting, so that a default in it is nobody's choice.
+        // An effective configuration lists every setting, so a default value in it is not an explicit choice.
         bool isEffective = section.HasValue("csv.standardise") && section.HasValue("none.spread");
         if (isEffective && !section.HasValue("split"))
         {
-            // An earlier release wrote it.
+            // An earlier release wrote this configuration.
             data = data with { Split = SplitKind.Shuffled };
         }
 
@@ -59,7 +67,8 @@ internal static class RequestSettings
 
         if (!data.IsTable && data.Source != DataSource.Declared && FirstOfTables(data) is { } name)
         {
-            throw section.Error(name, $"it applies to tables, and data.source = {Kebab(data.Source)} is none; remove it.");
+            throw section.Error(name,
+                $"this setting applies only to tables, but data.source is {Kebab(data.Source)}; remove it.");
         }
 
         return data;

@@ -2,10 +2,13 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary><c>aggregation.rule</c> and the settings of all rules, so that those of one stay known while another is tried.</summary>
+/// <summary>
+/// <c>aggregation.rule</c> and the settings of all rules. All are always read, so that a file can keep those of one rule while
+/// it uses another.
+/// </summary>
 internal static class RuleSettings
 {
-    // Of the cohort: the share that most papers try.
+    // By default one fifth of the cohort is assumed to attack, as in most papers.
     private const int UsualShare = 5;
 
     private static readonly SettingType<int> Attackers = Whole(1, 1_000_000);
@@ -14,40 +17,65 @@ internal static class RuleSettings
 
     private static readonly SettingSection<TrimmedMean> Trimmed = new SettingSection<TrimmedMean>()
         .Set("trim", Number(above: 0, below: 0.5), o => o.Trim,
-            "This share of the values of each parameter is cut off at either end, above 0 and below 0.5: as many attackers do no harm.").CountsAlways();
+            "The fraction of each parameter's values that is discarded at each end, above 0 and below 0.5. The rule tolerates "
+            + "the same fraction of attackers.")
+        .CountsAlways();
 
     private static readonly SettingSection<Krum> OneKrum = new SettingSection<Krum>()
         .Set("attackers", Attackers, o => o.Attackers,
-            "f: how many attackers a round may have; more can win. Needs 2f + 3 updates; null takes a fifth of the cohort, as far as that bears it.", usual: "null").CountsAlways();
+            "The number of attackers per round, f, that the rule tolerates. It needs 2f + 3 updates. null uses a fifth of the "
+            + "cohort, or fewer if the cohort is too small for that.", usual: "null")
+        .CountsAlways();
 
     private static readonly SettingSection<MultiKrum> Several = new SettingSection<MultiKrum>()
-        .Set("attackers", Attackers, o => o.Attackers, "f, as for krum.", usual: "null").CountsAlways()
+        .Set("attackers", Attackers, o => o.Attackers,
+            "The number of attackers per round, f, that the rule tolerates, as for krum.", usual: "null")
+        .CountsAlways()
         .Set("chosen", Attackers.OrNull(1), o => o.Chosen,
-            "How many updates are averaged, up to updates - f - 2; null takes that many. Fewer are safer and learn more slowly.").CountsAlways();
+            "The number of updates that are averaged, at most updates - f - 2; null uses that maximum. Fewer are more robust "
+            + "but slow down learning.")
+        .CountsAlways();
 
     private static readonly SettingSection<Bulyan> OneBulyan = new SettingSection<Bulyan>()
-        .Set("attackers", Attackers, o => o.Attackers, "f, as for krum, but 4f + 3 updates are needed: no single parameter can be moved far either.", usual: "null").CountsAlways();
+        .Set("attackers", Attackers, o => o.Attackers,
+            "The number of attackers per round, f, that the rule tolerates. It needs 4f + 3 updates. Unlike krum, it also "
+            + "limits how far any single parameter can be moved.", usual: "null")
+        .CountsAlways();
 
     private static readonly SettingSection<GeometricMedian> Geometric = new SettingSection<GeometricMedian>()
-        .Set("iterations", Whole(1, 100_000), o => o.Iterations, "Steps of its search; more come closer to the median and cost hardly any time.").CountsAlways()
-        .Set("smoothing", Number(above: 0, max: 1), o => o.Smoothing, "Distances below this count as this; larger blurs the median towards the mean.").CountsAlways();
+        .Set("iterations", Whole(1, 100_000), o => o.Iterations,
+            "The number of iterations. More iterations approximate the median better and take little time.")
+        .CountsAlways()
+        .Set("smoothing", Number(above: 0, max: 1), o => o.Smoothing,
+            "The lower limit on distances in the iteration. Larger values move the result towards the mean.")
+        .CountsAlways();
 
     private static readonly SettingSection<CenteredClipping> Centered = new SettingSection<CenteredClipping>()
-        .Set("radius", Norm, o => o.Radius, "How far an update may pull from where the last round went; null takes the median of the distances.").CountsAlways()
-        .Set("iterations", Whole(1, 1000), o => o.Iterations, "How often a round does so; more follow the updates faster.").CountsAlways();
+        .Set("radius", Norm, o => o.Radius,
+            "The maximum distance of an update from the previous round's result; larger differences are clipped. null uses the "
+            + "median distance.")
+        .CountsAlways()
+        .Set("iterations", Whole(1, 1000), o => o.Iterations,
+            "The number of clipping iterations per round. More iterations follow the updates more quickly.")
+        .CountsAlways();
 
     private static readonly SettingSection<NormClipping> Clipped = new SettingSection<NormClipping>()
-        .Set("clip-norm", Norm, o => o.ClipNorm, "Updates count as if they were no longer than this; null takes the median of their norms.").CountsAlways()
+        .Set("clip-norm", Norm, o => o.ClipNorm,
+            "The maximum norm of an update; larger updates are scaled down. null uses the median norm.")
+        .CountsAlways()
         .Set("noise", Number(0, 1e6), o => o.Noise,
-            "Standard deviation of noise on every parameter of the mean, against what clipped attackers can still write into it. Protects no data.").CountsAlways();
+            "The standard deviation of noise added to each parameter of the mean, to weaken attacks that survive clipping. It "
+            + "provides no privacy.")
+        .CountsAlways();
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .Set("rule", OneOf<RuleKind>(), o => Enum.GetValues<RuleKind>().First(kind => Kebab(kind) == (o.Rule?.Name ?? "mean")), (o, v) => o with { Rule = Usual(v, o.QuorumMax) },
 
-            "mean (exact, of any number of updates), or a rule for centres that may do harm: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, "
-            + "centered-clipping, norm-clipping. Every centre then has one vote, however many examples it has, and the updates of a round are kept until it closes: "
-            + "large ones on the disk. Such a rule excludes encryption, privacy.mechanism and late = carry. With run.mode = fedbuff a fast centre may have several "
-            + "votes in one version.")
+            "How updates are combined. mean is exact and handles any number of updates. The other rules are robust against "
+            + "malicious or faulty sites: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, centered-clipping, "
+            + "norm-clipping. With a robust rule all sites have equal weight, and a round's updates are kept until it closes, "
+            + "on disk if they are large. Robust rules cannot be combined with encryption, privacy.mechanism or late = carry. "
+            + "With run.mode = fedbuff, a fast site may contribute several updates to one version.")
         .Rule(RuleKind.TrimmedMean, Trimmed)
         .Rule(RuleKind.Krum, OneKrum)
         .Rule(RuleKind.MultiKrum, Several)
@@ -56,7 +84,7 @@ internal static class RuleSettings
         .Rule(RuleKind.CenteredClipping, Centered)
         .Rule(RuleKind.NormClipping, Clipped);
 
-    /// <summary>A quorum that nobody has set is as large as the rule needs it.</summary>
+    /// <summary>Raises the default quorum to the number of updates that the rule needs.</summary>
     public static RunOptions WithQuorum(RunOptions run, bool isSet) =>
         run.Rule is not { } rule || isSet ? run : run with { UploadsMin = Math.Max(run.UploadsMin, Math.Min(rule.UpdatesMin, run.QuorumMax)) };
 
@@ -65,7 +93,7 @@ internal static class RuleSettings
         .Section(Kebab(kind), settings, o => o.Rule as TRule ?? (TRule)Usual(kind, o.QuorumMax)!, (o, v) => o.Rule is TRule ? o with { Rule = v } : o)
         .CountsWhen(o => o.Rule is TRule).In(Scopes.When($"aggregation.rule = {Kebab(kind)}", o => o.Run.Rule is TRule));
 
-    /// <summary>A rule of which nothing else is said.</summary>
+    /// <summary>Creates a rule with its default settings.</summary>
     private static IRobustRule? Usual(RuleKind kind, int cohort) => kind switch
     {
         RuleKind.Median => new Median(),
@@ -82,5 +110,5 @@ internal static class RuleSettings
     private static int Bearable(int most, int cohort) => Math.Max(1, Math.Min(cohort / UsualShare, most));
 }
 
-/// <summary>What makes one vector of a round's updates, as it is named in a configuration.</summary>
+/// <summary>The values of <c>aggregation.rule</c>.</summary>
 internal enum RuleKind { Mean, Median, TrimmedMean, Krum, MultiKrum, Bulyan, GeometricMedian, CenteredClipping, NormClipping }

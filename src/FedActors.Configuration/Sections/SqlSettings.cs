@@ -6,34 +6,48 @@ namespace FedActors.Configuration.Sections;
 /// <summary>The settings of <c>data.sql</c>.</summary>
 internal static class SqlSettings
 {
-    public const string OnlyAtSites = "a query belongs in a site's own file: a seed runs none and sends none. Set data.source = declared, "
-        + "and choose the run's rows with data.set and data.where.";
+    public const string OnlyAtSites =
+        "a query belongs in a site's own file, because seed nodes neither run nor send queries. Set data.source = declared, "
+        + "and select the run's rows with data.set and data.where.";
 
     private static readonly string[] Connections = ["connection", "connection-file"];
 
-    /// <summary>Is read, but neither written into an effective configuration nor quoted in an error.</summary>
+    /// <summary>A secret value, which is never written to an effective configuration or quoted in an error.</summary>
     private static readonly SettingType<string?> Private = TextOrNull with
     {
         Read = (section, name, usual) => section.Json(name) is ['{' or '[', ..]
-            ? throw section.Error(name, "found a section or list; wanted is one text in double quotes.")
+            ? throw section.Error(name, "found a section or list; expected one text value in double quotes.")
             : TextOrNull.Read(section, name, usual),
         Json = _ => null,
     };
 
     private static readonly SettingSection<SqlOptions> Query = new SettingSection<SqlOptions>()
         .Set("driver", OneOf<SqlDriver>().OrNull(SqlDriver.Postgresql), o => o.Driver,
-            "The kind of database; host takes a DbDataSource from the services of the program that hosts the node. Required with source = sql.")
+            "The kind of database; required with source = sql. host uses a DbDataSource from the services of the program that "
+            + "hosts the node.")
         .Set("connection", Private, o => o.Connection,
-            "The driver's connection string; also a postgresql:// address, or the path of a SQLite file. ${NAME} takes it from the environment. It is never stored, logged or sent.").CountsNever()
-        .Set("connection-file", Private, o => o.ConnectionFile, "The file that holds the connection string, instead; it is read for each run.").CountsNever()
-        .Set("service", TextOrNull, o => o.Service, "With driver = host: the key of the DbDataSource; null for the one without a key.").CountsNever()
-        .Set("query", TextOrNull, o => o.Query, "The SELECT statement whose result is the table; required with source = sql. It is run once for each run.")
-        .Set("timeout", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)), o => o.Timeout, "How long the query may take.").CountsNever()
+            "The driver's connection string, a postgresql:// address, or the path of a SQLite file. Use ${NAME} to take it "
+            + "from the environment. It is never stored, logged or sent.")
+        .CountsNever()
+        .Set("connection-file", Private, o => o.ConnectionFile,
+            "A file that contains the connection string, as an alternative to connection. It is read again for each run.")
+        .CountsNever()
+        .Set("service", TextOrNull, o => o.Service,
+            "With driver = host, the service key of the DbDataSource; null selects the one without a key.")
+        .CountsNever()
+        .Set("query", TextOrNull, o => o.Query,
+            "The SELECT statement that returns the table; required with source = sql. It is executed once per run.")
+        .Set("timeout", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)), o => o.Timeout,
+            "The timeout of the query.").CountsNever()
         .With(CsvSettings.OfQuery, o => o.Table);
 
-    /// <summary>Messages about a table name settings of <c>data.csv</c>, so that these apply to a query too unless <c>data.sql</c> sets them.</summary>
+    /// <summary>
+    /// The settings of <c>data.csv</c> also apply to a query unless <c>data.sql</c> overrides them, because messages about
+    /// tables refer to them.
+    /// </summary>
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
-        .Section("sql", Query, o => o.Source == DataSource.Sql ? o.Sql with { Table = o.Csv } : o.Sql, WithSql, "A table that a query returns.")
+        .Section("sql", Query, o => o.Source == DataSource.Sql ? o.Sql with { Table = o.Csv } : o.Sql, WithSql,
+            "A table returned by a SQL query.")
         .CountsWhen(o => o.Source == DataSource.Sql).In((Trainers & Source(DataSource.Sql)).Strictly)
         .Then(Complete);
 
@@ -44,7 +58,7 @@ internal static class SqlSettings
             return data with { Sql = sql };
         }
 
-        // A list of sections that is not written is read as empty.
+        // An omitted list of sections is read as empty, so fall back to data.csv explicitly.
         CsvOptions own = sql.Table, categories = own.Categories.Count > 0 ? own : data.Csv, spellings = own.Table.Spellings.Count > 0 ? own : data.Csv;
         own = own with
         {
@@ -65,9 +79,10 @@ internal static class SqlSettings
         string[] given = [.. Connections.Where(sql.HasValue)];
         (string Name, string Problem)? flaw = data.Sql switch
         {
-            { Driver: null } => ("driver", "found none; wanted is postgresql, sqlite, odbc or host."),
+            { Driver: null } => ("driver", "found nothing; expected postgresql, sqlite, odbc or host."),
             { Driver: SqlDriver.Host } when given.Length > 0 => (given[0], "driver = host connects through the program's DbDataSource; remove it."),
-            { Driver: not SqlDriver.Host, Service: not null } => ("service", "it applies to driver = host only; remove it."),
+            { Driver: not SqlDriver.Host, Service: not null } => ("service",
+                "this setting applies only to driver = host; remove it."),
             _ => given.Length > 1 ? (given[1], $"{given[0]} is set too; remove one of the two.") : null,
         };
         return flaw is var (name, problem) ? throw sql.Error(name, problem)

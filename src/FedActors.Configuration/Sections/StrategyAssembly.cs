@@ -2,18 +2,26 @@ using System.Reflection;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>Strategies of somebody's own: public classes with a <see cref="StrategyNameAttribute"/> in an assembly beside the configuration.</summary>
+/// <summary>
+/// Loads user-defined strategies: the public classes with a <see cref="StrategyNameAttribute"/> in the configured assembly.
+/// </summary>
 internal static class StrategyAssembly
 {
-    /// <summary>Adds those of an assembly. Its code runs in this process with all its rights.</summary>
-    /// <exception cref="MalformedInputException">There is no such assembly, it has no strategy, or one that cannot be used.</exception>
+    /// <summary>
+    /// Adds an assembly's strategies to the catalogue. Their code runs in this process with the process's full privileges.
+    /// </summary>
+    /// <exception cref="MalformedInputException">
+    /// The assembly does not exist, has no strategy, or has an unusable one.
+    /// </exception>
     public static StrategyCatalogue Load(string path, StrategyCatalogue catalogue)
     {
         Type[] types = OwnAssembly.PublicTypes(path);
         (Type Type, string Name)[] found = [.. types.Select(type => (Type: type, type.GetCustomAttribute<StrategyNameAttribute>()?.Name)).Where(each => each.Name is not null)!];
         if (found.Length == 0)
         {
-            throw new MalformedInputException(path, "it has no strategy: a public class that derives from Strategy and has the attribute [StrategyName(\"...\")].");
+            throw new MalformedInputException(path,
+                "the assembly has no strategy; expected a public class that derives from Strategy and has the attribute "
+                + "[StrategyName(\"...\")].");
         }
 
         foreach ((Type type, string name) in found)

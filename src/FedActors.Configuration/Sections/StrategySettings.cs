@@ -4,7 +4,7 @@ using static FedActors.Configuration.Reading.SettingType;
 
 namespace FedActors.Configuration.Sections;
 
-/// <summary>The settings of <c>strategy</c>. Those of single strategies are declared where each strategy reads them.</summary>
+/// <summary>The <c>strategy</c> section. Each strategy declares its own settings where it reads them.</summary>
 internal static class StrategySettings
 {
     private static readonly SettingScope Curve = When(
@@ -12,29 +12,45 @@ internal static class StrategySettings
 
     private static readonly SettingSection<LearningRateSchedule> Schedule = new SettingSection<LearningRateSchedule>()
         .Set("kind", OneOf<ScheduleKind>(), o => o.Kind,
-            "constant; step: falls to factor after every so many rounds; exponential: the same evenly; linear, cosine: reach factor after so many rounds and stay; settle: reaches a fiftieth in the last round, whatever rounds and factor are, so that the last models are a mean of many. settle for tables, where the file has no training.epochs.").CountsAlways()
-        .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "So many rounds.").CountsAlways().In(Curve)
-        .Set("factor", Number(above: 0, max: 1), o => o.Factor, "What is left of the rate by then.").CountsAlways().In(Curve)
+            "The schedule of the server learning rate. constant: no change. step: multiplied by factor after each period of "
+            + "schedule.rounds. exponential: the same decay, applied smoothly. linear, cosine: decays to factor over "
+            + "schedule.rounds, then stays constant. settle: decays to 1/50 in the last round, ignoring rounds and factor, so "
+            + "that the final models average many rounds. The default for tables is settle, unless training.epochs is set.")
+        .CountsAlways()
+        .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "The length of the decay period in rounds.").CountsAlways().In(Curve)
+        .Set("factor", Number(above: 0, max: 1), o => o.Factor,
+            "The fraction of the rate that remains after one decay period.")
+        .CountsAlways().In(Curve)
         .Set("warm-up", Whole(0, 1_000_000), o => o.WarmUp,
-            "So many rounds at the beginning the rate rises evenly, which keeps adaptive steps from jumping.").CountsAlways();
+            "The number of initial rounds over which the rate rises linearly. This prevents large early steps with adaptive "
+            + "optimisers.")
+        .CountsAlways();
 
     public static SettingSection<StrategyOptions> Section { get; } = new SettingSection<StrategyOptions>()
         .Set("name", Text, o => o.Name,
-            "fedavg: centres train and send what changed, the server takes the mean weighted by examples. fedsgd: centres send one gradient, the server takes the "
-            + "step. For centres whose data differ: fedprox, scaffold, fednova. For a server that steps better than by the mean: fedavgm, fedadagrad, fedadam, "
-            + "fedyogi. For centres that shall be served evenly: qfedavg. For a model that adapts to each centre: reptile, perfedavg. For models of the centres' own "
-            + "beside the global one: ditto; with layers of their own: fedper (the last ones), fedbn (model.normalisation).").CountsAlways()
+            "The federated strategy. fedavg: sites train and send their changes, and the server takes the mean weighted by "
+            + "examples. fedsgd: sites send one gradient, and the server takes the step. For non-IID data: fedprox, scaffold, "
+            + "fednova. With a server optimiser: fedavgm, fedadagrad, fedadam, fedyogi. For fairness across sites: qfedavg. "
+            + "For a model that each site fine-tunes: reptile, perfedavg. For personal models in addition to the global one: "
+            + "ditto. For layers that stay at each site: fedper (the last layers), fedbn (model.normalisation).")
+        .CountsAlways()
             .In(TheRun)
         .Set("server-learning-rate", Number(above: 0, max: 1e6).OrNull(1), o => o.ServerLearningRate,
-            $"The server's step size; null is 1, with fedsgd training.learning-rate, {OtherRates()}.").CountsAlways()
+            $"The server's learning rate. null uses 1, but with fedsgd training.learning-rate, {OtherRates()}.").CountsAlways()
             .In(TheRun)
-        .Section("schedule", Schedule, o => o.Schedule, "How that step size changes from round to round.").CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
+        .Section("schedule", Schedule, o => o.Schedule,
+            "How the server's learning rate changes over the rounds.")
+        .CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
             .In(TheRun)
         .Set("reduction", OneOf<FedSgdReduction>(), o => o.Reduction,
-            "With fedsgd, gradients are averaged by examples (mean) or added up (sum); all others know mean only.").CountsAlways()
+            "With fedsgd, whether gradients are averaged by examples (mean) or added (sum). All other strategies support only "
+            + "mean.")
+        .CountsAlways()
             .In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
-            "A .dll with strategies of your own (docs/STRATEGIES.md); each node that takes part names it too. Its code runs in the seed and in the nodes.").CountsNever()
+            "A .dll with your own strategies (docs/STRATEGIES.md). Each participating node must set it too. Its code runs in "
+            + "the seed node and in the nodes.")
+        .CountsNever()
             .In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 
@@ -61,10 +77,12 @@ internal static class StrategySettings
                 Catalogue = catalogue,
                 Settings = [.. catalogue.Names.Select(name => TermsOf(catalogue, new SectionSettings(section, name), name)).Where(terms => terms.Settings.Count > 0)],
             }
-            : throw section.Error("name", $"found \"{options.Name}\"; wanted is one of {string.Join(", ", names)}, or one of your own with strategy.assembly.");
+            : throw section.Error("name",
+                $"found \"{options.Name}\"; expected one of {string.Join(", ", names)}, or your own strategy from "
+                + "strategy.assembly.");
     }
 
-    /// <summary>What other strategies would have been set to makes no other run of it.</summary>
+    /// <summary>The run identity includes only the settings of the selected strategy.</summary>
     private static JsonObject WriteStrategies(StrategyOptions options, bool isIdentity) => new(options.Settings
         .Where(terms => terms.Name == options.Name || !isIdentity)
         .Select(terms => KeyValuePair.Create<string, JsonNode?>(terms.Name, new JsonObject(terms.Settings.Select(each => KeyValuePair.Create<string, JsonNode?>(
@@ -93,9 +111,11 @@ internal static class StrategySettings
     }
 }
 
-/// <summary>A strategy's settings in its section of a configuration.</summary>
-/// <param name="strategies">The section <c>strategy</c>.</param>
-/// <param name="name">The strategy's name, which is its section's: asked for only where there is something to read.</param>
+/// <summary>Reads a strategy's settings from its section of a configuration.</summary>
+/// <param name="strategies">The <c>strategy</c> section.</param>
+/// <param name="name">
+/// The name of the strategy and of its section. The section is accessed only if the strategy reads a setting.
+/// </param>
 internal sealed class SectionSettings(ConfigSection strategies, string name) : IStrategySettings
 {
     public double Number(string setting, double fallback, double min, double max) => strategies.Section(name).Double(setting, fallback, min, max);
@@ -104,7 +124,7 @@ internal sealed class SectionSettings(ConfigSection strategies, string name) : I
 
     public bool Flag(string setting, bool fallback) => FlagOf(strategies.Section(name), setting, fallback);
 
-    /// <summary>An effective configuration has a flag as the number that tasks name.</summary>
+    /// <summary>Reads a flag, also accepting 0 and 1, which is how tasks and effective configurations represent flags.</summary>
     public static bool FlagOf(ConfigSection section, string setting, bool fallback) =>
         section.String(setting, "") is "0" or "1" ? section.Int(setting, 0) == 1 : section.Bool(setting, fallback);
 
@@ -112,20 +132,21 @@ internal sealed class SectionSettings(ConfigSection strategies, string name) : I
     {
         IReadOnlyList<string> patterns = strategies.Section(name).Strings(setting, []);
         return patterns.FirstOrDefault(pattern => pattern.Length == 0 || pattern.Contains(' ', StringComparison.Ordinal)) is not { } flawed ? patterns
-            : throw strategies.Section(name).Error(setting, $"found \"{flawed}\"; wanted are names of tensors, with * for any text, for example [\"head.*\"].");
+            : throw strategies.Section(name).Error(setting,
+                $"found \"{flawed}\"; expected tensor names, with * for any characters, for example [\"head.*\"].");
     }
 
     public double ServerRate(double fallback) => fallback;
 }
 
-/// <summary>Gives a strategy its defaults and notes what it asks for, so that people can read of it.</summary>
+/// <summary>Returns the defaults to a strategy and records the settings that it reads, for the documentation.</summary>
 internal sealed class DescribedSettings : IStrategySettings
 {
     private readonly List<SettingEntry> _entries = [];
 
     public IReadOnlyList<SettingEntry> Entries => _entries;
 
-    /// <summary>The server's learning rate where none is set.</summary>
+    /// <summary>The strategy's default server learning rate.</summary>
     public double Rate { get; private set; }
 
     public double Number(string name, double fallback, double min, double max, string sentence) => Note(name, SettingType.Number(min, max), fallback, sentence);

@@ -3,7 +3,7 @@ using static FedActors.Configuration.Sections.StudySettings;
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// Reads the analyses of a run. The settings of a method that is not installed here are kept unchecked, for the seeds.
+/// Reads the analyses of a run. The settings of a method that is not installed locally are kept for the seed nodes to validate.
 /// </summary>
 internal static class StudyReader
 {
@@ -30,7 +30,8 @@ internal static class StudyReader
         if (named.Length > 0 && Stated(one).FirstOrDefault(name => name is not (Reference or Levels)) is { } stray)
         {
             throw one.Error(PathOf(stray),
-                $"found it beside {Several}; move it into one of them, for example {Several}.{named[0].Name}.{stray}.");
+                $"this setting cannot be combined with {Several}; move it into one of the analyses, for example "
+                + $"{Several}.{named[0].Name}.{stray}.");
         }
 
         AnalysisSpec[] analyses = named.Length == 0 ? [ReadOne(one, null, options.Methods)]
@@ -45,8 +46,8 @@ internal static class StudyReader
         return options with { Study = plan };
     }
 
-    /// <summary>Refuses a plan with a method that this process has not installed.</summary>
-    /// <exception cref="HoconException">There is one.</exception>
+    /// <summary>Checks that every method in the plan is installed in this process.</summary>
+    /// <exception cref="HoconException">A method is not installed.</exception>
     public static void RequireInstalled(ConfigSection root, FederationOptions options)
     {
         foreach (AnalysisSpec analysis in options.Study?.Analyses ?? [])
@@ -59,7 +60,7 @@ internal static class StudyReader
     public static ConfigSection SectionOf(ConfigSection root, string analysis) =>
         root.Section(Several).HasValue(PathOf(analysis)) ? root.Section(Several).Section(PathOf(analysis)) : root.Section(One);
 
-    /// <summary>A method's error, placed where its setting stands.</summary>
+    /// <summary>Converts a method's error into a configuration error at the location of its setting.</summary>
     public static HoconException Place(ConfigSection section, AnalysisException error) =>
         section.Error(PathOf(error.Setting ?? Kind), error.Message);
 
@@ -72,13 +73,14 @@ internal static class StudyReader
         name.Length is > 0 and <= NameLengthMax && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
             && several.Value.Fields.Keys.Count(other => other.Equals(name, StringComparison.OrdinalIgnoreCase)) == 1 ? name
         : throw several.Error(
-            PathOf(name), $"the name of an analysis also names files, so it needs 1 to {NameLengthMax} letters, digits, hyphens "
-            + "or underscores, and must differ from the others by more than capitals.");
+            PathOf(name),
+                $"the name of an analysis is used in file names, so it must have 1 to {NameLengthMax} letters, digits, hyphens "
+                + "or underscores, and must be unique ignoring case.");
 
     private static AnalysisSpec ReadOne(ConfigSection section, string? name, MethodCatalogue methods)
     {
         string kind = section.HasValue(Kind) ? section.RequiredString(Kind) : throw section.Error(
-            Kind, $"it is required; choose one of {string.Join(", ", methods.Methods.Select(each => each.Kind))}.");
+            Kind, $"this setting is required; choose one of {string.Join(", ", methods.Methods.Select(each => each.Kind))}.");
         IAnalysisMethod? method = methods.Find(kind);
         var values = new SortedDictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);
         foreach (string key in Stated(section).Except(Common))
@@ -117,17 +119,18 @@ internal static class StudyReader
             : Names.Nearest(key, allowed) is { } near ? $" Did you mean '{near}'?" : "";
         return section.Error(
             PathOf(key),
-            $"found an unknown setting for kind = {method.Kind}.{hint} Allowed are {string.Join(", ", allowed)}. Correct or remove it.");
+            $"found an unknown setting for kind = {method.Kind}.{hint} Allowed settings: {string.Join(", ", allowed)}. Correct "
+            + "or remove it.");
     }
 
     private static IReadOnlyList<string> ReadLevels(ConfigSection section, string path) =>
         section.Strings(path) is [_, ..] levels && !levels.Any(string.IsNullOrWhiteSpace)
             && levels.DistinctBy(CategoryKey.Of).Count() == levels.Count
             ? levels : throw section.Error(
-                path, "wanted are one or more levels, all different and none empty, for example [low, middle, high].");
+                path, "expected one or more distinct, non-empty levels, for example [low, middle, high].");
 
     /// <summary>
-    /// All analyses share their columns, so a statement about a column holds for all, whichever section has it.
+    /// Merges a per-column setting across sections. All analyses share their columns, so the setting applies to all of them.
     /// </summary>
     private static SortedDictionary<string, T>? ByColumn<T>(
         ConfigSection[] sections, string setting, Func<ConfigSection, string, T> read, Func<T, T, bool> areSame)
@@ -141,7 +144,8 @@ internal static class StudyReader
                 T value = read(section, PathOf(column));
                 bool agrees = StudyNeeds.For(all, column) is not { } earlier || areSame(earlier, value);
                 all[column] = agrees ? value : throw section.Error(PathOf(column),
-                    $"it differs from an earlier one, and all analyses of a run share it. State it once, in {One}.{setting}.");
+                    "this value differs from an earlier one, but all analyses of a run share it. Set it once, in "
+                    + $"{One}.{setting}.");
             }
         }
 

@@ -4,8 +4,8 @@ using static FedActors.Configuration.Declarations.Scopes;
 namespace FedActors.Configuration.Sections;
 
 /// <summary>
-/// The settings <c>analysis</c> and <c>analyses</c>; each method declares its own. A run without them writes nothing of them, so that
-/// it keeps its identity and earlier releases can read it.
+/// The <c>analysis</c> and <c>analyses</c> sections, whose settings each method declares. They are written only if set, so that
+/// other runs keep their identity and earlier releases can read them.
 /// </summary>
 internal static class StudySettings
 {
@@ -14,7 +14,7 @@ internal static class StudySettings
     public static SettingSection<FederationOptions> Section { get; } =
         new SettingSection<FederationOptions>().Several(StudyReader.Read, Write, Describe).In(TheRun);
 
-    /// <summary>Whether the file describes a run of analyses. A file that lists every default does not.</summary>
+    /// <summary>Whether the file describes an analysis run. A file that merely lists every default does not.</summary>
     public static bool AreIn(ConfigSection root) =>
         root.Section(One).Value.Fields.Values.Any(field => field.Value.Kind != HoconKind.Null)
             || root.Section(Several).Value.Fields.Count > 0;
@@ -34,18 +34,19 @@ internal static class StudySettings
             new(One, "An analysis that the run computes instead of training a model (docs/ANALYSES.md).", "", "",
             [
                 Entry(Kind, "text",
-                    $"The method: {string.Join(", ", methods.Select(method => method.Kind))}, or one that the seeds and sites have installed."),
+                    $"The method: {string.Join(", ", methods.Select(method => method.Kind))}, or one that the seed nodes and "
+                    + "sites have installed."),
                 .. ofMethods,
                 Entry(Reference, "section",
-                    "The reference level of categories, such as { cp = typical }, for all analyses of the run. "
-                    + "Without one it is the first level."),
+                    "The reference level of each category, such as { cp = typical }, for all analyses of the run. The "
+                    + "default is the first level."),
                 Entry(Levels, "section",
-                    "All levels of categories in their order, such as { stage = [I, II, III] }, for all analyses of the run. "
-                    + "It is needed for a level that is too rare for any site to name."),
+                    "The levels of each category in order, such as { stage = [I, II, III] }, for all analyses of the run. It "
+                    + "is needed if a level is too rare for any site to disclose."),
             ]),
             Entry(Several, "section",
-                "Several analyses on the same rows, by name: { table1 { kind = describe }, model { kind = glm, ... } }. "
-                + "Each has the settings of analysis."),
+                "Several named analyses on the same rows: { table1 { kind = describe }, model { kind = glm, ... } }. "
+                + "Each takes the settings of the analysis section."),
         ];
     }
 
@@ -68,7 +69,8 @@ internal static class StudySettings
         one[Levels] = plan.Levels is null ? null
             : new JsonObject(plan.Levels.Select(each => KeyValuePair.Create(each.Key, (JsonNode?)List(each.Value))));
 
-        // The stored state lists the analyses by position, and an identity's keys are sorted.
+        // The identity uses an array to preserve the order: stored state refers to analyses by position, and object keys would
+        // be sorted.
         return new JsonObject
         {
             [One] = one,

@@ -2,19 +2,19 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Configuration.Validation;
 
-/// <summary>The rules for clients that were written for Flower or NVFlare (docs/FLOWER-AND-NVFLARE.md).</summary>
+/// <summary>Validation rules for clients written for Flower or NVFlare (docs/FLOWER-AND-NVFLARE.md).</summary>
 internal static class AdaptedClients
 {
-    // These change or observe the steps of the local loop, which an adapter cannot reach.
+    // These strategies change or observe the steps of the local training loop, which an adapter cannot access.
     private static readonly string[] StrategiesOfTheLoop = ["fedsgd", "fedprox", "scaffold", "fednova", "qfedavg", "perfedavg", "ditto"];
 
-    /// <summary>Such a client reads its own data, so its file need not say <c>data.source = none</c>.</summary>
+    /// <summary>Makes <c>data.source = none</c> the default, because an adapted client reads its own data.</summary>
     public static FederationOptions Defaults(ConfigSection root, FederationOptions usual) =>
         usual.Model with { Kind = root.Section("model").Choice("kind", usual.Model.Kind) } is { IsAdapted: true }
             ? usual with { Data = usual.Data with { Source = DataSource.None } }
             : usual;
 
-    /// <exception cref="HoconException">A setting cannot take effect with such a client.</exception>
+    /// <exception cref="HoconException">A setting cannot take effect with an adapted client.</exception>
     public static void Refuse(ConfigSection root, FederationOptions options)
     {
         if (!options.Model.IsAdapted)
@@ -32,21 +32,21 @@ internal static class AdaptedClients
         if (StrategiesOfTheLoop.Contains(options.Strategy.Name))
         {
             throw root.Error("strategy.name",
-                $"found {options.Strategy.Name}, which needs the steps of the training loop, but {client} keeps its loop to itself. "
-                + "Use fedavg, fedavgm, fedadam, fedadagrad or fedyogi. A client that adds FedProx's term itself needs fedavg.");
+                $"found {options.Strategy.Name}, which needs access to the training loop, but {client} runs its own loop. Use "
+                + "fedavg, fedavgm, fedadam, fedadagrad or fedyogi. If the client adds the FedProx term itself, use fedavg.");
         }
 
         if (options.Model.Trained.Count > 0)
         {
-            throw root.Error("training.parameters", $"{client} decides itself which tensors it trains and sends. Remove the setting.");
+            throw root.Error("training.parameters", $"{client} chooses which tensors it trains and sends. Remove the setting.");
         }
     }
 
-    /// <summary>The pyproject.toml of a Flower app, which <c>model.script</c> may name by its folder.</summary>
+    /// <summary>Returns the path of a Flower app's pyproject.toml. <c>model.script</c> may name the file or its folder.</summary>
     public static string? ProjectOf(ModelOptions model) =>
         Directory.Exists(model.Script) ? Path.Combine(model.Script, "pyproject.toml") : model.Script;
 
-    /// <summary>What the Python package's adapter needs of the site's file, as JSON.</summary>
+    /// <summary>Returns the site's settings that the Python adapter needs, as JSON.</summary>
     public static string Describe(FederationOptions options) => new JsonObject
     {
         ["kind"] = SettingType.Kebab(options.Model.Kind),
@@ -55,7 +55,9 @@ internal static class AdaptedClients
         ["own_settings"] = JsonNode.Parse(options.Trainer.Settings),
     }.ToJsonString();
 
-    /// <summary>Whether a client did not start for want of a Python module, which can be installed while the node runs.</summary>
+    /// <summary>
+    /// Whether a client failed to start because a Python module is missing. The module can be installed while the node runs.
+    /// </summary>
     public static bool LacksModule(ModelOptions model, Exception error) =>
         model.IsAdapted && error.Message.Contains("the client needs the module", StringComparison.Ordinal);
 }

@@ -1,19 +1,24 @@
 namespace FedActors.Configuration.Validation;
 
-/// <content>Measures and weights that the run's data or promises leave no room for.</content>
+/// <content>Rejects metrics and class weights that conflict with the run's data or privacy settings.</content>
 internal static partial class Contradictions
 {
-    /// <summary>Why a measure does not fit what these data predict, and which ones do; null where it fits.</summary>
+    /// <summary>
+    /// Explains why a metric does not apply to the kind of label, and lists those that do. Returns null if it applies.
+    /// </summary>
     public static string? OfOtherKind(ModelMeasure measure, DataOptions data) => measure.IsOfClasses() != PredictsNumbers(data) ? null
-        : PredictsNumbers(data) ? "the model predicts numbers; use loss, mean-absolute-error or r2." : "the model tells classes; use loss, accuracy, auc, precision, recall or f1.";
+        : PredictsNumbers(data) ? "the model predicts numbers; use loss, mean-absolute-error or r2." :
+            "the model predicts classes; use loss, accuracy, auc, precision, recall or f1.";
 
-    /// <summary>What nobody can measure would keep no model, and a run would never lose its patience.</summary>
+    /// <summary>
+    /// Rejects a <c>run.best-by</c> metric that cannot be measured. The run would never select a best model or stop early.
+    /// </summary>
     private static void RefuseBest(ConfigSection root, FederationOptions options)
     {
         Refuse(root, options.Run.Patience > 0 && options.Run.BestBy is null, "run.patience",
-            $"found {options.Run.Patience}, but nothing says what is to improve; set run.best-by, for example best-by = loss.");
+            $"found {options.Run.Patience}, but no metric is selected; set run.best-by, for example best-by = loss.");
         Refuse(root, options.Run is { Target: not null, BestBy: null }, "run.target",
-            $"found {options.Run.Target}, but nothing says what is to reach it; set run.best-by, for example best-by = loss.");
+            $"found {options.Run.Target}, but no metric is selected; set run.best-by, for example best-by = loss.");
         Refuse(root, options.Run is { BestDirection: not null, BestBy: null }, "run.best-direction",
             "found a direction, but no metric; set run.best-by, or remove it.");
         if (options.Run.BestBy is not { } by)
@@ -24,20 +29,26 @@ internal static partial class Contradictions
         const string Name = "run.best-by";
         string found = $"found {options.Run.BestMetric ?? by.Name()}, but";
         string builtIn = string.Join(", ", ModelMeasures.Names);
-        Refuse(root, by == ModelMeasure.Named && !options.Model.IsOfScript, Name, $"{found} only scripts name metrics of their own; use one of {builtIn}.");
-        Refuse(root, options.Run.Goal is null, Name, $"{found} it is not known whether more or less of it is better; "
-            + $"set run.best-direction = max or min. The direction is known of {builtIn}, dice, micro-f1 and perplexity.");
+        Refuse(root, by == ModelMeasure.Named && !options.Model.IsOfScript, Name,
+            $"{found} only scripts can define their own metrics; use one of {builtIn}.");
+        Refuse(root, options.Run.Goal is null, Name,
+            $"{found} it is not known whether higher or lower values are better; set run.best-direction = max or min. The "
+            + $"direction is known for {builtIn}, dice, micro-f1 and perplexity.");
         Refuse(root, options.Run.BestDirection is { } direction && direction == MetricDirection.Max != options.Run.Goal!.IsMoreBetter, Name,
-            $"{found} run.best-direction would keep its worst value; remove run.best-direction.");
+            $"{found} run.best-direction would select its worst value; remove run.best-direction.");
         bool isDeclared = options.Data.Source == DataSource.Declared;
-        Refuse(root, options.DrawsUpdates, Name, $"{found} updates are drawn and not trained (model.kind = none or training.synthetic = true), so that nothing is measured; remove it.");
+        Refuse(root, options.DrawsUpdates, Name,
+            $"{found} updates are synthetic (model.kind = none or training.synthetic = true), so nothing is measured; remove "
+            + "it.");
         string? otherKind = options.Model.IsOfScript && options.Data.Source == DataSource.None ? null : OfOtherKind(by, options.Data);
         Refuse(root, otherKind is not null, Name, $"{found} {otherKind}");
         Refuse(root, !options.Strategy.Create(options.Run.Local).HasGlobalModel, Name,
-            $"{found} with strategy.name = {options.Strategy.Name} there is no global model to measure, because layers stay at the centres; remove it.");
+            $"{found} with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because some layers "
+            + $"stay at the sites; remove it.");
         Refuse(root, options.Data is { IsTable: true, TestShare: 0 }, Name, $"{found} there are no test examples to measure it on; set data.csv.test-share, for example to 0.2.");
         Refuse(root, isDeclared && options.Run is { WithholdsLosses: true, Local.WantsMetrics: false }, Name,
-            $"{found} the seed has no test examples, and the run promises that nothing which centres measure leaves them; give the seed test examples or remove it.");
+            $"{found} the seed node has no test examples, and the run's privacy settings prevent sites from reporting metrics; "
+            + "give the seed node test examples or remove it.");
     }
 
     private static void RefuseWeights(ConfigSection root, FederationOptions options)
@@ -50,10 +61,13 @@ internal static partial class Contradictions
         const string Name = "training.class-weights";
         int classes = options.Data.Source == DataSource.Declared ? options.Data.Declared.Classes : 0;
         Refuse(root, weights.Flaw() is not null, Name, $"{weights.Flaw()}.");
-        Refuse(root, PredictsNumbers(options.Data), Name, "found weights, but the model predicts numbers, which have no classes; remove it.");
+        Refuse(root, PredictsNumbers(options.Data), Name,
+            "found weights, but the model predicts numbers, not classes; remove it.");
         Refuse(root, weights.IsBalanced && options.Run.Local.ExamplePrivacy is not null, Name,
-            "found balanced, but how many examples of each class a centre has is what training.example-privacy hides; name a weight for each class, for example class-weights = [1, 10].");
+            "found balanced, but that depends on each site's class counts, which training.example-privacy hides; give a weight "
+            + "for each class, for example class-weights = [1, 10].");
         Refuse(root, !weights.IsBalanced && classes > 0 && weights.Numbers.Count != classes, Name,
-            $"found {weights.Numbers.Count} weights, but there are {classes} classes (data.declared.classes); name one for each, in their order.");
+            $"found {weights.Numbers.Count} weights, but there are {classes} classes (data.declared.classes); give one weight "
+            + "per class, in class order.");
     }
 }

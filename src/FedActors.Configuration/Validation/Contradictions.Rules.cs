@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Validation;
 
-/// <content>What a robust rule cannot do: protect with fewer updates than its theory asks for, or look at what nobody may see.</content>
+/// <content>Rejects settings that give a robust rule too few updates, or hide the updates from it.</content>
 internal static partial class Contradictions
 {
     private static void RefuseRule(ConfigSection root, RunOptions run, StrategyOptions strategy)
@@ -11,7 +11,8 @@ internal static partial class Contradictions
         }
 
         Refuse(root, run.Versions is { Mixes: true }, "aggregation.rule",
-            $"found {rule.Name}, but with run.mode = fedasync every model makes a version, and there are no others that it could be held against; set rule = mean or run.mode = fedbuff.");
+            $"found {rule.Name}, but with run.mode = fedasync each update creates a version, so there are no other updates to "
+            + "compare it with; set rule = mean or run.mode = fedbuff.");
         string needs = $"aggregation.rule = {rule.Name} needs {rule.UpdatesMin} updates in every round ({rule.UpdatesMinReason})";
         string with = $"with aggregation.rule = {rule.Name}";
         Refuse(root, rule.UpdatesMin > run.CohortSize, "run.cohort",
@@ -19,18 +20,23 @@ internal static partial class Contradictions
         Refuse(root, rule.UpdatesMin > run.QuorumMax, "run.fedbuff.buffer",
             $"found {run.Versions?.BufferSize}, but {needs}; raise run.fedbuff.buffer{OrFewerAttackers(rule)}.");
         Refuse(root, rule.UpdatesMin > run.UploadsMin, "run.uploads-min",
-            $"found {run.UploadsMin}, but {needs}; set uploads-min = {rule.UpdatesMin} or more, or leave it out.");
+            $"found {run.UploadsMin}, but {needs}; set uploads-min = {rule.UpdatesMin} or more, or omit it.");
         Refuse(root, run.Encryption is not null, "aggregation.rule",
-            $"found {rule.Name}, which looks at every update, but with aggregation.encryption nobody sees more than their sum; set rule = mean or encryption = none.");
+            $"found {rule.Name}, which inspects every update, but with aggregation.encryption only their sum is visible; set "
+            + "rule = mean or encryption = none.");
         Refuse(root, run.Privacy is not null, "aggregation.rule",
-            $"found {rule.Name}, but the noise of privacy.mechanism is that of a mean, which one centre moves by no more than the clip bound; set rule = mean or mechanism = none.");
+            $"found {rule.Name}, but the noise of privacy.mechanism is calibrated for a mean of clipped updates; set rule = "
+            + "mean or mechanism = none.");
         Refuse(root, run.Local.Compression.TopShare < 1 && rule is Median or TrimmedMean or Bulyan, "compression.top-k",
-            $"found {run.Local.Compression.TopShare}, but {with} each value is judged by itself, and where most centres send none the outcome is zero: the model would stand still; "
-            + "set top-k = 1, or a rule that judges whole updates, such as geometric-median.");
+            $"found {run.Local.Compression.TopShare}, but {with} each parameter is aggregated separately and is zero unless "
+            + "most sites send it, so the model would not change; set top-k = 1, or use a rule that compares whole updates, "
+            + "such as geometric-median.");
         Refuse(root, rule.StartsFromLastChange && (strategy.IsFedSgd || strategy.Create(run.Local).ServerVectors.Count > 0), "aggregation.rule",
-            $"found {rule.Name}, which takes the model's last change for the last mean, but the server's step of strategy.name = {strategy.Name} is another; use fedavg or fedprox, or another rule.");
+            $"found {rule.Name}, which assumes that the model's last change equals the last mean update, but strategy.name = "
+            + $"{strategy.Name} takes a different server step; use fedavg or fedprox, or another rule.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
-            $"found carry, but {with} a centre has one vote in a round, and a late update would be its second; set late = refuse.");
+            $"found carry, but {with} each site has one vote per round, and a late update would give it a second; set late = "
+            + "refuse.");
     }
 
     private static string OrFewerAttackers(IRobustRule rule) => rule is Krum or MultiKrum or Bulyan ? $", or lower aggregation.{rule.Name}.attackers" : "";

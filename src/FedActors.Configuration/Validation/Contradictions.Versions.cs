@@ -1,6 +1,6 @@
 namespace FedActors.Configuration.Validation;
 
-/// <content>What belongs to rounds and has no meaning, or does harm, where versions take their place.</content>
+/// <content>Rejects settings that apply only to synchronous rounds in the asynchronous modes.</content>
 internal static partial class Contradictions
 {
     private static void RefuseVersions(ConfigSection root, FederationOptions options)
@@ -14,40 +14,51 @@ internal static partial class Contradictions
         int centres = options.Data.Centres;
         string with = $"with run.mode = {(versions.Mixes ? "fedasync" : "fedbuff")}";
         Refuse(root, versions.BufferSize > centres, "run.fedbuff.buffer",
-            $"found {versions.BufferSize}, but there {Are(centres)} (data.centres), each of which trains from a version once, so that no buffer would be full; "
-            + $"wanted is at most {centres}.");
+            $"found {versions.BufferSize}, but there {Are(centres)} (data.centres) and each trains once per version, so the "
+            + $"buffer would never fill; expected at most {centres}.");
         Refuse(root, run.UploadsMin > versions.BufferSize, "run.uploads-min",
-            $"found {run.UploadsMin}, but {with} a version is made of {versions.BufferSize}; wanted is at most that.");
+            $"found {run.UploadsMin}, but {with} the number of updates per version is {versions.BufferSize}; expected at most "
+            + "that.");
         Refuse(root, run.OverSelection != 1, "run.over-selection",
-            $"found {run.OverSelection}, but {with} nobody is asked in vain, and run.cohort says how many centres train at a time; set over-selection = 1.");
+            $"found {run.OverSelection}, but {with} there is no over-selection: run.cohort is the number of sites that train at "
+            + "a time; set over-selection = 1.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
-            $"found carry, but {with} no update is late: its staleness says what it weighs; set late = refuse.");
-        Refuse(root, run.AdaptiveDeadline.Enabled, "run.adaptive-deadline.enabled", $"found true, but {with} no centre has a deadline; set enabled = false.");
-        Refuse(root, run.TaskSizing.Enabled, "run.task-sizing.enabled", $"found true, but {with} no centre has a deadline that its task could fit; set enabled = false.");
+            $"found carry, but {with} updates are never late: they are weighted by their staleness; set late = refuse.");
+        Refuse(root, run.AdaptiveDeadline.Enabled, "run.adaptive-deadline.enabled",
+            $"found true, but {with} sites have no deadline; set enabled = false.");
+        Refuse(root, run.TaskSizing.Enabled, "run.task-sizing.enabled",
+            $"found true, but {with} sites have no deadline to size tasks for; set enabled = false.");
         Refuse(root, run.Privacy is not null, "privacy.mechanism",
-            $"found {Show(run.Privacy?.Mechanism ?? default)}, but {with} who comes first decides who counts, and one centre may count twice in a sum, so that no accountant's "
-            + "bound holds; set mechanism = none, or run.mode = rounds. training.example-privacy protects examples in every mode.");
+            $"found {Show(run.Privacy?.Mechanism ?? default)}, but {with} participation depends on timing and a site may count "
+            + "twice in a sum, so the privacy accounting would be invalid; set mechanism = none, or run.mode = rounds. "
+            + "training.example-privacy protects examples in every mode.");
         Strategy strategy = options.Strategy.Create(run.Local);
         string beside = string.Join(", ", [.. strategy.SharedVectors, .. strategy.SharedNumbers]);
         Refuse(root, beside.Length > 0, "strategy.name",
-            $"found {options.Strategy.Name}, but its updates have {beside} beside the model, which is that of one round and of all its centres, and {with} updates of many versions come together; "
-            + "use a strategy that sends nothing beside, such as fedavg, fedprox or fedadam.");
+            $"found {options.Strategy.Name}, but its updates include {beside} in addition to the model, which is valid only "
+            + $"within one round, and {with} updates from different versions are combined; use a strategy that sends only the "
+            + "model, such as fedavg, fedprox or fedadam.");
         if (versions.Mixes)
         {
             RefuseMixing(root, options, strategy, with);
         }
     }
 
-    /// <summary>Centres send models, and the server's step is to mix them.</summary>
+    /// <summary>
+    /// Rejects settings that conflict with FedAsync, in which sites send whole models and the server mixes them.
+    /// </summary>
     private static void RefuseMixing(ConfigSection root, FederationOptions options, Strategy strategy, string with)
     {
         Refuse(root, options.Run.Encryption is not null, "aggregation.encryption",
-            $"found a setting, but {with} every model makes a version, and one alone cannot be hidden among others; set encryption = none, or run.mode = fedbuff.");
+            $"found a setting, but {with} each update creates a version, and a single update cannot be hidden in a sum; set "
+            + "encryption = none, or run.mode = fedbuff.");
         Refuse(root, options.Run.Local.Compression != UpdateCompression.None, "compression.values",
-            $"found a setting, but {with} whole models travel, which would lose more to rounding than a step changes; remove the section.");
+            $"found a setting, but {with} sites send whole models, whose rounding error would exceed the change of one step; "
+            + "remove the section.");
         Refuse(root, options.Strategy.IsFedSgd || strategy.ServerVectors.Count > 0, "strategy.name",
-            $"found {options.Strategy.Name}, but {with} centres send models, and all that the server does is to mix them; use fedavg or fedprox, or run.mode = fedbuff.");
+            $"found {options.Strategy.Name}, but {with} sites send models and the server only mixes them; use fedavg or "
+            + "fedprox, or run.mode = fedbuff.");
         Refuse(root, options.Strategy.ServerLearningRate is not null, "strategy.server-learning-rate",
-            $"found {options.Strategy.ServerLearningRate}, but {with} the server's step is run.fedasync.alpha; remove it.");
+            $"found {options.Strategy.ServerLearningRate}, but {with} the server's step size is run.fedasync.alpha; remove it.");
     }
 }

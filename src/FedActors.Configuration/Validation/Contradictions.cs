@@ -1,12 +1,17 @@
 namespace FedActors.Configuration.Validation;
 
-/// <summary>Settings that are each allowed but not together. Each refusal stands at the setting that is most likely to be changed.</summary>
+/// <summary>
+/// Rejects combinations of settings that are individually valid. Each error points to the setting that the user is most likely
+/// to change.
+/// </summary>
 internal static partial class Contradictions
 {
-    // Some number of examples: whatever weighs less does not weigh by examples.
+    // An arbitrary number of examples, used to test whether a strategy weights updates by examples.
     private const long LateWeight = 1000;
 
-    /// <param name="isNode">Whether it is that of one node, which may hold a part of the centres and knows no cohort.</param>
+    /// <param name="isNode">
+    /// Whether the configuration is a node's. A node may hold only some of the sites and does not know the cohort.
+    /// </param>
     public static void Refuse(ConfigSection root, FederationOptions options, bool isNode)
     {
         if (!isNode)
@@ -38,27 +43,29 @@ internal static partial class Contradictions
     private static void RefuseMembers(ConfigSection root, FederationOptions options)
     {
         int centres = options.Data.Centres, cohort = options.Run.CohortSize;
-        // Sections of the simulator do not matter here: data.centres is the whole population, whoever of it is there at first.
+        // The simulator's sections are irrelevant here: data.centres is the whole population, including sites that join later.
         Refuse(root, options.Run.UploadsMin > centres, "run.uploads-min",
-            $"found {options.Run.UploadsMin}, but there {Are(centres)} (data.centres), "
-            + $"so that no round could be committed; wanted is at most {centres}.");
+            $"found {options.Run.UploadsMin}, but there {Are(centres)} (data.centres), so no round could be committed; expected "
+            + $"at most {centres}.");
         Refuse(root, cohort > centres, "run.cohort",
-            $"found {cohort}, but there {Are(centres)} (data.centres); wanted is at most {centres}. Lower run.cohort or raise data.centres.");
+            $"found {cohort}, but there {Are(centres)} (data.centres); expected at most {centres}. Lower run.cohort or raise "
+            + "data.centres.");
         Refuse(root, options.Run.MembersMin > centres, "run.members-min",
-            $"found {options.Run.MembersMin}, but there {Are(centres)} (data.centres), "
-            + $"so that no round would start; wanted is at most {centres}.");
+            $"found {options.Run.MembersMin}, but there {Are(centres)} (data.centres), so no round would start; expected at "
+            + $"most {centres}.");
         TimeSpan heartbeat = options.Clients.HeartbeatInterval, silence = options.Run.SilenceMax;
         Refuse(root, silence > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= silence), "clients.heartbeat",
-            $"found {heartbeat.TotalSeconds:0.###} s, but members silent for {silence.TotalSeconds:0.###} s (run.silence-max) are taken for lost; "
-            + "wanted is more than zero and less than that, or run.silence-max = 0.");
+            $"found {heartbeat.TotalSeconds:0.###} s, but sites that are silent for {silence.TotalSeconds:0.###} s "
+            + "(run.silence-max) are considered lost; expected more than zero and less than that, or run.silence-max = 0.");
         Refuse(root, options.Run.AdaptiveDeadline.Enabled && options.Run.AdaptiveDeadline.AtLeast > options.Run.Deadline, "run.adaptive-deadline.at-least",
-            $"found {options.Run.AdaptiveDeadline.AtLeast.TotalSeconds:0.###} s, more than run.deadline ({options.Run.Deadline.TotalSeconds:0.###} s), "
-            + "which is the longest a round waits; wanted is as much or less.");
+            $"found {options.Run.AdaptiveDeadline.AtLeast.TotalSeconds:0.###} s, more than run.deadline "
+            + $"({options.Run.Deadline.TotalSeconds:0.###} s), which is the longest that a round waits; expected at most that.");
         Refuse(root, options.Run.TaskSizing.Enabled && options.Run.Local.GradientOnly, "run.task-sizing.enabled",
-            "found true, but with strategy.name = fedsgd centres take no steps that could be fewer; set enabled = false or strategy.name = fedavg.");
+            "found true, but with strategy.name = fedsgd sites take no local steps, so tasks cannot be shortened; set enabled "
+            + "= false or strategy.name = fedavg.");
     }
 
-    /// <summary>What would make the noise hide less than it is said to hide.</summary>
+    /// <summary>Rejects settings that would weaken the stated privacy guarantee.</summary>
     private static void RefusePrivacy(ConfigSection root, FederationOptions options)
     {
         RunOptions run = options.Run;
@@ -69,28 +76,31 @@ internal static partial class Contradictions
 
         const string With = "with privacy.mechanism other than none";
         Refuse(root, run.OverSelection != 1, "run.over-selection",
-            $"found {run.OverSelection}, but {With} a round takes whoever was drawn, and not whoever comes first; set over-selection = 1.");
+            $"found {run.OverSelection}, but {With} a round must use the sampled sites, not the fastest ones; set "
+            + "over-selection = 1.");
         Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
-            $"found carry, but {With} a centre counts once in a sum; set late = refuse.");
+            $"found carry, but {With} a site may count only once in a sum; set late = refuse.");
         Refuse(root, run.Local.ClipNorm is not null, "training.clip-norm",
             $"found {run.Local.ClipNorm}, but {With} updates are clipped at privacy.clip-norm; remove one of the two.");
         Refuse(root, run.Local.EvaluateFirst, "training.evaluate-first",
-            $"found true, but {With} what centres measure would leave them without noise; set evaluate-first = false.");
+            $"found true, but {With} the sites' metrics would be disclosed without noise; set evaluate-first = false.");
         Refuse(root, run.TargetLoss is not null && options.Data.Source is DataSource.Declared, "run.target-loss",
-            $"found a target, but {With} the centres' losses are not told; give the seed test examples or remove it.");
+            $"found a target, but {With} sites do not report their losses; give the seed node test examples or remove it.");
         Refuse(root, options.Strategy.Reduction == FedSgdReduction.Sum, "strategy.reduction",
-            $"found sum, but {With} sums are divided by the expected cohort; set reduction = mean.");
+            $"found sum, but {With} sums are divided by the expected cohort size; set reduction = mean.");
         Refuse(root, run.Local.Compression.ErrorFeedback, "compression.error-feedback",
-            $"found true, or top-k or signs that need it, but {With} an update may say nothing of earlier rounds, which are accounted for already; "
-            + "set error-feedback = false, with values = int8 or int4 and top-k = 1.");
+            $"error feedback is enabled, explicitly or by top-k or sign, but {With} an update must not carry information from "
+            + "earlier rounds, which are already accounted for; set error-feedback = false, with values = int8 or int4 and "
+            + "top-k = 1.");
     }
 
-    /// <summary>What cannot be done with values that nobody sees, or would show them after all.</summary>
+    /// <summary>Rejects settings that need to see individual updates, or that would reveal them.</summary>
     private static void RefuseEncryption(ConfigSection root, FederationOptions options)
     {
         RunOptions run = options.Run;
         Refuse(root, run.Encryption is null && run.Privacy?.Mechanism == PrivacyMechanism.Distributed, "privacy.mechanism",
-            "found distributed, but aggregation.encryption is none: a share of the noise hides no single update; set aggregation.encryption = secagg-plus, or mechanism = central.");
+            "found distributed, but aggregation.encryption is none, and one share of the noise does not protect an individual "
+            + "update; set aggregation.encryption = secagg-plus, or mechanism = central.");
         if (run.Encryption is not { } encryption)
         {
             return;
@@ -98,20 +108,23 @@ internal static partial class Contradictions
 
         const string With = "with aggregation.encryption other than none";
         Refuse(root, run.Privacy?.Mechanism == PrivacyMechanism.Central, "privacy.mechanism",
-            $"found central, but {With} centres add the noise themselves, so that not even the aggregator sees a sum without it; set mechanism = distributed.");
+            $"found central, but {With} the sites add the noise themselves, so that even the aggregator never sees a sum "
+            + "without noise; set mechanism = distributed.");
         Refuse(root, run.Privacy is null && run.Local.ClipNorm is null, "training.clip-norm",
-            $"found none, but {With} values cannot be checked, so that the ring has room only for clipped ones; set one. "
-            + "For linear models of scaled columns begin with training.clip-norm = 10, and raise it where they learn too slowly.");
-        Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late", $"found carry, but {With} masks are those of one round; set late = refuse.");
+            $"found none, but {With} the aggregator cannot check the range of values, so updates must be clipped; set a norm. "
+            + "For linear models on scaled columns, start with training.clip-norm = 10 and raise it if learning is too slow.");
+        Refuse(root, run.Late != LateUpdatePolicy.Refuse, "run.late",
+            $"found carry, but {With} masks are valid for only one round; set late = refuse.");
         RefuseMaskedCompression(root, run.Local.Compression, With);
         Refuse(root, run.Local.EvaluateFirst, "training.evaluate-first",
-            $"found true, but {With} what centres measure would leave them in the clear; set evaluate-first = false.");
+            $"found true, but {With} the sites' metrics would be disclosed unmasked; set evaluate-first = false.");
         double clip = run.Privacy?.ClipNorm ?? run.Local.ClipNorm ?? 0;
         RoundPrivacy? privacy = run.Privacy?.ForRound(clip, run.CohortSize);
         int cohort = run.MaskedMax;
         string? flaw = clip > 0 ? encryption.ValidateFor(cohort, Math.Min(run.UploadsMin, cohort), clip, privacy) : null;
         Refuse(root, flaw is not null, "aggregation.encryption",
-            $"no setting keeps what it promises for a cohort of {cohort} ({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}");
+            $"no parameters meet the security requirements for a cohort of {cohort} "
+            + $"({(run.Versions is null ? "run.cohort" : "run.fedbuff.buffer")}): {flaw}");
     }
 
     private static void RefuseSelection(ConfigSection root, FederationOptions options)
@@ -123,28 +136,31 @@ internal static partial class Contradictions
         }
 
         Refuse(root, selection.NeedsLosses && options.DrawsUpdates, "selection.name",
-            "found a selection that goes by the centres' losses, but updates are drawn and not trained (model.kind = none or training.synthetic = true), "
-            + "so that there are none; set selection.name = uniform or fedcs.");
+            "found a selection method that uses the sites' losses, but updates are synthetic (model.kind = none or "
+            + "training.synthetic = true) and have no loss; set selection.name = uniform or fedcs.");
     }
 
-    /// <summary>Masks add up only where all centres send the same places of the same ring.</summary>
+    /// <summary>Masks cancel only if all sites send the same coordinates in the same ring.</summary>
     private static void RefuseMaskedCompression(ConfigSection root, UpdateCompression compression, string with)
     {
         Refuse(root, compression.TopShare < 1, "compression.top-k",
-            $"found {compression.TopShare}, but {with} all centres must send the same places, and which are greatest would be told in the clear; set top-k = 1.");
+            $"found {compression.TopShare}, but {with} all sites must send the same coordinates, and the positions of the "
+            + "largest values would be disclosed; set top-k = 1.");
         Refuse(root, compression.Rotation, "compression.rotation",
-            $"found true, but {with} only sums can be turned back, and every centre turns its own way; set rotation = false.");
+            $"found true, but {with} only the sum is visible, so each site's own rotation cannot be undone; set rotation = "
+            + "false.");
         Refuse(root, compression.Values != ValueCode.Float32, "compression.values",
-            $"found {Show(compression.Values)}, but {with} elements of a ring travel, four bytes each, whatever precision values have; set values = float32.");
+            $"found {Show(compression.Values)}, but {with} every value is sent as a four-byte ring element, regardless of its "
+            + "precision; set values = float32.");
         Refuse(root, compression.ErrorFeedback, "compression.error-feedback",
-            $"found true, but {with} nothing is lost that could be added later; remove it.");
+            $"found true, but {with} updates are not compressed, so there is no error to feed back; remove it.");
     }
 
     private static void RefuseRetries(ConfigSection root, FederationOptions options) =>
         Refuse(root, options.Clients.RetryDelayMax < options.Clients.RetryDelay, "clients.retry-delay-max",
-            $"found less than clients.retry-delay ({options.Clients.RetryDelay.TotalSeconds:0.###} s); wanted is as much or more.");
+            $"found less than clients.retry-delay ({options.Clients.RetryDelay.TotalSeconds:0.###} s); expected at least that.");
 
-    private static string Are(int centres) => centres == 1 ? "is 1 centre" : $"are {centres} centres";
+    private static string Are(int centres) => centres == 1 ? "is 1 site" : $"are {centres} sites";
 
     private static void RefuseStrategy(ConfigSection root, FederationOptions options)
     {
@@ -160,7 +176,7 @@ internal static partial class Contradictions
             return;
         }
 
-        const string Because = "but with strategy.name = fedsgd centres send one gradient and take no steps; ";
+        const string Because = "but with strategy.name = fedsgd sites send one gradient and take no local steps; ";
         Refuse(root, local.Momentum != 0, "training.momentum",
             $"found {local.Momentum}, {Because}set momentum = 0 or strategy.name = fedavg.");
         Refuse(root, local.Optimizer != LocalOptimizer.Sgd, "training.optimizer",
@@ -171,7 +187,9 @@ internal static partial class Contradictions
             $"found {local.StepsMax}, {Because}set steps-max = 0 or strategy.name = fedavg.");
     }
 
-    /// <summary>What a strategy's own half, or what it sends beside the model, does not go together with.</summary>
+    /// <summary>
+    /// Rejects settings that conflict with a strategy's local training or with the extra values in its updates.
+    /// </summary>
     private static void RefuseSharing(ConfigSection root, FederationOptions options)
     {
         Strategy strategy = options.Strategy.Create(options.Run.Local);
@@ -179,17 +197,22 @@ internal static partial class Contradictions
         string? flaw = strategy.Flaw(options.Run.Local);
         Refuse(root, flaw is not null, "strategy.name", $"{found} {flaw}.");
         Refuse(root, !strategy.TrainsPlainly && options.Run.Local.ExamplePrivacy is not null, "strategy.name",
-            $"{found} training with example privacy (training.example-privacy) knows only the loss; use a strategy whose centres simply train, such as fedavg or fedadam.");
+            $"{found} training.example-privacy supports only plain training on the loss; use a strategy that does not modify "
+            + "local training, such as fedavg or fedadam.");
         Refuse(root, options.Run.Late == LateUpdatePolicy.Carry && strategy.WeightOf(LateWeight) < LateWeight, "run.late",
-            $"found carry, but with strategy.name = {options.Strategy.Name} all centres weigh 1, so that a late one could not weigh less; set late = refuse.");
+            $"found carry, but with strategy.name = {options.Strategy.Name} every site has weight 1, so a late update cannot be "
+            + "discounted; set late = refuse.");
         string beside = string.Join(", ", [.. strategy.SharedVectors, .. strategy.SharedNumbers]);
-        const string Plain = "use a strategy that sends nothing beside, such as fedavg, fedprox or fedadam.";
+        const string Plain = "use a strategy that sends only the model, such as fedavg, fedprox or fedadam.";
         Refuse(root, beside.Length > 0 && (options.Run.Privacy is not null || options.Run.Encryption is not null), "strategy.name",
-            $"{found} its updates have {beside} beside the model, for which neither the noise of privacy.mechanism nor the ring of aggregation.encryption is sized; {Plain}");
+            $"{found} its updates include {beside} in addition to the model, which privacy.mechanism and aggregation.encryption "
+            + $"do not support; {Plain}");
         Refuse(root, beside.Length > 0 && options.Run.Rule is not null, "aggregation.rule",
-            $"found {options.Run.Rule?.Name}, but updates of {options.Strategy.Name} have {beside} beside the model, by which a rule would judge them too; set rule = mean, or {Plain}");
+            $"found {options.Run.Rule?.Name}, but updates of {options.Strategy.Name} include {beside} in addition to the model, "
+            + $"which would distort the rule; set rule = mean, or {Plain}");
         Refuse(root, beside.Length > 0 && options.Run.Local.ClipNorm is not null, "training.clip-norm",
-            $"found {options.Run.Local.ClipNorm}, but updates of {options.Strategy.Name} have {beside} beside the model, which clipping would falsify; remove it, or {Plain}");
+            $"found {options.Run.Local.ClipNorm}, but updates of {options.Strategy.Name} include {beside} in addition to the "
+            + $"model, which clipping would corrupt; remove it, or {Plain}");
     }
 
     private static void RefuseModel(ConfigSection root, FederationOptions options, bool isNode)
@@ -199,27 +222,33 @@ internal static partial class Contradictions
         AdaptedClients.Refuse(root, options);
         RefuseProcess(root, options);
         Refuse(root, (kind == ModelKind.None) != (data.Source == DataSource.None) && !options.Model.IsOfScript, "model.kind",
-            $"found {Show(kind)} with data.source = {Show(data.Source)}; model.kind = none and data.source = none belong together: "
-            + "without examples there is nothing to train, and a flat vector has no use for them.");
-        Refuse(root, kind == ModelKind.None && options.Model.From is not null, "model.from", "found a file, but model.kind = none has no weights that anybody trains; remove one of the two.");
+            $"found {Show(kind)} with data.source = {Show(data.Source)}; model.kind = none and data.source = none must be used "
+            + "together: a model needs examples, and a flat vector does not use them.");
+        Refuse(root, kind == ModelKind.None && options.Model.From is not null, "model.from",
+            "found a file, but model.kind = none has no trained weights; remove one of the two.");
         Refuse(root, kind == ModelKind.Mlp && options.Model.Hidden.Count == 0, "model.hidden",
-            "found no hidden layer; an mlp has one or more, for example hidden = [200, 200]. Without any, use softmax, logistic or linear.");
+            "found no hidden layer; an mlp needs at least one, for example hidden = [200, 200]. For a model without hidden "
+            + "layers, use softmax, logistic or linear.");
         Refuse(root, options.Model.Normalisation != Normalisation.None && kind != ModelKind.Mlp, "model.normalisation",
             $"found {Show(options.Model.Normalisation)}, but model.kind = {Show(kind)} has no hidden layer to normalise; use mlp or remove it.");
         Refuse(root, options.Model.Normalisation != Normalisation.None && options.Run.Local.ExamplePrivacy is not null, "model.normalisation",
-            $"found {Show(options.Model.Normalisation)}, but with training.example-privacy the gradient of each example is clipped by itself, which is known for dense layers only; remove one of the two.");
+            $"found {Show(options.Model.Normalisation)}, but training.example-privacy clips per-example gradients, which is "
+            + "supported only for dense layers; remove one of the two.");
         Refuse(root, options.Model.IsBuiltInNetwork && options.Model.Initialisation is not (InitialisationKind.Auto or InitialisationKind.Pytorch), "model.initialisation",
-            $"found {Show(options.Model.Initialisation)}, but a {Show(kind)} starts as PyTorch draws it; remove it, or use mlp.");
+            $"found {Show(options.Model.Initialisation)}, but a {Show(kind)} always uses PyTorch's initialisation; remove it, "
+            + "or use mlp.");
         Refuse(root, kind != ModelKind.Cnn && !options.Model.Layers.SequenceEqual(ConvolutionalNetwork.Usual), "model.layers",
-            $"found layers, but model.kind = {Show(kind)} has no use for them; set kind = cnn, or remove them.");
+            $"found layers, but model.kind = {Show(kind)} does not use them; set kind = cnn, or remove them.");
         RefuseBatches(root, options);
         RefuseLocalLayers(root, options);
         int groups = options.Model.Groups;
         Refuse(root, options.Model.Normalisation == Normalisation.Group && options.Model.Hidden.Any(units => units % groups != 0), "model.groups",
-            $"found {groups}, but hidden layers have {string.Join(", ", options.Model.Hidden)} units, which do not all fall into as many equally large groups; wanted is a number that divides each.");
+            $"found {groups}, but the hidden layers have {string.Join(", ", options.Model.Hidden)} units; expected a number "
+            + "that divides the size of every layer.");
         if (options.SitesAgreeOnColumns || (isNode && data.IsTable && !root.Section("model").HasValue("kind")))
         {
-            // Whether they predict classes or a number, their tables say, and nodes hear of the model from their seed.
+            // The kind of label is not known yet: the sites' tables determine it, and nodes receive the model from the seed
+            // node.
             return;
         }
 
@@ -239,26 +268,32 @@ internal static partial class Contradictions
             _ => 2,
         };
         Refuse(root, kind == ModelKind.Logistic && classes > 2, "model.kind",
-            $"found logistic, which tells 2 classes apart, but data.source = {Show(data.Source)} has {classes}; use softmax or mlp.");
+            $"found logistic, which supports only 2 classes, but data.source = {Show(data.Source)} has {classes}; use softmax "
+            + "or mlp.");
     }
 
     private static void RefuseProcess(ConfigSection root, FederationOptions options)
     {
-        string found = $"found {Show(options.Model.Kind)}, which a process of its own trains;";
-        Refuse(root, options.Model.IsKnownToSites && options.SyntheticTraining, "model.kind", $"{found} only that knows its parameters, and training.synthetic draws updates without it. Remove one of the two.");
+        string found = $"found {Show(options.Model.Kind)}, which a separate process trains;";
+        Refuse(root, options.Model.IsKnownToSites && options.SyntheticTraining, "model.kind",
+            $"{found} only that process knows the model's parameters, and training.synthetic does not start it. Remove one of "
+            + "the two.");
         Refuse(root, options.Model.IsOfScript && options.Run.Local.ExamplePrivacy is not null, "model.kind",
-            $"{found} training.example-privacy clips the gradient of each example, and a script gives those of whole batches. Use privacy.mechanism, or a network of another kind.");
+            $"{found} training.example-privacy needs per-example gradients, but a script computes them per batch. Use "
+            + "privacy.mechanism, or another model.kind.");
         ModelKind kind = options.Model.Kind;
         Refuse(root, options.Device == TrainingDevice.Cuda && kind != ModelKind.Python, "training.device",
-            $"found cuda, but model.kind = {Show(kind)} trains on the processor; use model.kind = python with a PyTorch for your GPU, or remove it.");
+            $"found cuda, but model.kind = {Show(kind)} trains on the CPU; use model.kind = python with a GPU build of PyTorch, "
+            + "or remove it.");
         Refuse(root, !options.Model.IsOfScript && kind != ModelKind.Torchscript && options.Model.Script is not null, "model.script",
-            $"found a script, but model.kind = {Show(kind)} has no use for one; set kind = python or torchscript, or remove it.");
+            $"found a script, but model.kind = {Show(kind)} does not use one; set kind = python or torchscript, or remove it.");
         Refuse(root, kind != ModelKind.Module && (options.Model.Assembly ?? (kind == ModelKind.Nvflare ? null : options.Model.Class)) is not null,
             options.Model.Assembly is null ? "model.class" : "model.assembly",
-            $"found {options.Model.Assembly ?? options.Model.Class}, but model.kind = {Show(kind)} has no use for it; set kind = module, or remove it.");
+            $"found {options.Model.Assembly ?? options.Model.Class}, but model.kind = {Show(kind)} does not use it; set kind = "
+            + "module, or remove it.");
     }
 
-    /// <summary>Which layers stay at the centres goes by their names, which are known before any examples are.</summary>
+    /// <summary>Local layers are selected by name, so they can be validated before any data is read.</summary>
     private static void RefuseLocalLayers(ConfigSection root, FederationOptions options)
     {
         string? flaw = !options.Strategy.IsFedSgd && !options.Model.IsOfProcess && options.Strategy.Create(options.Run.Local) is PartlyLocalStrategy strategy
@@ -268,7 +303,9 @@ internal static partial class Contradictions
             $"found {options.Strategy.Name}, but {flaw} (model.kind = {Show(options.Model.Kind)}, model.normalisation = {Show(options.Model.Normalisation)}); use another model or another strategy.");
     }
 
-    /// <summary>Running means and variances are no parameters: a server that does more than take their mean makes variances below zero of them.</summary>
+    /// <summary>
+    /// Batch normalisation's running statistics can only be averaged. Any other server step can make the variances negative.
+    /// </summary>
     private static void RefuseBatches(ConfigSection root, FederationOptions options)
     {
         if (options.Model.Normalisation != Normalisation.Batch)
@@ -278,11 +315,13 @@ internal static partial class Contradictions
 
         string name = options.Strategy.Name;
         Refuse(root, options.Strategy.IsFedSgd || name == "perfedavg", "model.normalisation",
-            $"found batch, but gradients (strategy.name = {name}) say nothing of running means and variances; use layer, or another strategy.");
+            $"found batch, but gradients (strategy.name = {name}) do not update the running means and variances; use layer, or "
+            + "another strategy.");
         Refuse(root, options.Strategy.Create(options.Run.Local) is { ServerVectors.Count: > 0 } or { SharedVectors.Count: > 0 }, "model.normalisation",
-            $"found batch, but the server's step of strategy.name = {name} is more than a mean, which makes running variances negative; use layer, or a strategy such as fedavg, fedprox or fedbn.");
+            $"found batch, but the server step of strategy.name = {name} is not a plain mean and can make running variances "
+            + "negative; use layer, or a strategy such as fedavg, fedprox or fedbn.");
         Refuse(root, options.Run.Privacy is not null, "model.normalisation",
-            "found batch, but the noise of privacy.mechanism makes running variances negative; use layer.");
+            "found batch, but the noise of privacy.mechanism can make running variances negative; use layer.");
     }
 
     private static void RefuseTargets(ConfigSection root, FederationOptions options)
@@ -291,45 +330,51 @@ internal static partial class Contradictions
         Refuse(root, hasAccuracy && PredictsNumbers(options.Data), "run.target-accuracy",
             "found a target, but a model that predicts numbers has no accuracy; use run.target-loss.");
         Refuse(root, (hasAccuracy || hasLoss) && options.DrawsUpdates, hasAccuracy ? "run.target-accuracy" : "run.target-loss",
-            "found a target, but updates are drawn and not trained (model.kind = none or training.synthetic = true), "
-            + "so that nothing is measured; remove it.");
+            "found a target, but updates are synthetic (model.kind = none or training.synthetic = true), so nothing is "
+            + "measured; remove it.");
     }
 
-    /// <summary>Where layers stay at the centres, nobody measures the global model, which has them as they were drawn.</summary>
+    /// <summary>If some layers stay at the sites, the global model keeps their initial values and is not evaluated.</summary>
     private static void RefuseTargetsOfLayers(ConfigSection root, FederationOptions options)
     {
         bool isPartial = !options.Strategy.Create(options.Run.Local).HasGlobalModel;
-        string found = $"found a target, but with strategy.name = {options.Strategy.Name} there is no global model to measure, because layers stay at the centres;";
+        string found =
+            $"found a target, but with strategy.name = {options.Strategy.Name} there is no global model to evaluate, because "
+            + "some layers stay at the sites;";
         Refuse(root, isPartial && options.Run.TargetAccuracy is not null, "run.target-accuracy", $"{found} remove it, and set run.rounds or run.time-budget.");
         Refuse(root, isPartial && options.Run.TargetLoss is not null && !options.Run.Local.EvaluateFirst, "run.target-loss",
-            $"{found} set training.evaluate-first = true, so that the median of what the centres find counts.");
+            $"{found} set training.evaluate-first = true to use the median of the sites' losses.");
     }
 
-    /// <summary>A seed without examples measures nothing itself; a target that nobody measures would never be reached.</summary>
+    /// <summary>Rejects targets that could never be reached because a seed node without examples cannot measure them.</summary>
     private static void RefuseUnmeasured(ConfigSection root, FederationOptions options)
     {
         bool isDeclared = options.Data.Source == DataSource.Declared;
         Refuse(root, isDeclared && options.Run.TargetAccuracy is not null, "run.target-accuracy",
-            "found a target, but with data.source = declared the seed has no test examples to measure it on; give the seed some, or use run.target-loss.");
+            "found a target, but with data.source = declared the seed node has no test examples to measure it on; give it test "
+            + "examples, or use run.target-loss.");
         Refuse(root, isDeclared && options.Run.TargetLoss is not null && !options.Run.Local.EvaluateFirst, "run.target-loss",
-            "found a target, but with data.source = declared the seed has no test examples to measure it on; set training.evaluate-first = true, so that "
-            + "the median of what the centres find counts.");
+            "found a target, but with data.source = declared the seed node has no test examples to measure it on; set "
+            + "training.evaluate-first = true to use the median of the sites' losses.");
     }
 
     private static void RefuseExamplePrivacy(ConfigSection root, FederationOptions options)
     {
         bool isPrivate = options.Run.Local.ExamplePrivacy is not null;
         Refuse(root, isPrivate && options.DrawsUpdates, "training.example-privacy.noise-multiplier",
-            "found example privacy, but updates are drawn and not trained (model.kind = none or training.synthetic = true), so that there is nobody "
-            + "to protect; remove it.");
+            "found example privacy, but updates are synthetic (model.kind = none or training.synthetic = true), so there are "
+            + "no examples to protect; remove it.");
         ConfigSection section = root.Section("training.example-privacy");
         bool isTree = section.Choice("mechanism", ExampleMechanism.Sgd) == ExampleMechanism.Ftrl;
         Refuse(root, isTree && !isPrivate, "training.example-privacy.mechanism",
-            "found ftrl, but no noise-multiplier, so that nothing is protected; set training.example-privacy.noise-multiplier, or remove this.");
+            "found ftrl, but no noise-multiplier, so nothing is protected; set training.example-privacy.noise-multiplier, or "
+            + "remove this setting.");
         Refuse(root, !isTree && section.Int("restart-epochs", 1) != 1, "training.example-privacy.restart-epochs",
-            "only trees of noise are begun anew, and mechanism = sgd has none; set training.example-privacy.mechanism = ftrl, or remove this.");
+            "this setting restarts the noise tree, which mechanism = sgd does not have; set training.example-privacy.mechanism "
+            + "= ftrl, or remove it.");
         Refuse(root, isPrivate && options.Data.Source == DataSource.Declared && options.Run.TargetLoss is not null, "run.target-loss",
-            "found a target that centres would have to measure, but with training.example-privacy they keep losses to themselves; remove it.");
+            "found a target that the sites would have to measure, but with training.example-privacy they do not report losses; "
+            + "remove it.");
     }
 
     private static void RefusePartition(ConfigSection root, FederationOptions options)
@@ -337,14 +382,17 @@ internal static partial class Contradictions
         PartitionKind kind = options.Partition.Kind;
         DataSource source = options.Data.Source;
         Refuse(root, kind != PartitionKind.Iid && !options.Data.IsDivided, "partition.kind",
-            $"found {Show(kind)}, but data.source = {Show(source)} is split by centre already; remove it, or use idx, csv, pictures, text or blobs.");
+            $"found {Show(kind)}, but data.source = {Show(source)} is already partitioned by site; remove it, or use idx, csv, "
+            + "pictures, text or blobs.");
         Refuse(root, kind is PartitionKind.Natural or PartitionKind.Continuous && (!options.Data.IsTable || options.Data.Csv.Table.Key is null) && source != DataSource.Text, "partition.kind",
-            $"found {Show(kind)}, which divides by a key column; use data.source = csv and name the column in data.csv.key, or data.source = text, "
-            + "or choose another partition.");
+            $"found {Show(kind)}, which partitions by a key column; use data.source = csv and name the column in data.csv.key, "
+            + "use data.source = text, or choose another partition.");
         Refuse(root, options.Partition.TestShare > 0 && !options.Data.IsDivided, "partition.test-share",
-            $"found {options.Partition.TestShare}, but data.source = {Show(source)} gives each centre test examples of its own already; remove it.");
+            $"found {options.Partition.TestShare}, but data.source = {Show(source)} already gives each site its own test "
+            + "examples; remove it.");
         Refuse(root, kind is PartitionKind.Dirichlet or PartitionKind.InnerDirichlet or PartitionKind.Pathological or PartitionKind.Shards && PredictsNumbers(options.Data), "partition.kind",
-            $"found {Show(kind)}, which divides by class, but the label is a number; use iid, quantity, natural or continuous.");
+            $"found {Show(kind)}, which partitions by class, but the label is a number; use iid, quantity, natural or "
+            + "continuous.");
     }
 
     private static bool PredictsNumbers(DataOptions data) =>

@@ -12,8 +12,13 @@ internal static class EvaluationRun
 
     private static readonly string[] StillUsed = ["training.batch-size", "training.clip-norm", "training.device", "training.parameters"];
 
-    /// <summary>The run as one round of <see cref="EvaluationOnly"/>, so that the file that trained a model can also evaluate it.</summary>
-    /// <param name="isNode">A node's file may include the run's, and takes its tasks from the seeds in any case.</param>
+    /// <summary>
+    /// Converts the run into one round of <see cref="EvaluationOnly"/>, so that the file that trained a model can also evaluate
+    /// it.
+    /// </summary>
+    /// <param name="isNode">
+    /// Whether the file is a node's. It may include the run file, but a node always receives its tasks from the seed nodes.
+    /// </param>
     public static FederationOptions Of(ConfigSection root, FederationOptions options, bool isNode)
     {
         RunOptions run = options.Run with { RoundsMax = 1 };
@@ -22,10 +27,11 @@ internal static class EvaluationRun
             return options with { Run = run };
         }
 
-        string? flaw = options.Model.From is null ? "model.from names no model. Name its file, or set rounds to at least 1"
+        string? flaw = options.Model.From is null ? "model.from is not set. Set it to the model's file, or set rounds to at "
+            + "least 1"
             : run.Privacy is not null || run.Local.ExamplePrivacy is not null
-                ? "metrics leave the sites without noise, which breaks the promise of differential privacy. "
-                    + "Remove privacy.mechanism and training.example-privacy; aggregation.encryption hides each site's metrics"
+                ? "metrics would leave the sites without noise, which violates differential privacy. Remove privacy.mechanism "
+                    + "and training.example-privacy; aggregation.encryption hides each site's metrics"
             : options.DrawsUpdates ? "training.synthetic = true and model.kind = none have no model to evaluate. Remove them"
             : null;
         if (flaw is not null)
@@ -43,7 +49,7 @@ internal static class EvaluationRun
                 {
                     Strategy = EvaluationOnly.Terms,
                     BatchSize = run.Local.BatchSize,
-                    // Masks need a bound, and any will do for updates of zeros.
+                    // Secure aggregation requires a clipping norm. Any value works, because the updates are zero.
                     ClipNorm = run.Local.ClipNorm ?? (run.Encryption is null ? null : 1),
                 },
                 CohortSize = options.Data.Centres,
@@ -65,7 +71,7 @@ internal static class EvaluationRun
         };
     }
 
-    /// <summary>Whether a setting only concerns training.</summary>
+    /// <summary>Whether a setting applies only to training.</summary>
     public static bool Ignores(string path) =>
         !StillUsed.Contains(path) && TrainingOnly.Any(name => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal));
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Configuration.Validation;
 
-/// <summary>A run of analyses: its defaults, the settings that it refuses, and those that have no effect in it.</summary>
+/// <summary>
+/// The rules of an analysis run: its defaults, the settings that it rejects, and those that have no effect in it.
+/// </summary>
 internal static class StudyRun
 {
     private static readonly string[] TrainingOnly =
@@ -18,7 +20,9 @@ internal static class StudyRun
         "run.time-budget", "run.started-by",
     ];
 
-    /// <summary>The sites hold the data, unless a process that has all sites reads a file that names tables.</summary>
+    /// <summary>
+    /// Returns the defaults. The sites hold the data, unless a single-process run names its tables in the file.
+    /// </summary>
     public static FederationOptions Usual(ConfigSection root, bool isLocal)
     {
         FederationOptions usual = FederationSettings.Defaults;
@@ -37,10 +41,8 @@ internal static class StudyRun
         };
     }
 
-    /// <summary>
-    /// The options without what only training uses, so that such settings change neither the run nor its identity.
-    /// </summary>
-    /// <exception cref="HoconException">A setting cannot hold for analyses.</exception>
+    /// <summary>Resets the training-only options, so that they affect neither the run nor its identity.</summary>
+    /// <exception cref="HoconException">A setting is not supported for analyses.</exception>
     public static FederationOptions Of(ConfigSection root, FederationOptions options)
     {
         if (Contradiction(root, options) is var (path, problem))
@@ -81,7 +83,7 @@ internal static class StudyRun
         };
     }
 
-    /// <summary>For a command that only knows training runs.</summary>
+    /// <summary>Rejects analysis runs, for commands that support only training.</summary>
     /// <exception cref="HoconException">The file describes analyses.</exception>
     public static void RequireTraining(ConfigSection root, FederationOptions options)
     {
@@ -92,22 +94,22 @@ internal static class StudyRun
         }
     }
 
-    /// <summary>Why a setting has no effect in a run of analyses; null if it may have one.</summary>
+    /// <summary>Explains why a setting has no effect in an analysis run, or returns null if it may have one.</summary>
     public static string? WhyIgnored(string path)
     {
         bool IsUnder(string name) => path == name || path.StartsWith($"{name}.", StringComparison.Ordinal);
         return StillUsed.Any(IsUnder) || !TrainingOnly.Any(IsUnder) ? null : "has no effect in a run of analyses, which " + (
             path.EndsWith("test-share", StringComparison.Ordinal) ? "uses all rows. validation.folds holds rows out."
             : path.EndsWith("label", StringComparison.Ordinal) ? "takes its outcome from the formula."
-            : path.EndsWith("missing-values", StringComparison.Ordinal) ? "leaves out incomplete rows and counts them."
-            : "trains nothing, asks every site in every round, and ends when the analyses have finished.");
+            : path.EndsWith("missing-values", StringComparison.Ordinal) ? "excludes incomplete rows and counts them."
+            : "trains nothing, queries every site in every round, and ends when the analyses have finished.");
     }
 
     private static (string Path, string Problem)? Contradiction(ConfigSection root, FederationOptions options)
     {
         const string Noise =
-            "differential privacy needs a bound on what one row or site can change, and no analysis method states one. "
-            + "Remove it: masks and the sites' disclosure thresholds protect an analysis.";
+            "differential privacy needs a bound on the influence of one row or site, and no analysis method provides one. "
+            + "Remove it: analyses are protected by masks and the sites' disclosure thresholds.";
         const string Exact = "an analysis needs the exact sum of all sites' answers to each query";
         RunOptions run = options.Run;
         TimeSpan heartbeat = options.Clients.HeartbeatInterval;
@@ -118,24 +120,26 @@ internal static class StudyRun
             { Run.Local.ExamplePrivacy: not null } => ("training.example-privacy", Noise),
             { Run.Encryption.Kind: SecAggKind.Paillier } =>
                 ("aggregation.encryption",
-                    "found paillier, which adds model updates only. Set secagg: masks hide each site's answer too."),
+                    "found paillier, which supports only model updates. Set secagg, which also hides each site's answer."),
             { Run.Rule: not null } => ("aggregation.rule", $"a robust rule alters or drops answers, and {Exact}. Remove it."),
-            { Run.Versions: not null } => ("run.mode", $"it does not wait for every site, and {Exact}. Remove it."),
+            { Run.Versions: not null } => ("run.mode",
+                $"an asynchronous mode does not wait for every site, and {Exact}. Remove it."),
             _ when run.Local.Compression != UpdateCompression.None || run.Download != UpdateCompression.None =>
-                ("compression", $"it rounds values, and {Exact}. Remove it."),
+                ("compression", $"compression rounds values, and {Exact}. Remove it."),
             { Model.From: not null } => ("model.from", "a run either computes analyses or uses a model. Remove one of the two."),
             { Data: { IsTable: false, Source: not DataSource.Declared } } => ("data.source",
-                $"found {SettingType.Kebab(options.Data.Source)}, and an analysis needs a table. Set csv or sql, or declared for the sites' own."),
+                $"found {SettingType.Kebab(options.Data.Source)}, but an analysis needs a table. Set csv or sql, or declared to "
+                + "use the sites' own tables."),
             { Data.Schema: not null } =>
-                ("data.schema", "it describes the features of a trained model. Declare categories with analysis.levels."),
+                ("data.schema", "a schema describes the features of a trained model. Declare categories with analysis.levels."),
             { Data.Request.Columns: [_, ..] } when Needs(options) is { UsesAllColumns: false, FollowsOtherAnalyses: false } =>
-                ("data.columns", "the analyses name their columns themselves, and no formula has a \".\". Remove it."),
+                ("data.columns", "the analyses name their own columns, and no formula contains a \".\". Remove it."),
             { Validation: not null } when options.Study!.Analyses.All(
                 each => options.Methods.Find(each.Kind) is not (null or IPredictiveMethod)) =>
-                ("validation", "no analysis of the run fits a model that predicts. Add a glm or cox analysis, or remove it."),
+                ("validation", "no analysis in the run fits a predictive model. Add a glm or cox analysis, or remove it."),
             _ when run.SilenceMax > TimeSpan.Zero && (heartbeat == TimeSpan.Zero || heartbeat >= run.SilenceMax) =>
                 ("clients.heartbeat",
-                    "wanted is more than zero and less than run.silence-max, after which a silent site counts as lost."),
+                    "expected more than zero and less than run.silence-max, after which a silent site is considered lost."),
             _ => root.HasValue("data.csv.files") && options.Data.Csv.File.Length > 0
                 ? ("data.csv.files", "data.csv.file is set too; remove one of the two.") : null,
         };
