@@ -1,12 +1,15 @@
 namespace FedActors.Export;
 
-/// <summary>Tells programs outside how runs go: what happens in a run becomes figures once, and each receiver takes them in its own time. Safe for many threads.</summary>
+/// <summary>
+/// Exports run metrics to external tools. Events are converted to metrics once, and each receiver consumes them at its own
+/// pace. Thread-safe.
+/// </summary>
 internal sealed class RunExports : IDisposable
 {
-    // More lines than this nobody reads, and each is a folder or a name of its own.
+    // The most sites with their own series. Each needs a folder or a metric name, and more would be unreadable.
     private const int SitesMax = 200;
 
-    // What a round does costs it a place in a queue. Figures are made of it a moment later, of many events together.
+    // Observing an event only queues it. Events are converted to metrics in batches shortly afterwards.
     private const int HeardMax = 4096;
     private static readonly TimeSpan Moment = TimeSpan.FromMilliseconds(200);
 
@@ -23,15 +26,15 @@ internal sealed class RunExports : IDisposable
 
     private RunExports(IEnumerable<IRunReceiver> receivers, Action<string> say) => _receivers = [.. receivers.Select(receiver => new ReceiverQueue(receiver, say))];
 
-    /// <summary>What ails receivers, a sentence each.</summary>
+    /// <summary>One message for each failing receiver.</summary>
     public IEnumerable<string> Alarms => _receivers.Select(receiver => receiver.Alarm).OfType<string>();
 
     /// <summary>Exports nothing, not even to the process's meters and traces.</summary>
     public static RunExports Muted() => new([], _ => { }) { _isMuted = true };
 
-    /// <summary>Those that settings and environment name; often none.</summary>
-    /// <param name="environment">The environment's variables.</param>
-    /// <param name="say">Told once when a receiver does not take its figures.</param>
+    /// <summary>Creates the exports that the settings and the environment specify; there may be none.</summary>
+    /// <param name="environment">Looks up an environment variable.</param>
+    /// <param name="say">Receives one warning when a receiver starts to fail.</param>
     public static RunExports Of(ExportOptions options, Func<string, string?> environment, Action<string> say)
     {
         var receivers = new List<IRunReceiver>();
@@ -48,10 +51,10 @@ internal sealed class RunExports : IDisposable
         return new RunExports(receivers, say);
     }
 
-    /// <summary>For tests: receivers of their own.</summary>
+    /// <summary>Creates exports to the given receivers, for tests.</summary>
     internal static RunExports Of(Action<string> say, params IEnumerable<IRunReceiver> receivers) => new(receivers, say);
 
-    /// <summary>What is told from now on is of this run.</summary>
+    /// <summary>Starts exporting a run. Later calls refer to this run.</summary>
     public void Begin(ExportedRun run)
     {
         lock (_gate)
@@ -59,7 +62,7 @@ internal sealed class RunExports : IDisposable
             CatchUp();
             _run = _isMuted ? null : run;
             _tasks.Clear();
-            _trace.End("another run begins");
+            _trace.End("another run started");
             _sites.Clear();
             _openRound.Clear();
         }
@@ -84,8 +87,8 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>A site has judged a model of the run.</summary>
-    /// <param name="isOfExported">Whether the run has ended and leaves this model.</param>
+    /// <summary>Exports a site's evaluation of a model.</summary>
+    /// <param name="isOfExported">Whether the run has ended and this is its final model.</param>
     public void Hear(string runId, ClientId client, CentreReport report, bool isOfExported = false)
     {
         lock (_gate)
@@ -98,7 +101,7 @@ internal sealed class RunExports : IDisposable
                 OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
                 if (isOfExported && run.Best is not null)
                 {
-                    // A curve never goes back, so the best model's figures need names of their own.
+                    // A series never goes backwards, so the best model's metrics need separate names.
                     figures = [.. figures.Select(figure => figure with { Name = $"exported_{figure.Name}" })];
                     OfSite(run, client, report.Round, TimeProvider.System.GetUtcNow(), figures).ForEach(Put);
                 }
@@ -106,7 +109,7 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>How good the model is that the run leaves. It is told again if further sites report.</summary>
+    /// <summary>Exports the metrics of the final model. Called again when more sites report.</summary>
     public void Judge(int round, ModelMetrics metrics)
     {
         (string Name, double? Value)[] said =
@@ -126,8 +129,10 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>The scripts' test metrics of the model that the run leaves. It is told again if further sites report.</summary>
-    /// <param name="endsCurves">Whether no round's record has them, so that they are also the last points of their curves.</param>
+    /// <summary>Exports the scripts' test metrics of the final model. Called again when more sites report.</summary>
+    /// <param name="endsCurves">
+    /// Whether no round's record contains these values, so that they are also the last points of their series.
+    /// </param>
     public void JudgeNamed(int round, IReadOnlyDictionary<string, double>? metrics, bool endsCurves = true)
     {
         lock (_gate)
@@ -143,11 +148,13 @@ internal sealed class RunExports : IDisposable
         }
     }
 
-    /// <summary>A task as W3C's Trace Context names it; null where nobody follows it.</summary>
+    /// <summary>Returns a task's W3C trace context, or null if the task is not traced.</summary>
     public string? TraceOf(TaskKey task) => _trace.ContextOf(task);
 
-    /// <summary>The run is over.</summary>
-    /// <param name="model">Digest of its last model; receivers are told that of the best one if the run keeps it.</param>
+    /// <summary>Reports the end of the run.</summary>
+    /// <param name="model">
+    /// The digest of the last model. If the run keeps its best model, receivers get that digest instead.
+    /// </param>
     public void End(RunOutcome outcome, string model)
     {
         lock (_gate)
@@ -155,13 +162,13 @@ internal sealed class RunExports : IDisposable
             CatchUp();
             if (_run is { } run)
             {
-                // Sites may still judge its last model.
+                // The run stays current, because sites may still evaluate its last model.
                 Put(new News.Ended(run, outcome, run.Best?.ToString() ?? model, TimeProvider.System.GetUtcNow()));
             }
         }
     }
 
-    /// <summary>Gives receivers a moment for what waits, and ends.</summary>
+    /// <summary>Lets the receivers finish their queued items, then stops them.</summary>
     public void Dispose()
     {
         CatchUp();
@@ -205,7 +212,7 @@ internal sealed class RunExports : IDisposable
         }
         else if (run.TellsSites && _tasks.Hear(now, happened) is { } took && happened is RunEvent.SlotEnded { Outcome: SlotOutcome.Counted or SlotOutcome.Straggler } ended)
         {
-            // Told with a committed round: before the first one nobody could find the run again.
+            // Held until the round commits: before the first commit, the run has no identity to find it by.
             _openRound.AddRange(OfSite(run, ended.Client, ended.Key.Round.Value, at, [new Figure("seconds", took.TotalSeconds)]));
         }
     }

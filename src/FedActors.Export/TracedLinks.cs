@@ -1,8 +1,6 @@
 namespace FedActors.Export;
 
-/// <summary>Tells nodes with each task which trace it belongs to, where there is one.</summary>
-/// <param name="links">The way to the nodes.</param>
-/// <param name="exports">Knows the traces.</param>
+/// <summary>Attaches the trace context, if any, to each task that is sent to a node.</summary>
 internal sealed class TracedLinks(IClientLinks links, RunExports exports) : IClientLinks
 {
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message) => links.Send(

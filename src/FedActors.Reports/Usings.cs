@@ -1,4 +1,4 @@
-// These need no using here and in projects that refer to this one.
+// Namespaces imported in this project and in the projects that reference it.
 global using FedActors.Reports.Charts;
 global using FedActors.Reports.Pages;
 global using FedActors.Reports.PrivacyPlans;

@@ -2,12 +2,14 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Export.Mlflow;
 
-/// <summary>Keeps a run of MLflow for each run: its settings as parameters, its figures by round, its end, and the model that it leaves.</summary>
+/// <summary>
+/// Exports each run to an MLflow run: its settings as parameters, its metrics by round, its final status and its model digest.
+/// </summary>
 internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 {
     private const string IdentityTag = "fedactors.run", ModelTag = "fedactors.model";
 
-    // What the server takes in one request.
+    // MLflow's limits for one request.
     private const int MetricsMax = 1000, ParametersMax = 100, ValueMax = 500;
 
     private readonly MlflowServer _server = new(settings);
@@ -96,7 +98,9 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
 
     private void Log(string what, IEnumerable<JsonObject> entries) => Change("runs/log-batch", new JsonObject { [what] = new JsonArray([.. entries]) });
 
-    /// <summary>A run that somebody has deleted there takes nothing more, and must not hold up the runs after it.</summary>
+    /// <summary>
+    /// Modifies the MLflow run. If a user has deleted it, further changes are dropped so that they do not block later runs.
+    /// </summary>
     private void Change(string path, JsonObject body)
     {
         if (_isDeleted)
@@ -122,7 +126,8 @@ internal sealed class MlflowReceiver(MlflowSettings settings) : IRunReceiver
     private static JsonObject Tag(string key, string value) => new() { ["key"] = key, ["value"] = value };
 
     /// <summary>
-    /// A metric's name, with the characters that MLflow allows. A server that keeps its runs in files takes what stands before a slash for a folder: it must not be the name of another metric.
+    /// Returns a metric key with only the characters that MLflow allows. MLflow's file store treats the part before a slash as
+    /// a folder, so that part must not be the name of another metric.
     /// </summary>
     private static string KeyOf(Figure figure, string? site) =>
         site is null ? figure.Name : $"site_{figure.Name}/{string.Concat(site.Select(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' ? c : '_'))}";

@@ -3,8 +3,8 @@ using System.Net.Security;
 
 namespace FedActors.Export.Mlflow;
 
-/// <summary>A tracking server as MLflow's own clients are told of it, by the environment.</summary>
-/// <param name="Credentials">What it is shown; null for none.</param>
+/// <summary>The settings of a tracking server, from the environment variables that MLflow's own clients use.</summary>
+/// <param name="Credentials">The Authorization header, or null for none.</param>
 internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Credentials, SslClientAuthenticationOptions Tls)
 {
     /// <summary>The name of the experiment that runs belong to.</summary>
@@ -14,8 +14,8 @@ internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Cre
 
     public string? Workspace { get; init; }
 
-    /// <summary>Reads the variables; null where none names a server that speaks HTTP.</summary>
-    /// <param name="say">Told of an address or a certificate that is none.</param>
+    /// <summary>Reads the environment variables. Returns null if they do not specify an HTTP or HTTPS server.</summary>
+    /// <param name="say">Receives a warning if the address or a certificate is invalid.</param>
     public static MlflowSettings? Of(Func<string, string?> environment, Action<string> say)
     {
         string? Given(string name) => environment(name) is { Length: > 0 } value ? value : null;
@@ -26,8 +26,9 @@ internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Cre
 
         if (!Uri.TryCreate(written, UriKind.Absolute, out Uri? server) || (server.Scheme != Uri.UriSchemeHttp && server.Scheme != Uri.UriSchemeHttps))
         {
-            // It may hold a password and is not repeated.
-            say("MLflow is not told of this run: MLFLOW_TRACKING_URI is no address of a tracking server; wanted is http or https, for example http://127.0.0.1:5000");
+            // The address may contain a password, so the warning does not include it.
+            say("This run is not exported to MLflow: MLFLOW_TRACKING_URI must be an http or https address, for example "
+                + "http://127.0.0.1:5000");
             return null;
         }
 
@@ -47,7 +48,7 @@ internal sealed record MlflowSettings(Uri Server, AuthenticationHeaderValue? Cre
         }
         catch (IOException error)
         {
-            say($"MLflow is not told of this run: {error.Message}");
+            say($"This run is not exported to MLflow: {error.Message}");
             return null;
         }
     }

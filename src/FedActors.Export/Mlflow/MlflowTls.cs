@@ -4,12 +4,14 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Export.Mlflow;
 
-/// <summary>The certificates for a tracking server of an organisation's own authority, or one that asks who dials.</summary>
+/// <summary>
+/// TLS settings for a tracking server that uses a private certificate authority or requires a client certificate.
+/// </summary>
 internal static class MlflowTls
 {
     public const string ServerVariable = "MLFLOW_TRACKING_SERVER_CERT_PATH", ClientVariable = "MLFLOW_TRACKING_CLIENT_CERT_PATH";
 
-    /// <exception cref="IOException">A variable names a file that is not what it should be.</exception>
+    /// <exception cref="IOException">A variable refers to a file that is unreadable or has the wrong contents.</exception>
     public static SslClientAuthenticationOptions Of(Func<string, string?> environment) => new()
     {
         CertificateChainPolicy = Read(environment, ServerVariable, "certificates", Trust),
@@ -25,7 +27,8 @@ internal static class MlflowTls
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            throw new IOException($"{variable} is {environment(variable)}; wanted is a PEM file with {wanted}. {error.Message.TrimEnd('.')}");
+            throw new IOException($"{variable} is {environment(variable)}; expected a PEM file with {wanted}. "
+                + $"{error.Message.TrimEnd('.')}");
         }
     }
 
@@ -38,7 +41,7 @@ internal static class MlflowTls
 
     private static SslStreamCertificateContext Identity(string file)
     {
-        // Windows speaks TLS only with keys that came as PKCS #12.
+        // TLS on Windows works only with keys that were loaded from PKCS #12.
         using X509Certificate2 read = X509Certificate2.CreateFromPemFile(file);
         return SslStreamCertificateContext.Create(X509CertificateLoader.LoadPkcs12(read.Export(X509ContentType.Pkcs12), null), CertificatesIn(file), offline: true);
     }
@@ -47,6 +50,6 @@ internal static class MlflowTls
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPemFile(file);
-        return all.Count > 0 ? all : throw new IOException("It has no certificate");
+        return all.Count > 0 ? all : throw new IOException("The file contains no certificate");
     }
 }

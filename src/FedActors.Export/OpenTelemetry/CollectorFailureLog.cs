@@ -2,7 +2,9 @@ using System.Diagnostics.Tracing;
 
 namespace FedActors.Export.OpenTelemetry;
 
-/// <summary>Says once that a collector takes nothing: OpenTelemetry tells that to event listeners alone.</summary>
+/// <summary>
+/// Logs the first failure to export to a collector. OpenTelemetry reports such failures only to event listeners.
+/// </summary>
 internal sealed class CollectorFailureLog(ILogger log) : EventListener
 {
     private int _isSaid;
@@ -19,9 +21,10 @@ internal sealed class CollectorFailureLog(ILogger log) : EventListener
     {
         if (Interlocked.Exchange(ref _isSaid, 1) == 0)
         {
-            // The last part is an exception with all its lines.
+            // The last payload item is an exception with its stack trace; keep its first line.
             string reason = $"{eventData.Payload?.LastOrDefault()}".Split('\n')[0].Trim();
-            log.Event(LogLevel.Warning, "export-trouble", $"OpenTelemetry's collector does not take what it is sent: {reason}. Nothing waits for it", ("reason", reason));
+            log.Event(LogLevel.Warning, "export-trouble", $"Export to the OpenTelemetry collector failed: {reason}. The run is "
+                + "not affected", ("reason", reason));
         }
     }
 }

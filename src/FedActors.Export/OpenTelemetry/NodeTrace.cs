@@ -2,16 +2,19 @@ using System.Diagnostics;
 
 namespace FedActors.Export.OpenTelemetry;
 
-/// <summary>What a node tells of its work, as a part of the seed's trace. Safe for two threads.</summary>
+/// <summary>
+/// Creates a node's spans as children of the seed node's trace. <see cref="Ask"/> and <see cref="Begin"/> may run on different
+/// threads.
+/// </summary>
 internal sealed class NodeTrace
 {
     private volatile ClientMessage.TrainTask? _task;
 
-    /// <summary>A training begins next.</summary>
+    /// <summary>Sets the training task that the next spans belong to.</summary>
     public void Ask(ClientMessage.TrainTask? task) => _task = task;
 
-    /// <summary>Begins a part of the work for a round; null where nobody listens.</summary>
-    /// <param name="name">What is done, such as train.</param>
+    /// <summary>Starts a span for a round, or returns null if there is no listener.</summary>
+    /// <param name="name">The operation, such as <c>train</c>.</param>
     public Activity? Begin(string name, int round)
     {
         ActivityContext.TryParse(_task is { } task && task.TrainedFor.Value == round ? task.Trace : null, null, isRemote: true, out ActivityContext parent);

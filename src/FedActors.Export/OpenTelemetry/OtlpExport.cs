@@ -7,12 +7,12 @@ using OpenTelemetry.Trace;
 
 namespace FedActors.Export.OpenTelemetry;
 
-/// <summary>OpenTelemetry's own way to a collector; all its settings are the variables that it documents.</summary>
+/// <summary>The OTLP exporter, configured entirely by OpenTelemetry's standard environment variables.</summary>
 internal sealed class OtlpExport : IDisposable
 {
     private const int EndMaxMilliseconds = 2000;
 
-    // Of this runtime, of the server, and of the sessions with nodes.
+    // The meters of FedActors, its network sessions and the .NET runtime.
     private static readonly string[] s_meters = [Telemetry.Name, $"{Telemetry.Name}.Network", "System.Runtime"];
 
     private readonly OpenTelemetrySdk _sdk;
@@ -24,7 +24,8 @@ internal sealed class OtlpExport : IDisposable
     {
         _trouble = log is null ? null : new CollectorFailureLog(log);
 
-        // Only UseOtlpExporter reads the variables of single signals. It exports all three, so an unwanted signal gets no source.
+        // Only UseOtlpExporter reads the per-signal variables. It exports all three signals, so a disabled signal gets no
+        // source.
         _sdk = OpenTelemetrySdk.Create(builder =>
         {
             builder.Services.AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
@@ -42,7 +43,7 @@ internal sealed class OtlpExport : IDisposable
         ILogger lines = _sdk.GetLoggerFactory().CreateLogger(Telemetry.Name);
         _copy = lines.Event;
 
-        // A program's own log and the page's news take lines there, too.
+        // Add a handler without replacing others: the host's logger and the dashboard also subscribe.
         log!.Copy += _copy;
     }
 
@@ -50,7 +51,7 @@ internal sealed class OtlpExport : IDisposable
         process => process.Clear().AddService(service, serviceVersion: HostSoftware.Version, autoGenerateServiceInstanceId: false, serviceInstanceId: instance)
             .AddTelemetrySdk().AddEnvironmentVariableDetector(), traces, metrics, logs, log);
 
-    /// <summary>Sends what waits; a collector that is away is not waited for.</summary>
+    /// <summary>Flushes pending data, with a timeout in case the collector is unreachable.</summary>
     public void Dispose()
     {
         _log?.Copy -= _copy;

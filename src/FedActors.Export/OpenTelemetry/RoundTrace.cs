@@ -3,19 +3,22 @@ using System.Diagnostics;
 namespace FedActors.Export.OpenTelemetry;
 
 /// <summary>
-/// Each attempt at a round as a trace: the round, in it a task for each site, and in that what the site's node tells of it. Costs next to nothing where nobody listens to
-/// <see cref="Source"/>. What begins, ends and is asked for may be told by a thread each.
+/// Traces each attempt at a round: a span for the round, a child span for each site's task, and the node's spans below that.
+/// The cost is negligible if <see cref="Source"/> has no listener. Spans may be started, ended and looked up on three different
+/// threads.
 /// </summary>
 internal sealed class RoundTrace
 {
-    /// <summary>Where all traces of FedActors come from.</summary>
+    /// <summary>The source of all FedActors traces.</summary>
     public static readonly ActivitySource Source = new(Telemetry.Name);
 
     private readonly ConcurrentDictionary<(int Round, int Attempt), Activity> _rounds = new();
     private readonly ConcurrentDictionary<TaskKey, Activity> _tasks = new();
     private Activity? _last;
 
-    /// <summary>Begins what an event begins. Nodes hear of it with their tasks, which leave right after.</summary>
+    /// <summary>
+    /// Starts the spans for an event. Their contexts go to the nodes with the tasks, which are sent immediately afterwards.
+    /// </summary>
     public void Begin(ExportedRun run, RunEvent happened)
     {
         switch (happened)
@@ -34,15 +37,13 @@ internal sealed class RoundTrace
         }
     }
 
-    /// <summary>Ends what an event has ended.</summary>
-    /// <param name="run">The run.</param>
-    /// <param name="at">When it happened.</param>
-    /// <param name="happened">The event.</param>
+    /// <summary>Ends the spans that the event completes.</summary>
     public void End(ExportedRun run, DateTimeOffset at, RunEvent happened)
     {
         switch (happened)
         {
-            case RunEvent.RoundStarted { Plan: var plan }: EndBefore((plan.Round.Value, plan.Attempt), at, "another attempt took its place"); break;
+            case RunEvent.RoundStarted { Plan: var plan }: EndBefore((plan.Round.Value, plan.Attempt), at,
+                "replaced by another attempt"); break;
             case RunEvent.SlotEnded ended: EndTask(ended, at); break;
             case RunEvent.RoundCommitted { Record: var record }:
                 if (_rounds.TryGetValue((record.Round.Value, record.Attempt), out Activity? round))
@@ -59,16 +60,16 @@ internal sealed class RoundTrace
         }
     }
 
-    /// <summary>Ends all that is open.</summary>
+    /// <summary>Ends all open spans.</summary>
     public void End(string trouble) => EndBefore((int.MaxValue, 0), TimeProvider.System.GetUtcNow(), trouble);
 
-    /// <summary>What a node needs to go on with the trace of a task; null where nobody listens, or may know who was asked.</summary>
+    /// <summary>
+    /// Returns the trace context for a task's node, or null if there is no listener or the run hides which sites were selected.
+    /// </summary>
     public string? ContextOf(TaskKey task) => _tasks.TryGetValue(task, out Activity? activity) ? activity.Id : null;
 
-    /// <summary>Ends attempts before the given one, with their tasks.</summary>
-    /// <param name="attempt">The attempt.</param>
-    /// <param name="at">When.</param>
-    /// <param name="trouble">Why they came to nothing; null where the last of them is committed.</param>
+    /// <summary>Ends the spans of all attempts before the given one, and of their tasks.</summary>
+    /// <param name="trouble">The failure reason, or null if the last of these attempts was committed.</param>
     private void EndBefore((int Round, int Attempt) attempt, DateTimeOffset at, string? trouble)
     {
         foreach ((TaskKey key, Activity task) in _tasks)
@@ -124,7 +125,7 @@ internal sealed class RoundTrace
         activity.Dispose();
     }
 
-    /// <summary>An actor's turns are no part of each other: what begins in one is not the parent of what the thread does next.</summary>
+    /// <summary>Starts a span without making it current: the thread may next process an unrelated actor message.</summary>
     private static Activity? Begin(string name, ActivityContext parent, params ReadOnlySpan<(string Name, object Value)> tags)
     {
         if (!Source.HasListeners())

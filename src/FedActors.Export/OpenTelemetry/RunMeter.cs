@@ -3,16 +3,16 @@ using System.Diagnostics.Metrics;
 
 namespace FedActors.Export.OpenTelemetry;
 
-/// <summary>The figures of rounds as gauges, for whoever listens to the meter.</summary>
+/// <summary>Publishes the metrics of each round as gauges.</summary>
 internal static class RunMeter
 {
     private static readonly Meter s_meter = new(Telemetry.Name);
 
-    // What each round has; the others follow with the first run that has them.
+    // The gauge that every round has. Other gauges are created on first use.
     private static readonly Gauge<double> s_first = s_meter.CreateGauge<double>("fedactors.run.seconds", "s");
     private static readonly Dictionary<string, Gauge<double>> s_gauges = new() { ["seconds"] = s_first };
 
-    /// <summary>Whether anybody listens.</summary>
+    /// <summary>Whether the meter has a listener.</summary>
     public static bool IsOn => s_first.Enabled;
 
     /// <summary>Sets the gauges of a run, or of one of its sites.</summary>

@@ -1,18 +1,23 @@
 namespace FedActors.Export.OpenTelemetry;
 
-/// <summary>Sends what this process tells of itself to an OpenTelemetry collector, where the usual variables name one.</summary>
+/// <summary>
+/// Exports this process's traces, metrics and logs if the standard environment variables specify an OpenTelemetry collector.
+/// </summary>
 internal static class Telemetry
 {
-    /// <summary>The name of FedActors' meter and of its source of traces.</summary>
+    /// <summary>The name of the FedActors meter and activity source.</summary>
     public const string Name = "FedActors";
 
     private const string Endpoint = "OTEL_EXPORTER_OTLP_ENDPOINT";
 
-    /// <summary>Starts it.</summary>
-    /// <param name="service">What the process is, such as fedactors-seed.</param>
-    /// <param name="environment">The environment's variables.</param>
-    /// <param name="log">Its lines are sent, too; null for none.</param>
-    /// <returns>Ends it and sends what waits; null where no collector is named, and nothing of OpenTelemetry is loaded.</returns>
+    /// <summary>Starts the export.</summary>
+    /// <param name="service">The service name, such as <c>fedactors-seed</c>.</param>
+    /// <param name="environment">Looks up an environment variable.</param>
+    /// <param name="log">A log to export as well, or null.</param>
+    /// <returns>
+    /// An object that flushes and stops the export when disposed. Null if no collector is configured; OpenTelemetry is then not
+    /// loaded.
+    /// </returns>
     public static IDisposable? Start(string service, Func<string> instance, Func<string, string?> environment, HostLog? log = null)
     {
         bool isOff = string.Equals(environment("OTEL_SDK_DISABLED"), "true", StringComparison.OrdinalIgnoreCase);

@@ -1,8 +1,8 @@
 namespace FedActors.Export.Receivers;
 
 /// <summary>
-/// The news that wait for a receiver. Where too many do, it leaves out rounds that the journal has, and keeps of each line of a site only the newest point.
-/// No figure of the whole run is lost.
+/// The items queued for a receiver. When full, it drops rounds that can be re-read from the journal and keeps only the newest
+/// point of each per-site series. Run-level metrics are never lost.
 /// </summary>
 internal sealed class Backlog
 {
@@ -13,10 +13,10 @@ internal sealed class Backlog
 
     public int Count => _news.Count;
 
-    /// <summary>Whether to deliver without waiting for more: a run has ended, or half of the room is taken.</summary>
+    /// <summary>Whether to deliver immediately, because a run has ended or the backlog is half full.</summary>
     public bool IsDue { get; private set; }
 
-    /// <summary>Whether a point of a site has ever been left out.</summary>
+    /// <summary>Whether any per-site point has been dropped.</summary>
     public bool HasThinned { get; private set; }
 
     public void Add(News news)

@@ -1,39 +1,49 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>A run that receivers are told of, led by this process from now on.</summary>
+/// <summary>A run that this process leads and exports to receivers.</summary>
 internal sealed class ExportedRun
 {
     public required FederationOptions Options { get; init; }
 
-    /// <summary>What its sites are called.</summary>
+    /// <summary>Returns a site's name.</summary>
     public Func<ClientId, string> NameOf { get; init; } = client => $"{client}";
 
-    /// <summary>Reads its committed rounds, from a round on and so many at most; what a receiver has missed is told from there. Called on threads of the receivers.</summary>
+    /// <summary>
+    /// Reads committed rounds, given the first round and a maximum count. Receivers call it on their own threads to catch up on
+    /// rounds they missed.
+    /// </summary>
     public Func<int, int, IReadOnlyList<RoundRecord>> Read { get; set; } = (_, _) => [];
 
-    /// <summary>Whether <see cref="Read"/> also has the rounds of this process; else they wait in memory for a slow receiver.</summary>
+    /// <summary>
+    /// Whether <see cref="Read"/> also returns the rounds that this process commits. If not, they stay in memory until a slow
+    /// receiver accepts them.
+    /// </summary>
     public bool ReadsEveryRound { get; init; }
 
-    /// <summary>Whether the times of its records are those of a simulated world.</summary>
+    /// <summary>Whether the records' timestamps are in simulated time.</summary>
     public bool IsVirtualTime { get; init; }
 
-    /// <summary>When this process began with it.</summary>
+    /// <summary>The time at which this process started or resumed the run.</summary>
     internal DateTimeOffset StartedAt { get; } = TimeProvider.System.GetUtcNow();
 
-    /// <summary>Its best model, if it keeps one and this process has committed a round.</summary>
+    /// <summary>The digest of the best model, if the run keeps one and this process has committed a round.</summary>
     internal Sha256Digest? Best { get; set; }
 
-    /// <summary>Whether it may be told site by site who took part.</summary>
+    /// <summary>
+    /// Whether participation may be exported per site. Central differential privacy requires it to stay secret.
+    /// </summary>
     internal bool TellsSites => Options.Run.Privacy?.Mechanism != PrivacyMechanism.Central;
 
-    /// <summary>Whether an earlier process may have told of it.</summary>
+    /// <summary>Whether an earlier process may have exported part of this run.</summary>
     internal bool IsContinued
     {
         get => field && Identity is not null;
         set;
     } = true;
 
-    /// <summary>Hash of its first record, by which it is found again whatever its name; null where no round is committed.</summary>
+    /// <summary>
+    /// The hash of the first record, which identifies the run regardless of its name. Null before the first commit.
+    /// </summary>
     internal Sha256Digest? Identity
     {
         get => field ??= Read(1, 1) is [var first, ..] ? first.Hash : null;

@@ -1,9 +1,11 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>One number of a round.</summary>
-/// <param name="Name">Such as accuracy.</param>
+/// <summary>One metric value of a round.</summary>
+/// <param name="Name">The metric's name, such as <c>accuracy</c>.</param>
 internal readonly record struct Figure(string Name, double Value)
 {
-    /// <summary>1 if it is of the model of the round before, which sites evaluate as a round begins; else 0.</summary>
+    /// <summary>
+    /// 1 if the value describes the previous round's model, which sites evaluate at the start of a round; otherwise 0.
+    /// </summary>
     public int RoundsBack { get; init; }
 }

@@ -1,22 +1,22 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>Somebody outside who is told how runs go. Used by one thread, which tries again what throws.</summary>
+/// <summary>An external system that receives run metrics. One thread makes the calls and retries any call that throws.</summary>
 internal interface IRunReceiver : IDisposable
 {
-    /// <summary>What it is, for the sentence that says what ails it.</summary>
+    /// <summary>The receiver's name in warnings.</summary>
     string Name { get; }
 
-    /// <summary>How many of its requests were answered; read from another thread. One delivery may take several.</summary>
+    /// <summary>The number of responses received; one delivery may need several requests. Read from another thread.</summary>
     long Answers => 0;
 
-    /// <summary>How long a process that ends waits for the next answer or delivery.</summary>
+    /// <summary>How long shutdown waits for the next response or delivery.</summary>
     TimeSpan SilenceMax => TimeSpan.FromSeconds(4);
 
-    /// <summary>Gets ready for a run, which an earlier process may have told of before.</summary>
-    /// <returns>The last round of which it knows everything; 0 for none.</returns>
+    /// <summary>Prepares for a run, part of which an earlier process may already have exported.</summary>
+    /// <returns>The last round that the receiver has completely, or 0.</returns>
     int Begin(ExportedRun run);
 
-    /// <summary>Takes figures of that run. Those of a round that it knows already are passed over.</summary>
+    /// <summary>Writes metrics of the current run, skipping rounds that the receiver already has.</summary>
     void Write(IReadOnlyList<News.Measured> news);
 
     void End(News.Ended end);

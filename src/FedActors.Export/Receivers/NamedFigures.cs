@@ -2,7 +2,7 @@ using System.Text;
 
 namespace FedActors.Export.Receivers;
 
-/// <summary>Turns a script's metrics into figures whose names every receiver takes.</summary>
+/// <summary>Converts a script's metric names to names that every receiver accepts.</summary>
 internal static class NamedFigures
 {
     private static readonly HashSet<string> Taken = new(
@@ -13,8 +13,8 @@ internal static class NamedFigures
         (metrics ?? []).Select(metric => new Figure(NameOf(metric.Key), metric.Value));
 
     /// <summary>
-    /// MLflow and OpenTelemetry allow few characters, and MLflow's file store takes a slash for a folder. A slash becomes a dot;
-    /// a name with any other such character gets a part of its hash, so that names stay distinct.
+    /// MLflow and OpenTelemetry allow few characters, and MLflow's file store treats a slash as a folder. A slash becomes a
+    /// dot. A name with any other disallowed character gets a hash suffix, so that names stay distinct.
     /// </summary>
     public static string NameOf(string label)
     {

@@ -1,20 +1,20 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>What a receiver is told of a run.</summary>
+/// <summary>An item of run data for a receiver.</summary>
 internal abstract record News(ExportedRun Run)
 {
-    /// <summary>Figures of a round, of the whole run or of one site.</summary>
+    /// <summary>The metrics of one round, for the whole run or for one site.</summary>
     /// <param name="Site">The site's name; null for the whole run.</param>
     public sealed record Measured(ExportedRun Run, int Round, string? Site, DateTimeOffset At, IReadOnlyList<Figure> Figures) : News(Run)
     {
-        /// <summary>Whether these are the figures of the round's record, which can be read again.</summary>
+        /// <summary>Whether the metrics come from the round's record and can therefore be re-read from the journal.</summary>
         public bool IsOfRecord { get; init; }
 
-        /// <summary>Whether they are written even if the receiver has these figures of this round or a later one.</summary>
+        /// <summary>Whether to write the metrics even if the receiver already has them for this or a later round.</summary>
         public bool Replaces { get; init; }
     }
 
-    /// <summary>The run is over.</summary>
-    /// <param name="Model">Digest of the model that it leaves.</param>
+    /// <summary>The run has ended.</summary>
+    /// <param name="Model">The digest of the final model.</param>
     public sealed record Ended(ExportedRun Run, RunOutcome Outcome, string Model, DateTimeOffset At) : News(Run);
 }

@@ -1,15 +1,17 @@
 namespace FedActors.Export.Receivers;
 
 /// <summary>
-/// A receiver's news on their way to it, delivered by a thread of its own: no round waits, however slow the receiver is. Rounds that the <see cref="Backlog"/> leaves out are read from the journal later.
+/// Delivers items to one receiver on a dedicated thread, so that a slow receiver never delays a round. Rounds that the
+/// <see cref="Backlog"/> drops are read from the journal later.
 /// </summary>
 internal sealed class ReceiverQueue : IDisposable
 {
-    // One delivery is about one request to MLflow, so that a slow receiver can be told from one that hangs.
+    // A delivery is limited to about one MLflow request, which distinguishes a slow receiver from a hung one.
     private const int FiguresMax = 1000, ReadMax = 125;
-    private const string Missing = "The last figures of the run are missing there";
+    private const string Missing = "The run's last metrics were not exported";
 
-    // News that come together are delivered together: a receiver takes many for hardly more than one. The first are awaited by whoever has started the run.
+    // Items are batched, because a large batch costs a receiver little more than one item. The first batch goes out sooner,
+    // because the user is waiting to see it.
     private static readonly TimeSpan FirstTogether = TimeSpan.FromSeconds(1), Together = TimeSpan.FromSeconds(5), RetryMin = TimeSpan.FromSeconds(1), RetryMax = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan FiguresEndMax = TimeSpan.FromMinutes(5);
 
@@ -31,7 +33,7 @@ internal sealed class ReceiverQueue : IDisposable
         _thread.Start();
     }
 
-    /// <summary>What ails the receiver, as a sentence; null where it takes its news.</summary>
+    /// <summary>A description of the receiver's current failure, or null if it is healthy.</summary>
     public string? Alarm => _trouble is { } trouble ? $"{_receiver.Name}: {trouble}" : null;
 
     private long Progress => Volatile.Read(ref _deliveries) + _receiver.Answers;
@@ -47,7 +49,7 @@ internal sealed class ReceiverQueue : IDisposable
         }
     }
 
-    /// <summary>Queues something; from any thread.</summary>
+    /// <summary>Queues an item. Thread-safe.</summary>
     public void Put(News news)
     {
         lock (_waiting)
@@ -61,7 +63,7 @@ internal sealed class ReceiverQueue : IDisposable
         }
     }
 
-    /// <summary>Delivers what waits, for as long as the receiver goes on taking it, and ends.</summary>
+    /// <summary>Delivers the queued items for as long as the receiver makes progress, then stops.</summary>
     public void Dispose()
     {
         lock (_waiting)
@@ -78,14 +80,14 @@ internal sealed class ReceiverQueue : IDisposable
             long now = Progress;
             if (now == before)
             {
-                _say($"{_receiver.Name}: {Missing}: it did not take them within {waited.TotalSeconds:0} s");
+                _say($"{_receiver.Name}: {Missing}: timed out after {waited.TotalSeconds:0} s");
                 return;
             }
 
             (before, _isOverdue) = (now, waited >= FiguresEndMax);
             if (!hasSaid)
             {
-                _say($"{_receiver.Name} is slow; waiting for it to take the last figures");
+                _say($"{_receiver.Name} is slow; waiting for it to accept the last metrics");
             }
         }
     }
@@ -101,7 +103,8 @@ internal sealed class ReceiverQueue : IDisposable
             {
                 try
                 {
-                    done = _isOverdue ? throw new TimeoutException($"it did not take them within {FiguresEndMax.TotalMinutes:0} minutes") : Deliver(news, done);
+                    done = _isOverdue ? throw new TimeoutException($"timed out after {FiguresEndMax.TotalMinutes:0} "
+                        + "minutes") : Deliver(news, done);
                     (_trouble, wait) = (null, RetryMin);
                 }
                 catch (Exception error) when (error is not OutOfMemoryException)
@@ -110,7 +113,8 @@ internal sealed class ReceiverQueue : IDisposable
                     _trouble = error.Message.TrimEnd('.');
                     if (isLast || isNew)
                     {
-                        _say($"{Alarm}. {(isLast ? Missing : "The run goes on; it is tried again without further words")}");
+                        _say($"{Alarm}. "
+                            + $"{(isLast ? Missing : "The run continues; the export is retried without further warnings")}");
                     }
 
                     if (isLast)
@@ -126,7 +130,7 @@ internal sealed class ReceiverQueue : IDisposable
         }
     }
 
-    /// <summary>A run that has begun at the receiver must not stay running there for want of some figures.</summary>
+    /// <summary>Marks the run as ended at the receiver even though some metrics could not be delivered.</summary>
     private void EndWithoutFigures(News[] left)
     {
         try
@@ -142,8 +146,8 @@ internal sealed class ReceiverQueue : IDisposable
         }
     }
 
-    /// <summary>Delivers the next news that go together.</summary>
-    /// <returns>How many are done then.</returns>
+    /// <summary>Delivers the next batch of items.</summary>
+    /// <returns>The number of items delivered so far.</returns>
     private int Deliver(News[] news, int done)
     {
         if (news[done].Run != _run)
@@ -179,7 +183,10 @@ internal sealed class ReceiverQueue : IDisposable
         return done;
     }
 
-    /// <summary>Tells of rounds before the given one that it has not heard of: of an earlier process, of another seed, or because there was no room.</summary>
+    /// <summary>
+    /// Sends the rounds before the given one that the receiver lacks: those committed by an earlier process or another seed
+    /// node, and those dropped from a full backlog.
+    /// </summary>
     private void CatchUp(ExportedRun run, int before)
     {
         while (_next < before && !_isOverdue && run.Read(_next, Math.Min(ReadMax, before - _next)) is { Count: > 0 } missed)
@@ -200,7 +207,8 @@ internal sealed class ReceiverQueue : IDisposable
         if (_waiting.HasThinned && !_hasSaidThinned)
         {
             _hasSaidThinned = true;
-            _say($"{_receiver.Name}: figures come faster than they are taken there. The lines of single sites skip some rounds; those of the whole run have every round");
+            _say($"{_receiver.Name}: metrics arrive faster than they can be exported. Per-site series skip some rounds; "
+                + "run-level series have every round");
         }
     }
 

@@ -4,7 +4,7 @@ internal static class RoundFigures
 {
     public const string Updates = "updates";
 
-    /// <summary>Those that are known of it.</summary>
+    /// <summary>Returns the metrics that a round's record contains.</summary>
     public static News.Measured Of(ExportedRun run, RoundRecord record)
     {
         var figures = new List<Figure>(8);

@@ -2,7 +2,7 @@ namespace FedActors.Export.Receivers;
 
 internal enum RunOutcome
 {
-    /// <summary>By itself: all rounds, a target, or a budget.</summary>
+    /// <summary>The run ended normally: it completed its rounds, reached its target or used up its budget.</summary>
     Done,
 
     Stopped,

@@ -1,17 +1,17 @@
 namespace FedActors.Export.Receivers;
 
-/// <summary>How long sites take for their tasks, from a run's events. Used by one thread at a time.</summary>
+/// <summary>Measures how long sites take for their tasks, from a run's events. Not thread-safe.</summary>
 internal sealed class TaskClock
 {
     private const int AskedMax = 1 << 17;
 
     private readonly Dictionary<TaskKey, Instant> _asked = [];
 
-    /// <summary>Another run begins.</summary>
+    /// <summary>Resets the clock for a new run.</summary>
     public void Clear() => _asked.Clear();
 
-    /// <summary>Something happened.</summary>
-    /// <returns>How long the site had a task whose slot has ended with this event; null for other events.</returns>
+    /// <summary>Processes an event.</summary>
+    /// <returns>The duration of the task whose slot this event ends, or null for other events.</returns>
     public TimeSpan? Hear(Instant now, RunEvent happened)
     {
         switch (happened)
@@ -29,7 +29,7 @@ internal sealed class TaskClock
     {
         if (_asked.Count > AskedMax)
         {
-            // What an attempt has left that was given up without a word.
+            // Discard entries left by attempts that were abandoned without an event.
             _asked.Clear();
         }
 

@@ -3,7 +3,7 @@ using System.Net;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// Markup from an interpolated string. Every value is escaped unless it is markup itself, so none can be forgotten.
+/// HTML built from an interpolated string. Every value that is not itself <see cref="Html"/> is escaped automatically.
 /// </summary>
 [InterpolatedStringHandler]
 internal readonly struct Html
@@ -14,7 +14,7 @@ internal readonly struct Html
 
     public static Html Of(Html markup) => markup;
 
-    /// <summary>Text that is part of the program, such as its style sheet.</summary>
+    /// <summary>Wraps markup that is part of the program, such as a style sheet, without escaping it.</summary>
     public static Html Trusted(string markup)
     {
         var html = new Html(markup.Length, 0);

@@ -3,8 +3,8 @@ using Microsoft.AspNetCore.Http;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// A site's own page: its requests and its log, from the node's files. It lies beside the run's page, which a seed supplies. The
-/// caller decides who may see it. Safe for many threads.
+/// A site's own page, which shows its requests and its log from the node's files. It is served next to the dashboard, which
+/// comes from a seed node. The caller handles access control. Thread-safe.
 /// </summary>
 /// <param name="name">The site's name in its certificate.</param>
 /// <param name="mayDecide">Whether the page has buttons; it is read-only otherwise.</param>
@@ -16,19 +16,22 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
 
     private readonly string? _token = mayDecide ? Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(16)) : null;
 
-    /// <summary>The addresses that <see cref="GetAsync"/> answers.</summary>
+    /// <summary>The paths that <see cref="GetAsync"/> handles.</summary>
     public static IReadOnlyList<string> Paths { get; } = [Path, CsvPath, VersionPath];
 
     /// <summary>
-    /// The content security policy for anything from a seed that is served beside this page. A seed's script shares the origin,
-    /// so it must not open this page in a window, frame or worker, or send a form. <see cref="IsFromScript"/> stops it from
-    /// fetching the page.
+    /// Returns the content security policy for content from a seed node. Such content shares this page's origin, so it must not
+    /// open the page in a window, frame or worker, or submit a form. <see cref="IsFromScript"/> prevents it from fetching the
+    /// page.
     /// </summary>
     public static string Confine(string? policy) =>
         "sandbox allow-scripts allow-same-origin; frame-src 'none'; worker-src 'none'; object-src 'none'"
         + (policy is null ? "" : $", {policy}");
 
-    /// <summary>The run's page, or the notice that no seed answers, with a link to this page. Seeds do not know of it.</summary>
+    /// <summary>
+    /// Adds a link to this page to the dashboard, or to the notice that no seed node responds. The node adds it because seed
+    /// nodes do not know about site pages.
+    /// </summary>
     public static byte[] WithLink(byte[] runPage)
     {
         int at = runPage.AsSpan().IndexOf("<main>"u8) is >= 0 and var main ? main + "<main>".Length
@@ -53,7 +56,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         };
     });
 
-    /// <summary>Takes a form of the page. The decision binds the digest that the form was shown with.</summary>
+    /// <summary>Handles a submitted form. The decision applies to the request digest that the form was rendered with.</summary>
     public Task PostAsync(HttpContext context) => AnswerAsync(context, isOpenToScripts: false, async () =>
     {
         IFormCollection form = context.Request.HasFormContentType ? await context.Request.ReadFormAsync(context.RequestAborted)
@@ -62,7 +65,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
             Encoding.UTF8.GetBytes($"{form["token"]}"), Encoding.UTF8.GetBytes(_token)))
         {
             await TextAsync(
-                context, StatusCodes.Status403Forbidden, "This form is not from the present page. Load the page again.");
+                context, StatusCodes.Status403Forbidden, "This form has expired. Reload the page.");
         }
         else if (Decide(form) is { } problem)
         {
@@ -76,7 +79,7 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         }
     });
 
-    /// <summary>Browsers say whether a request opens a page, and scripts cannot change these headers.</summary>
+    /// <summary>Browsers mark navigation requests with these headers, and scripts cannot set them.</summary>
     private static bool IsFromScript(HttpRequest request) =>
         request.Headers.ContainsKey("Sec-Fetch-Site") && request.Headers["Sec-Fetch-Mode"] != "navigate";
 
@@ -99,14 +102,14 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         {
             await (isOpenToScripts || !IsFromScript(context.Request) ? answer()
                 : TextAsync(context, StatusCodes.Status403Forbidden,
-                    "The site's page is for people; scripts of other pages may not read it."));
+                    "Scripts may not read the site's page. Open it in a browser tab."));
         }
         catch (Exception error) when (error is MalformedInputException or IOException or UnauthorizedAccessException
             && !context.Response.HasStarted)
         {
             headers.ContentDisposition = default;
             await TextAsync(
-                context, StatusCodes.Status500InternalServerError, $"The site's records cannot be used: {error.Message}");
+                context, StatusCodes.Status500InternalServerError, $"Cannot access the site's records: {error.Message}");
         }
     }
 
@@ -121,12 +124,12 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
         string by = $"{form["by"]}";
         if (wanted is not { } verdict || string.IsNullOrWhiteSpace(by))
         {
-            return "a decision needs your name and one of the buttons.";
+            return "enter your name and press one of the buttons.";
         }
 
         if (request is null || (verdict != Verdict.Withdrawn && !request.IsCurrent))
         {
-            return "the request that you saw has changed or ended. Read the present one before you decide.";
+            return "the request that you saw has changed or ended. Read the current request before you decide.";
         }
 
         if (!request.Allows(verdict))
@@ -140,7 +143,8 @@ internal sealed class SitePage(SiteRecords site, string name, string federation,
 
     private Task ShowAsync(HttpContext context, SiteLogQuery query, string? problem)
     {
-        string? absent = site.Exists() ? null : "The node has not run yet, or runs with another node.state than this page.";
+        string? absent = site.Exists() ? null : "No records found: the node has not run yet, or it uses a different node.state "
+            + "than this page.";
         IReadOnlyList<RequestStatus> requests = site.Requests();
         SiteLogEntry[] entries = [.. query.Read(site.State)];
         string? noEffect = site.NoEffect(requests);

@@ -1,9 +1,9 @@
 namespace FedActors.Export.SitePages;
 
-/// <summary>The style and script of the site's page, and the policy that lets a browser use these and nothing else.</summary>
+/// <summary>The style sheet and script of the site's page, and the content security policy that allows only these.</summary>
 internal static class SitePageAssets
 {
-    /// <summary>In the colours and measures of the run's page.</summary>
+    /// <summary>Uses the same colours and sizes as the dashboard.</summary>
     public const string Style = """
         :root { color-scheme: light dark; --paper: #f4f6f8; --card: #fff; --ink: #1b2733; --soft: #566676; --rule: #dde3ea;
           --main: #0072b2; --bad: #b3261e; --good: #1b7f4f; --warn: #9a6400; }
@@ -73,7 +73,7 @@ internal static class SitePageAssets
         }
         """;
 
-    /// <summary>Says when the requests have changed. The page works without it.</summary>
+    /// <summary>Shows a notice when the requests have changed. The page also works without scripts.</summary>
     public const string Script = """
         'use strict';
         setInterval(async () => {
@@ -86,7 +86,7 @@ internal static class SitePageAssets
         $"default-src 'none'; script-src {HashOf(Script)}; style-src {HashOf(Style)}; connect-src 'self'; "
         + "img-src data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'";
 
-    /// <summary>Browsers hash the text with plain line feeds.</summary>
+    /// <summary>Browsers normalise line endings before hashing.</summary>
     private static string HashOf(string text) =>
         $"'sha256-{Convert.ToBase64String(SHA256.HashData(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))))}'";
 }

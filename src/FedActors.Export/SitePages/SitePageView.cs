@@ -3,9 +3,9 @@ using static FedActors.Export.SitePages.Html;
 namespace FedActors.Export.SitePages;
 
 /// <summary>
-/// The site's page at one moment. It never changes by itself, so a button always belongs to the text beside it.
+/// A snapshot of the site's page. It never updates itself, so a button always applies to the request shown next to it.
 /// </summary>
-/// <param name="Entries">What <paramref name="Query"/> has found, oldest first.</param>
+/// <param name="Entries">The log entries that match <paramref name="Query"/>, oldest first.</param>
 internal sealed record SitePageView(
     string Name, string Federation, IReadOnlyList<RequestStatus> Requests, SiteLogQuery Query,
     IReadOnlyList<SiteLogEntry> Entries)
@@ -20,10 +20,10 @@ internal sealed record SitePageView(
     /// <summary>The secret that forms send back; null for a read-only page.</summary>
     public string? Token { get; init; }
 
-    /// <summary>Changes with the requests and decisions; the script compares it.</summary>
+    /// <summary>A value that changes with the requests and decisions. The script polls it to detect a stale page.</summary>
     public required string Version { get; init; }
 
-    /// <summary>How many entries the link to older ones asks for; null for no such link.</summary>
+    /// <summary>The number of entries that the "Show more" link requests, or null for no link.</summary>
     public int? More { get; init; }
 
     private string Filter => $"run={Uri.EscapeDataString(Query.Run ?? "")}{(Query.HidesRounds ? "&rounds=hide" : "")}";
@@ -57,7 +57,7 @@ internal sealed record SitePageView(
             {SiteResultsView.Section(Results)}
             {If(earlier.Length > 0, $"""<section id="earlier"><h2>Earlier requests</h2>{earlier.Select(Earlier)}</section>""")}
             {Log()}
-            <p id="stale" role="status" hidden>The requests have changed. <a href="site">Show the present ones</a></p>
+            <p id="stale" role="status" hidden>The requests have changed. <a href="site">Show the current ones</a></p>
             </main>
             <script>{Trusted(SitePageAssets.Script)}</script>
             </body>
@@ -122,7 +122,7 @@ internal sealed record SitePageView(
             return $"""<p class="soft">This page is read-only. To decide, run <code>{command}</code>.</p>""";
         }
 
-        // Enter in a field presses the form's first button, which is disabled so that nothing is decided by accident.
+        // Pressing Enter in a field activates the form's first button. That button is disabled to prevent accidental decisions.
         return $"""
             <form method="post" action="site">
               <button disabled hidden></button>
@@ -143,7 +143,7 @@ internal sealed record SitePageView(
             .Select(SiteLogQuery.MainRun).Distinct().Select(run => Of($"""<option value="{run}"></option>"""));
         return $"""
             <section id="log">
-              <div class="top"><h2>Log: requests, decisions and what left</h2>
+              <div class="top"><h2>Log of requests, decisions and data sent</h2>
                 <a href="site-log.csv?{Filter}">Download as CSV</a></div>
               <form action="site#log">
                 <label>Run <input name="run" type="search" list="runs" value="{Query.Run}" placeholder="all runs"></label>
@@ -156,7 +156,7 @@ internal sealed record SitePageView(
               {If(Entries.Count > 0, $"""
                   <table>
                   <thead><tr><th scope="col">Time, newest first</th>
-                    <th scope="col">Event</th><th scope="col">Run</th><th scope="col">What</th></tr></thead>
+                    <th scope="col">Event</th><th scope="col">Run</th><th scope="col">Details</th></tr></thead>
                   <tbody>{Entries.Reverse().Select(Row)}</tbody>
                   </table>
                   """)}

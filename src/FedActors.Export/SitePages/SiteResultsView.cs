@@ -3,10 +3,10 @@ using static FedActors.Export.SitePages.Html;
 
 namespace FedActors.Export.SitePages;
 
-/// <summary>The section of the site's page with the results that have stayed at the site.</summary>
+/// <summary>The section of the site's page that shows results that never left the site.</summary>
 internal static class SiteResultsView
 {
-    /// <param name="results">Oldest first. The newest run's are shown open.</param>
+    /// <param name="results">The results, oldest first. Those of the newest run are expanded.</param>
     public static Html Section(IReadOnlyList<SiteResult> results) => If(results.Count > 0, $"""
         <section id="results"><h2>Results for this site only</h2>
           <p class="soft">They were computed here and have not left the site.</p>

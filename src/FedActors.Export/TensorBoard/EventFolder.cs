@@ -2,7 +2,10 @@ using Microsoft.Win32.SafeHandles;
 
 namespace FedActors.Export.TensorBoard;
 
-/// <summary>A folder that TensorBoard shows as one line in each chart. This process writes a file of its own in it; those of earlier processes of the same run stay as they are.</summary>
+/// <summary>
+/// A folder that TensorBoard shows as one series in each chart. This process writes its own file there and leaves the files of
+/// earlier processes unchanged.
+/// </summary>
 internal sealed class EventFolder
 {
     private readonly string _path;
@@ -10,8 +13,8 @@ internal sealed class EventFolder
     private string? _file;
     private long _length;
 
-    /// <summary>Reads what is there of the run.</summary>
-    /// <param name="run">What the names of the run's files end with.</param>
+    /// <summary>Reads the run's existing event files.</summary>
+    /// <param name="run">The suffix of the run's file names.</param>
     public EventFolder(string path, string run)
     {
         (_path, Run) = (path, run);
@@ -29,11 +32,13 @@ internal sealed class EventFolder
 
     private string Run { get; }
 
-    /// <summary>The event files of a folder, the oldest first.</summary>
+    /// <summary>Returns the event files of a folder, oldest first.</summary>
     public static IEnumerable<string> FilesIn(string path) =>
         Directory.Exists(path) ? Directory.EnumerateFiles(path, "*tfevents*").Order(StringComparer.Ordinal) : [];
 
-    /// <summary>Writes the figures that are not there yet: all of them or, where the disk takes no more, none.</summary>
+    /// <summary>
+    /// Appends the metrics that the folder does not have yet. If the disk is full, none of them counts as written.
+    /// </summary>
     public void Write(IEnumerable<News.Measured> news)
     {
         (int Round, DateTimeOffset At, Figure Figure)[] missing =
@@ -51,7 +56,7 @@ internal sealed class EventFolder
             long found = RandomAccess.GetLength(file);
             if (found > _length)
             {
-                // A part of a record hides all that comes after it.
+                // Truncate a partial record, which would hide everything after it.
                 RandomAccess.SetLength(file, _length);
             }
 
@@ -77,7 +82,10 @@ internal sealed class EventFolder
         }
     }
 
-    /// <summary>TensorBoard reads files by their names, which begin with a time in seconds: that of a process that follows at once must not be before.</summary>
+    /// <summary>
+    /// Returns the name of a new file. TensorBoard orders files by the timestamp in their names, so it must exceed that of
+    /// every existing file, even after a restart within the same second.
+    /// </summary>
     private string NameOfNext()
     {
         long now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();

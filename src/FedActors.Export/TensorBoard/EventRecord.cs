@@ -4,16 +4,18 @@ using Google.Protobuf;
 
 namespace FedActors.Export.TensorBoard;
 
-/// <summary>Records of TensorBoard's event files: a length and a message, each followed by its checksum.</summary>
+/// <summary>
+/// Encodes and decodes the records of TensorBoard event files: a length and a message, each followed by its checksum.
+/// </summary>
 internal static class EventRecord
 {
     private const string FileVersion = "brain.Event:2";
     private const int HeadBytes = 12, TailBytes = 4;
 
-    // More than any record of a figure has; what says more is damaged.
+    // An upper bound for a scalar record. A larger length indicates corruption.
     private const int LengthMax = 1 << 20;
 
-    // What a message takes beside its text.
+    // An upper bound for the size of a message without its text.
     private const int FieldsBytesMax = 64;
 
     public static byte[] Version(double wallTime) => Frame(FileVersion, output =>
@@ -24,9 +26,9 @@ internal static class EventRecord
         output.WriteString(FileVersion);
     });
 
-    /// <summary>A figure.</summary>
-    /// <param name="wallTime">When, in seconds since 1970.</param>
-    /// <param name="tag">The figure's name.</param>
+    /// <summary>Encodes a scalar value.</summary>
+    /// <param name="wallTime">Seconds since the Unix epoch.</param>
+    /// <param name="tag">The metric's name.</param>
     public static byte[] Scalar(double wallTime, long step, string tag, float value) => Frame(tag, output =>
     {
         int length = 1 + CodedOutputStream.ComputeStringSize(tag) + 1 + sizeof(float);
@@ -44,7 +46,7 @@ internal static class EventRecord
         output.WriteFloat(value);
     });
 
-    /// <summary>The figures of a file up to its end, or to where a process died while it wrote.</summary>
+    /// <summary>Reads the scalars of a file, stopping at the first incomplete or corrupt record.</summary>
     public static IEnumerable<(int Step, string Tag)> Read(byte[] file)
     {
         for (int at = 0; at + HeadBytes + TailBytes <= file.Length;)
@@ -109,7 +111,9 @@ internal static class EventRecord
         return record;
     }
 
-    /// <summary>CRC-32C, turned and shifted as these files want it, so that a checksum of data with a checksum is still one.</summary>
+    /// <summary>
+    /// The masked CRC-32C of the TFRecord format. Masking keeps the checksum effective for data that contains checksums.
+    /// </summary>
     private static uint Checksum(ReadOnlySpan<byte> data)
     {
         uint sum = uint.MaxValue;

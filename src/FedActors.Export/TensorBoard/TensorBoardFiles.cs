@@ -1,6 +1,6 @@
 namespace FedActors.Export.TensorBoard;
 
-/// <summary>Writes figures as files that <c>tensorboard --logdir DIR</c> shows: a folder for each run, and in it one for each site.</summary>
+/// <summary>Writes metrics for <c>tensorboard --logdir DIR</c>: a folder for each run, with a subfolder for each site.</summary>
 internal sealed class TensorBoardFiles(string directory) : IRunReceiver
 {
     private const int DigitsOfRun = 12, FoldersMax = 1000;
@@ -8,7 +8,7 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
     private readonly Dictionary<string, EventFolder> _folders = [];
     private string _root = "", _run = "";
 
-    public string Name => $"TensorBoard's files in {directory}";
+    public string Name => $"TensorBoard export to {directory}";
 
     public int Begin(ExportedRun run)
     {
@@ -33,16 +33,20 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
 
     public void Dispose()
     {
-        // None is open between two writes.
+        // No file stays open between writes.
     }
 
-    /// <summary>The folder of the run's name, unless another run of that name is there: then the first free one of name-2, name-3 and so on.</summary>
+    /// <summary>
+    /// Returns the folder named after the run. If a different run already uses it, returns the first free one of name-2, name-3
+    /// and so on.
+    /// </summary>
     private string FolderOf(string name)
     {
         string plain = Path.Combine(directory, NameOf(name));
         return Enumerable.Range(1, FoldersMax).Select(number => number == 1 ? plain : $"{plain}-{number}")
             .FirstOrDefault(folder => !EventFolder.FilesIn(folder).Any() || EventFolder.FilesIn(folder).Any(file => file.EndsWith(_run, StringComparison.Ordinal)))
-            ?? throw new IOException($"{FoldersMax} runs are called {name} there; remove some, or name another directory");
+            ?? throw new IOException($"the directory already has {FoldersMax} runs named {name}; remove some, or choose another "
+                + "directory");
     }
 
     private EventFolder FolderOfSite(string? site)
@@ -51,7 +55,7 @@ internal sealed class TensorBoardFiles(string directory) : IRunReceiver
         return _folders.TryGetValue(path, out EventFolder? known) ? known : _folders[path] = new EventFolder(path, _run);
     }
 
-    /// <summary>Names come from others and lead nowhere else.</summary>
+    /// <summary>Makes a name safe as a folder name. Names are untrusted and must not escape the directory.</summary>
     private static string NameOf(string name) =>
         name.Length <= FileNames.LengthMax / 2 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.') && !name.StartsWith('.') && !FileNames.IsReservedByWindows(name)
             ? name : FileNames.Distinct(name);

@@ -6,13 +6,13 @@ internal sealed class Axis
     private readonly double _from;
     private readonly double _to;
 
-    /// <param name="from">Where the axis starts in the drawing.</param>
-    /// <param name="to">Where it ends in the drawing.</param>
-    /// <param name="min">The least value, finite.</param>
-    /// <param name="max">The largest value, finite.</param>
-    /// <param name="ticks">About how many ticks.</param>
-    /// <param name="isWhole">Whether ticks stand at whole numbers only; the axis then ends with its values.</param>
-    /// <param name="isTight">Whether it ends with its values, and not with a tick.</param>
+    /// <param name="from">The drawing coordinate at which the axis starts.</param>
+    /// <param name="to">The drawing coordinate at which the axis ends.</param>
+    /// <param name="min">The smallest value; must be finite.</param>
+    /// <param name="max">The largest value; must be finite.</param>
+    /// <param name="ticks">The approximate number of ticks.</param>
+    /// <param name="isWhole">Whether ticks are at integers only. Implies <paramref name="isTight"/>.</param>
+    /// <param name="isTight">Whether the axis ends at its extreme values instead of the enclosing ticks.</param>
     public Axis(double from, double to, double min, double max, int ticks, bool isWhole = false, bool isTight = false)
     {
         (_from, _to) = (from, to);
@@ -27,7 +27,7 @@ internal sealed class Axis
         Decimals = Math.Clamp((int)Math.Ceiling(-Math.Log10(step) - 1e-9), 0, 12);
         for (double tick = Math.Ceiling((Min / step) - 1e-9) * step; tick <= Max + (step * 1e-6); tick += step)
         {
-            // Rounding leaves a zero with a sign or a trace.
+            // Rounding errors can turn zero into -0 or a tiny number.
             Ticks.Add(Math.Abs(tick) < step * 1e-6 ? 0 : tick);
         }
     }
@@ -36,12 +36,12 @@ internal sealed class Axis
 
     public double Max { get; }
 
-    /// <summary>Decimals that tell the ticks apart.</summary>
+    /// <summary>The number of decimal places needed to distinguish the ticks.</summary>
     public int Decimals { get; }
 
     public List<double> Ticks { get; } = [];
 
-    /// <summary>Where a value stands in the drawing.</summary>
+    /// <summary>Maps a value to its drawing coordinate.</summary>
     public double this[double value] => _from + ((value - Min) / (Max - Min) * (_to - _from));
 
     private static double RoundStep(double raw, bool isWhole)

@@ -8,7 +8,7 @@ internal sealed class FluidPlot
 {
     private readonly StringBuilder _svg = new();
 
-    /// <param name="description">What a screen reader says; null if the text beside the plot says the same.</param>
+    /// <param name="description">The text for screen readers, or null if the text next to the plot is equivalent.</param>
     public FluidPlot(string style, string? description) => _svg.Append($"<svg class=\"{style}\" ")
         .Append(description is null ? "aria-hidden=\"true\">" : $"role=\"img\" aria-label=\"{SvgCanvas.Escape(description)}\">");
 
@@ -18,7 +18,7 @@ internal sealed class FluidPlot
     public void Dot(double x, double y, string style) =>
         _svg.Append($"<circle class=\"{style}\" cx=\"{x:0.##}%\" cy=\"{y:0.##}%\" r=\"4\"/>");
 
-    /// <summary>An arrowhead at the left or right edge.</summary>
+    /// <summary>Draws an arrowhead at the left or right edge.</summary>
     public void Arrow(bool isLeft, double y, string style) =>
         _svg.Append($"<svg x=\"{(isLeft ? 0 : 100)}%\" y=\"{y:0.##}%\"><path class=\"{style}\" ")
             .Append($"d=\"M0 0l{(isLeft ? 7 : -7)} -4v8z\"/></svg>");
@@ -53,7 +53,7 @@ internal sealed class FluidPlot
 
     public string Finish() => _svg.Append("</svg>").ToString();
 
-    /// <summary>The plot in its margins, with the name of the vertical axis.</summary>
+    /// <summary>Returns the plot with its margins and the title of the vertical axis.</summary>
     public string Framed(string name) => $"<div class=\"frame\"><span>{SvgCanvas.Escape(name)}</span>{Finish()}</div>\n";
 
     public static IEnumerable<(double At, string Label)> TicksOf(Axis axis) =>

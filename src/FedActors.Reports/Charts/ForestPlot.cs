@@ -3,7 +3,8 @@ namespace FedActors.Reports.Charts;
 /// <summary>A forest plot as one strip for each row of a table, so that labels and figures remain text.</summary>
 internal sealed class ForestPlot
 {
-    // A wider axis would squeeze all other intervals into a point. Those that exceed it end in an arrow.
+    // Limits on the axis range, so that one wide interval does not squeeze the others into points. Clipped intervals end in an
+    // arrow.
     private const double RatioMax = 1000, BeyondEstimatesMax = 5;
     private const int TicksMax = 6;
 
@@ -14,7 +15,7 @@ internal sealed class ForestPlot
     private ForestPlot(Func<double, double> position, IReadOnlyList<double> ticks, double reference) =>
         (_position, _ticks, _reference) = (position, ticks, reference);
 
-    /// <param name="reference">Where the vertical line is.</param>
+    /// <param name="reference">The value at which the vertical reference line is drawn.</param>
     public static ForestPlot Linear(IEnumerable<Interval> intervals, double reference)
     {
         double[] values = [reference, .. Values(intervals)];

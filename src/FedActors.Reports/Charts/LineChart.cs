@@ -1,11 +1,11 @@
 namespace FedActors.Reports.Charts;
 
-/// <summary>One value along rounds or time.</summary>
+/// <summary>A line chart of one metric by round or by time.</summary>
 internal sealed class LineChart
 {
     private const double Width = 560, Height = 260, Left = 58, Right = 22, Top = 14, Bottom = 40;
 
-    // More points than this are thinned, the least and the largest of each stretch kept: as many as the picture has columns.
+    // Longer series are downsampled to the minimum and maximum of each segment. The limit is about the chart's width in pixels.
     private const int PointsMax = 1000;
 
     public required string Title { get; init; }
@@ -15,13 +15,13 @@ internal sealed class LineChart
     /// <summary>Whether the horizontal values are whole numbers.</summary>
     public required bool IsAlongWhole { get; init; }
 
-    /// <summary>How a value is written at a point.</summary>
+    /// <summary>Formats a value for a point's tooltip.</summary>
     public required Func<double, string> Format { get; init; }
 
-    /// <summary>Whether values are shares, written as percentages on the axis and never shown beyond 0 to 1.</summary>
+    /// <summary>Whether values are proportions. The axis then shows percentages and stays within 0 to 100 %.</summary>
     public bool IsShare { get; init; }
 
-    /// <summary>The picture; null where there is no finite point.</summary>
+    /// <summary>Returns the SVG, or null if no point is finite.</summary>
     public string? Draw(IReadOnlyList<(double Along, double Value)> all)
     {
         List<(double Along, double Value)> points = Thin([.. all.Where(p => double.IsFinite(p.Value) && double.IsFinite(p.Along))]);

@@ -1,9 +1,11 @@
 namespace FedActors.Reports.Charts;
 
-/// <summary>How the asked clients of each round ended: a stacked column a round, or a stretch of rounds where there are many.</summary>
+/// <summary>
+/// A stacked column chart of the selected sites' outcomes: one column per round, or per group of rounds in a long run.
+/// </summary>
 internal static class OutcomeChart
 {
-    /// <summary>More rounds than this share columns.</summary>
+    /// <summary>Runs with more rounds than this are grouped into columns.</summary>
     public const int ColumnsMax = 150;
 
     private const double Width = 1140, Height = 260, Left = 58, Right = 12, Top = 22, Bottom = 40;
@@ -11,13 +13,13 @@ internal static class OutcomeChart
     private static readonly (string Style, string Name, Func<ReportedRound, int> Of)[] Parts =
     [
         ("counted", "counted", row => row.Counted),
-        ("carried", "late from an earlier round, counted here", row => row.Carried),
+        ("carried", "carried over from an earlier round", row => row.Carried),
         ("straggler", "late", row => row.Stragglers),
-        ("dropped-out", "vanished or declined", row => row.Dropouts),
+        ("dropped-out", "dropped out or declined", row => row.Dropouts),
         ("refused", "refused", row => row.Refused),
     ];
 
-    /// <summary>The picture; null without rounds.</summary>
+    /// <summary>Returns the SVG, or null if there are no rounds.</summary>
     public static string? Draw(IReadOnlyList<ReportedRound> rows, IReadOnlyList<(int Round, int Attempt, string Reason)> failures)
     {
         if (rows.Count == 0)
@@ -30,7 +32,7 @@ internal static class OutcomeChart
         double highest = columns.Max(column => Parts.Sum(part => column.Average(part.Of)));
         var across = new Axis(Height - Bottom, Top, 0, Math.Max(highest, 1), 5);
         double pitch = (Width - Left - Right) / columns.Length, bar = Math.Min(pitch * 0.82, 60);
-        var svg = new SvgCanvas(Width, Height, "How the asked clients ended, by round",
+        var svg = new SvgCanvas(Width, Height, "Outcomes of the selected sites, by round",
             string.Join(", ", Parts.Select(part => $"{rows.Sum(row => (long)part.Of(row))} {part.Name}")));
         DrawAxis(svg, across);
         int numbered = (columns.Length + 19) / 20;
@@ -46,7 +48,8 @@ internal static class OutcomeChart
             }
         }
 
-        svg.Text((Left + Width - Right) / 2, Height - 6, "label middle", stretch == 1 ? "round" : $"round (means of {stretch} rounds a column)");
+        svg.Text((Left + Width - Right) / 2, Height - 6, "label middle", stretch == 1 ? "round" :
+            $"round (each column is the mean of {stretch} rounds)");
         return svg.Finish();
     }
 
@@ -80,7 +83,8 @@ internal static class OutcomeChart
     {
         if (failed.Count > 0)
         {
-            svg.Dot(middle, 9, 3.5, "failed", $"{failed.Count} failed, first round {failed[0].Round} attempt {failed[0].Attempt}: {failed[0].Reason}");
+            svg.Dot(middle, 9, 3.5, "failed", $"{failed.Count} failed; the first was round {failed[0].Round}, attempt "
+                + $"{failed[0].Attempt}: {failed[0].Reason}");
         }
     }
 }

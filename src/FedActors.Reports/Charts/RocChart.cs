@@ -1,7 +1,8 @@
 namespace FedActors.Reports.Charts;
 
 /// <summary>
-/// ROC curves on logarithmic scales: a few members found with hardly a wrong guess are as bad as many found by luck, and only there they are seen.
+/// ROC curves on logarithmic axes. Identifying a few members with almost no false positives is a serious leak, and linear axes
+/// hide it.
 /// </summary>
 /// <remarks>N. Carlini et al., "Membership inference attacks from first principles", IEEE S&amp;P 2022, section II-C.</remarks>
 internal static class RocChart
@@ -10,15 +11,18 @@ internal static class RocChart
 
     private static readonly string[] Styles = ["dropped-out", "straggler", "counted", "carried"];
 
-    /// <summary>The picture, with its legend.</summary>
-    /// <param name="title">What a screen reader says first.</param>
-    /// <param name="curves">The share of members found while so many of the others are taken for members, from 0 to all of them; at most four, one or more others.</param>
+    /// <summary>Returns the SVG with its legend.</summary>
+    /// <param name="title">The first text that a screen reader announces.</param>
+    /// <param name="curves">
+    /// At most four curves. Each holds the true-positive rate at 0, 1, ..., n false positives, for n of at least 1.
+    /// </param>
     public static string Draw(string title, IReadOnlyList<(string Name, IReadOnlyList<double> Found)> curves)
     {
         double least = 1.0 / curves.Max(curve => curve.Found.Count - 1);
         double X(double share) => Left + ((Width - Right - Left) * (1 - (Math.Log(Math.Max(share, least)) / Math.Log(least))));
         double Y(double share) => Height - Bottom - ((Height - Bottom - Top) * (1 - (Math.Log(Math.Max(share, least)) / Math.Log(least))));
-        var svg = new SvgCanvas(Width, Height, title, string.Join(", ", curves.Select(curve => $"{curve.Name}: {curve.Found[(curve.Found.Count - 1) / 100]:0.0 %} found at 1 % false")));
+        var svg = new SvgCanvas(Width, Height, title, string.Join(", ", curves.Select(curve =>
+            $"{curve.Name}: {curve.Found[(curve.Found.Count - 1) / 100]:0.0 %} true positives at 1 % false positives")));
         for (double tick = 1; tick >= least * (1 - 1e-9); tick /= 10)
         {
             svg.Line(Left, Y(tick), Width - Right, Y(tick), "grid");
@@ -34,7 +38,8 @@ internal static class RocChart
             svg.Path(Enumerable.Range(1, others).Select(wrong => (X((double)wrong / others), Y(found[wrong]))), $"roc {style}");
         }
 
-        svg.Text((Left + Width - Right) / 2, Height - 6, "label middle", "others taken for members; up: members found; thin line: a coin");
+        svg.Text((Left + Width - Right) / 2, Height - 6, "label middle", "false-positive rate (vertical: true-positive rate; "
+            + "thin line: chance)");
         return SvgCanvas.Legend(curves.Zip(Styles, (curve, style) => (style, curve.Name))) + svg.Finish();
     }
 }

@@ -3,13 +3,13 @@ namespace FedActors.Reports.Charts;
 /// <summary>Kaplan-Meier curves with confidence bands, and the numbers at risk under the time axis.</summary>
 internal static class SurvivalChart
 {
-    /// <summary>As many as there are colours that readers with a colour deficiency can tell apart.</summary>
+    /// <summary>The number of colours in the palette, which readers with a colour vision deficiency can distinguish.</summary>
     public const int CurvesMax = 6;
 
     /// <summary>More bands than this hide the curves.</summary>
     public const int BandsMax = 4;
 
-    /// <param name="end">The last time on the axis, which the panels of one analysis share; above 0.</param>
+    /// <param name="end">The last time on the axis, shared by all panels of an analysis. Must be positive.</param>
     public static string Draw(IReadOnlyList<SurvivalCurve> curves, double end, string timeName, bool hasBands)
     {
         var across = new Axis(100, 0, 0, 1, 5);

@@ -1,13 +1,15 @@
 namespace FedActors.Reports.Charts;
 
-/// <summary>Writes an inline SVG picture whose colours come from the page's style, so that it follows light and dark.</summary>
+/// <summary>
+/// Builds an inline SVG whose colours come from the page's style sheet, so that it follows the light or dark theme.
+/// </summary>
 internal sealed class SvgCanvas
 {
     private readonly StringBuilder _svg = new();
 
-    /// <param name="width">Drawing units; the page scales the picture.</param>
-    /// <param name="height">Drawing units.</param>
-    /// <param name="title">What a screen reader says first.</param>
+    /// <param name="width">The width in drawing units; the page scales the image.</param>
+    /// <param name="height">The height in drawing units.</param>
+    /// <param name="title">The first text that a screen reader announces.</param>
     public SvgCanvas(double width, double height, string title, string description) =>
         _svg.Append($"<svg viewBox=\"0 0 {width:0.##} {height:0.##}\" role=\"img\" aria-label=\"{Escape($"{title}. {description}")}\">\n");
 
@@ -31,7 +33,7 @@ internal sealed class SvgCanvas
     public static string Legend(IEnumerable<(string Style, string Name)> entries) =>
         $"<ul class=\"legend\">{string.Concat(entries.Select(e => $"<li><i class=\"{e.Style}\"></i>{Escape(e.Name)}</li>"))}</ul>\n";
 
-    /// <summary>Text that HTML and XML can hold: marks escaped, characters that XML has no place for replaced.</summary>
+    /// <summary>Escapes text for HTML and XML, and replaces characters that XML does not allow.</summary>
     public static string Escape(string text) => ShownText.Escape(text);
 
     private static string Close(string element, string? title) => title is null ? "/>\n" : $"><title>{Escape(title)}</title></{element}>\n";

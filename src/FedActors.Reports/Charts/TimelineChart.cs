@@ -1,24 +1,27 @@
 namespace FedActors.Reports.Charts;
 
 /// <summary>
-/// What each asked client did in an attempt at a round: a panel an attempt, a bar a client from the question to its end, shortest first.
-/// Of many rounds evenly spread ones are drawn, failed attempts among them; of many clients likewise.
+/// A timeline with one panel per attempt and one bar per selected site, from task to outcome, shortest first. If there are too
+/// many attempts or sites, an evenly spaced sample is drawn.
 /// </summary>
 internal static class TimelineChart
 {
-    /// <summary>The most attempts that are drawn.</summary>
+    /// <summary>The maximum number of attempts drawn.</summary>
     public const int PanelsMax = 24;
 
-    /// <summary>The most clients of an attempt that are drawn.</summary>
+    /// <summary>The maximum number of sites drawn per attempt.</summary>
     public const int BarsMax = 30;
 
     private const double Width = 1140, Gap = 22, TitleHeight = 20, AxisHeight = 18, LabelWidth = 44;
-    // More bars than this are drawn too thin for the centres' numbers.
+    // With more bars than this, the bars are too thin to label with site numbers.
     private const int LabelledMax = 20;
     private const int Columns = 4;
     private const double OneScaleRatioMax = 4;
 
-    /// <summary>The picture and how many attempts it shows of how many, whether on one scale; null without bars.</summary>
+    /// <summary>
+    /// Returns the SVG, the number of attempts shown and in total, and whether the panels share a scale. Returns null if there
+    /// are no bars.
+    /// </summary>
     public static (string Svg, int Shown, int Attempts, bool HasOneScale)? Draw(IReadOnlyList<TimelineBar> bars, IReadOnlyList<(int Round, int Attempt, string Reason)> failures)
     {
         TimelineBar[][] attempts = [.. bars.GroupBy(bar => (bar.Round, bar.Attempt)).OrderBy(group => group.Key).Select(group => group.ToArray())];
@@ -34,10 +37,11 @@ internal static class TimelineChart
         int lines = (shown.Length + Columns - 1) / Columns;
         double[] lengths = [.. shown.Select(panel => panel.Max(bar => bar.EndedSeconds - bar.StartedSeconds))];
         double longest = lengths.Max();
-        // One scale compares rounds; where a single long one would crush all others, each has its own.
+        // A shared scale makes rounds comparable, unless one long round would flatten all the others.
         bool hasOneScale = longest <= OneScaleRatioMax * lengths.Order().ElementAt(lengths.Length / 2);
-        var svg = new SvgCanvas(Width, (lines * (panelHeight + Gap)) - Gap, "What each asked client did",
-            $"{shown.Length} of {attempts.Length} attempts at rounds; bars run from the question to the update, the loss of the client or the close of the round");
+        var svg = new SvgCanvas(Width, (lines * (panelHeight + Gap)) - Gap, "Timeline of the selected sites",
+            $"{shown.Length} of {attempts.Length} attempts; each bar runs from sending the task until the update arrives, the "
+            + "site drops out or the round closes");
         HashSet<(int, int)> failed = [.. failures.Select(failure => (failure.Round, failure.Attempt))];
         for (int i = 0; i < shown.Length; i++)
         {
@@ -68,7 +72,8 @@ internal static class TimelineChart
             double y = top + (i * row), length = Math.Max(1.5, time[bar.EndedSeconds - bar.StartedSeconds] - time[0]);
             string detail = bar.Detail is null ? "" : $". {bar.Detail}";
             svg.Box(time[0], y + 1, length, row - 2, OutcomeText.Key(bar.Outcome),
-                $"centre {bar.Client}: {OutcomeText.Name(bar.Outcome)} after {Figures.Seconds(bar.EndedSeconds - bar.StartedSeconds)}{detail}");
+                $"site {bar.Client}: {OutcomeText.Name(bar.Outcome)} after "
+                + $"{Figures.Seconds(bar.EndedSeconds - bar.StartedSeconds)}{detail}");
             if (row >= 12)
             {
                 svg.Text(time[0] - 5, y + row - 2.5, "tick small end", $"{bar.Client}");

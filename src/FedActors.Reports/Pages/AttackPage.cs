@@ -1,7 +1,7 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>One page about attacks, with pictures as SVG in it; needs no other file.</summary>
-/// <param name="source">Where the pictures come from.</param>
+/// <summary>A self-contained report of a privacy attack, with inline SVG images.</summary>
+/// <param name="source">A description of the attacked data.</param>
 internal sealed class AttackPage(string attack, string source)
 {
     private readonly StringBuilder _body = new();
@@ -9,15 +9,18 @@ internal sealed class AttackPage(string attack, string source)
     public void AddTable(IEnumerable<string> head, IEnumerable<string[]> rows, string note) =>
         Section("Figures", $"{ReportPage.Table(head.Select(Text), rows.Select(row => row.Select(Text)))}<p class=\"soft\">{Text(note)}</p>\n");
 
-    /// <summary>Adds the ROC curves of models that were attacked alike, by likelihood ratio: the loss threshold finds nobody without many wrong guesses.</summary>
+    /// <summary>
+    /// Adds the ROC curves of the likelihood-ratio attack on several models. The loss-threshold attack is omitted, because it
+    /// identifies no members at low false-positive rates.
+    /// </summary>
     public void AddCurves(string title, IReadOnlyList<MembershipRow> rows) =>
         Section(title, RocChart.Draw(title, [.. rows.Select(row => (row.Setting, row.ByLikelihoodRatio.Found))]));
 
-    /// <summary>Adds square grey pictures, and under each what was computed.</summary>
+    /// <summary>Adds square greyscale images with their reconstructions below them.</summary>
     public void AddPictures(string title, IReadOnlyList<float[]> truth, IReadOnlyList<float[]> found) => Section(
-        title, $"<p class=\"soft\">The truth, and below it what was computed.</p>\n{Row(truth)}{Row(found)}");
+        title, $"<p class=\"soft\">Top: the original images. Bottom: their reconstructions.</p>\n{Row(truth)}{Row(found)}");
 
-    /// <summary>Writes <c>attack.html</c>, whole or not at all.</summary>
+    /// <summary>Writes <c>attack.html</c> atomically.</summary>
     public string Write(string directory)
     {
         Directory.CreateDirectory(directory);

@@ -1,16 +1,16 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>A comparison as a table for people, for spreadsheets and for programs.</summary>
+/// <summary>Renders a comparison as HTML, CSV and JSON.</summary>
 internal static class ComparisonTables
 {
     /// <summary>Marks a run that ended before its last round.</summary>
     public const string EarlyMark = "*";
 
-    public const string EarlyNote = $"{EarlyMark} the run failed before its last round; the figure is that of its last model.";
+    public const string EarlyNote = $"{EarlyMark} the run failed before its last round; the value is for its last model.";
 
     public static string Cell(ComparedRun run) => $"{Figures.Percent(run.Accuracy)}{(run.EndReason == "failed" ? EarlyMark : "")}";
 
-    /// <summary>One row for each run.</summary>
+    /// <summary>Returns a CSV table with one row for each run.</summary>
     public static string Csv(Comparison comparison)
     {
         var text = new StringBuilder($"{comparison.RowSetting},{comparison.ColumnSetting},accuracy,loss,committed_rounds,end\n");
@@ -22,7 +22,6 @@ internal static class ComparisonTables
         return text.ToString();
     }
 
-    /// <summary>One JSON object.</summary>
     public static string Json(Comparison comparison) => JsonSerializer.Serialize(
         new
         {
@@ -41,13 +40,13 @@ internal static class ComparisonTables
             }),
         });
 
-    /// <summary>One page that needs no other file.</summary>
+    /// <summary>Returns a self-contained HTML page.</summary>
     public static string Page(Comparison comparison, string command)
     {
         var page = new StringBuilder(ReportPage.Begin(Text(comparison.Scenario))).Append($"""
             <header><h1>{Text(comparison.Scenario)}</h1><p>{Text(comparison.Description)}</p></header>
             <section><h2>Accuracy of the last model</h2>
-            <p class="soft">Rows: {Text(comparison.RowSetting)}. Columns: {Text(comparison.ColumnSetting)}. Seed {comparison.Seed}.</p>
+            <p class="soft">Rows: {Text(comparison.RowSetting)}. Columns: {Text(comparison.ColumnSetting)}. Random seed {comparison.Seed}.</p>
             <div class="scroll"><table>
             <tr><th class="text"></th>
             """);
@@ -58,7 +57,9 @@ internal static class ComparisonTables
         }
 
         string note = comparison.Runs.Any(run => run.EndReason == "failed") ? $"<p class=\"soft\">{Text(EarlyNote)}</p>" : "";
-        return page.Append($"</table></div>{note}</section>\n<section><h2>Run it again</h2><p><code>{Text(command)}</code></p><p class=\"soft\">Beside this page: table.csv, summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
+        return page.Append($"</table></div>{note}</section>\n<section><h2>Run it "
+            + $"again</h2><p><code>{Text(command)}</code></p><p class=\"soft\">Data files in this folder: table.csv, "
+            + "summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
     }
 
     private static double? Finite(double? value) => value is { } number && double.IsFinite(number) ? number : null;

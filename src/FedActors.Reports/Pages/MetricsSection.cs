@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>The part of a report's page that says how good the model is: one line for the whole, then class by class, and what it takes for what.</summary>
+/// <summary>The report's section on model quality: a summary line, per-class metrics and the confusion matrix.</summary>
 internal static class MetricsSection
 {
     private const int ClassesMax = 40, ConfusionMax = 20;
@@ -14,7 +14,8 @@ internal static class MetricsSection
 
     private static string ByClass(IReadOnlyList<ClassMetrics> classes)
     {
-        string note = classes.Count > ClassesMax ? $"<p class=\"soft\">The {ClassesMax} of {classes.Count} classes that are found least; all are in summary.json.</p>\n" : "";
+        string note = classes.Count > ClassesMax ? $"<p class=\"soft\">The {ClassesMax} of {classes.Count} classes with the "
+            + "lowest recall; summary.json has all of them.</p>\n" : "";
         return note + ReportPage.Table(
             ["class", "rows", "found", "recall", "precision", "F1", "AUC"],
             classes.OrderBy(one => one.Recall ?? 2).Take(ClassesMax).Select(one => (string[])
@@ -24,10 +25,11 @@ internal static class MetricsSection
             ]));
     }
 
-    /// <summary>Each row is a true class, the deeper a cell's colour the more of its examples.</summary>
+    /// <summary>Draws the confusion matrix. Each row is a true class, and a cell's shade is its share of that row.</summary>
     private static string Confused(IReadOnlyList<ClassMetrics> classes, IReadOnlyList<IReadOnlyList<long>> confusion)
     {
-        var table = new StringBuilder("<h3>What the model takes for what</h3>\n<div class=\"scroll\"><table class=\"confusion\">\n<tr><th>is \\ taken for</th>");
+        var table = new StringBuilder("<h3>Confusion matrix</h3>\n<div class=\"scroll\"><table "
+            + "class=\"confusion\">\n<tr><th>actual \\ predicted</th>");
         table.AppendJoin("", classes.Select(one => $"<th>{Name(one)}</th>")).Append("</tr>\n");
         foreach (ClassMetrics one in classes)
         {

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>A number at the head of a plan's page.</summary>
-/// <param name="Value">As it is shown.</param>
-/// <param name="Detail">Its unit, or what it refers to.</param>
+/// <summary>A headline number of a privacy plan's page.</summary>
+/// <param name="Value">The formatted value.</param>
+/// <param name="Detail">The unit, or what the value refers to.</param>
 internal sealed record PlanFigure(string Name, string Value, string Detail);

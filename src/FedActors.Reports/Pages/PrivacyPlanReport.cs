@@ -1,18 +1,19 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>Writes a plan's page and its numbers.</summary>
+/// <summary>Writes a privacy plan's page and its JSON summary.</summary>
 internal static class PrivacyPlanReport
 {
     private const string SummaryName = "summary.json";
 
-    /// <summary>Says why a plan's report cannot go to a directory; null where it can.</summary>
+    /// <summary>Returns the reason why the report cannot be written to the directory, or null if it can.</summary>
     public static string? ObstacleAt(string directory) => ReportWriter.ObstacleAt(directory)
         ?? (Directory.Exists(directory) ? Directory.EnumerateFiles(directory).Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal)
-            .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName)) is { } other ? $"the directory holds {other} of a run's report" : null : null);
+            .FirstOrDefault(name => name is not (ReportWriter.PageName or SummaryName)) is { } other ?
+                $"the directory contains {other} from a run's report" : null : null);
 
     /// <summary>Writes the page and summary.json, replacing those of an earlier plan.</summary>
     /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory holds something else, or cannot be written to.</exception>
+    /// <exception cref="IOException">The directory contains other files or is not writable.</exception>
     public static string Write(string directory, PlanText plan, string command)
     {
         if (ObstacleAt(directory) is { } obstacle)
@@ -37,14 +38,15 @@ internal static class PrivacyPlanReport
 
         html.Append("</dl>\n</header>\n");
         var chart = new LineChart { Title = "Epsilon by round", AlongLabel = "round", IsAlongWhole = true, Format = value => $"{value:0.###}" };
-        string picture = chart.Draw([.. plan.Curve.Select(point => ((double)point.Round, point.Epsilon))]) ?? "<p>No epsilon bounds this plan.</p>\n";
+        string picture = chart.Draw([.. plan.Curve.Select(point => ((double)point.Round, point.Epsilon))]) ??
+            "<p>This plan has no finite epsilon.</p>\n";
         html.Append($"<section>\n<h2>{chart.Title}</h2>\n{picture}</section>\n<section>\n<h2>What it costs</h2>\n");
         foreach (string line in plan.Noise.Concat(plan.Costs))
         {
             html.Append($"<p>{Text(line)}</p>\n");
         }
 
-        html.Append("</section>\n<section>\n<h2>Epsilon after so many rounds</h2>\n")
+        html.Append("</section>\n<section>\n<h2>Epsilon at selected rounds</h2>\n")
             .Append(ReportPage.Table(["round", "epsilon"], plan.Curve.Select(point => (string[])[$"{point.Round}", $"{point.Epsilon:0.0000}"])));
         return html.Append($"</section>\n<section><h2>Compute it again</h2>\n<p><code>{Text(command)}</code></p></section>\n</main>\n</body>\n</html>\n").ToString();
     }

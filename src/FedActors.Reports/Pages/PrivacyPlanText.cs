@@ -1,18 +1,19 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>Says in sentences what a plan computes.</summary>
+/// <summary>Describes a privacy plan in sentences.</summary>
 internal static class PrivacyPlanText
 {
-    /// <summary>A plan of client-level privacy.</summary>
+    /// <summary>Describes a plan for client-level privacy.</summary>
     public static PlanText Of(PrivacyPlan plan) => new(
-        $"{plan.Rounds} rounds, {plan.Cohort} of {plan.Population} centres in each (rate {(double)plan.Cohort / plan.Population:0.######}), delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
+        $"{plan.Rounds} rounds, {plan.Cohort} of {plan.Population} sites in each (rate "
+        + $"{(double)plan.Cohort / plan.Population:0.######}), delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
         [.. Noise(plan)],
         plan.Accountant,
         plan.Curve,
         [
             new("epsilon", $"{plan.Epsilon:0.000}", $"after {plan.RoundsWithinBudget} rounds, {plan.Accountant}"),
             new("noise multiplier", $"{plan.NoiseMultiplier:0.000}", "of the clip bound"),
-            .. plan.Shares is { } shares ? (PlanFigure[])[new("noise of each centre", $"{shares.NoiseMultiplier:0.000}", "of the clip bound")] : [],
+            .. plan.Shares is { } shares ? (PlanFigure[])[new("noise per site", $"{shares.NoiseMultiplier:0.000}", "of the clip bound")] : [],
             new("noise on the mean", $"{plan.StddevOfMean:0.###e+0}", "standard deviation of a coordinate"),
             Signal(plan.CoordinateSignal, plan.VectorSignal, "whole update"),
         ],
@@ -20,9 +21,10 @@ internal static class PrivacyPlanText
         JsonSerializer.Serialize(plan, ReportJson.Default.PrivacyPlan));
 
     public static PlanText Of(ExamplePlan plan) => new(
-        $"{plan.Rounds} rounds of {plan.Steps} steps each at a centre of {plan.Examples} examples, {plan.Batch:0.##} in a batch, delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
+        $"{plan.Rounds} rounds of {plan.Steps} steps each at a site with {plan.Examples} examples, {plan.Batch:0.##} in a "
+        + $"batch, delta {plan.Delta:0.###e+0}, clip {plan.Clip:0.####}",
         [(plan.WantedEpsilon is { } wanted ? $"noise multiplier {plan.NoiseMultiplier:0.0000} for epsilon {wanted:0.####}" : Costs(plan.NoiseMultiplier, plan.Epsilon, plan.Accountant))
-            + $"; the centre adds it in every step ({plan.Mechanism})"],
+            + $"; the site adds it in every step ({plan.Mechanism})"],
         plan.Accountant,
         plan.Curve,
         [
@@ -34,14 +36,17 @@ internal static class PrivacyPlanText
         [
             OnCoordinate("mean gradient", plan.StddevOfMean, plan.CoordinateSignal, plan.Dimension is null),
             .. plan.VectorSignal is { } signal ? (string[])[$"noise on the whole gradient of {plan.Dimension} parameters: {Times(1 / signal)} times the clip bound in each step"] : [],
-            "Accounted is a centre that takes part in every round; one with fewer examples, with one more step in a pass, or with rounds of other runs may have spent more. Each centre keeps that account itself.",
+            "These numbers are for a site that takes part in every round. A site with fewer examples, with one more step per "
+            + "epoch, or with rounds in other runs may spend more. Each site keeps its own privacy account.",
         ],
         JsonSerializer.Serialize(plan, ReportJson.Default.ExamplePlan));
 
     private static IEnumerable<string> Noise(PrivacyPlan plan)
     {
         yield return plan.WantedEpsilon is { } wanted
-            ? $"noise multiplier {plan.NoiseMultiplier:0.0000} for epsilon {wanted:0.####} ({(plan.NoiseMultiplierPld is { } pld ? $"pld wants {pld:0.0000}, rdp" : "rdp wants")} {plan.NoiseMultiplierRdp:0.0000})"
+            ? $"noise multiplier {plan.NoiseMultiplier:0.0000} for epsilon {wanted:0.####} "
+                + $"({(plan.NoiseMultiplierPld is { } pld ? $"pld requires {pld:0.0000}, rdp" : "rdp requires")} "
+                + $"{plan.NoiseMultiplierRdp:0.0000})"
             : Costs(plan.NoiseMultiplier, plan.Epsilon, plan.Accountant);
         if (plan.RoundsWithinBudget < plan.Rounds)
         {
@@ -53,9 +58,10 @@ internal static class PrivacyPlanText
             yield break;
         }
 
-        yield return $"each centre adds {plan.Noise} noise of multiplier {shares.NoiseMultiplier:0.0000} to its own update";
-        yield return $"a round opens with {shares.SurvivorsMin} of {plan.Cohort} updates or more; with {shares.ColludersMax} of them colluding, noise of multiplier {shares.LeastMultiplier:0.0000} is left. "
-            + $"With nobody missing the sum has {shares.WholeMultiplier:0.0000}.";
+        yield return $"each site adds {plan.Noise} noise with multiplier {shares.NoiseMultiplier:0.0000} to its own update";
+        yield return $"a round is unmasked with at least {shares.SurvivorsMin} of {plan.Cohort} updates; if "
+            + $"{shares.ColludersMax} of these sites collude, noise with multiplier {shares.LeastMultiplier:0.0000} remains. "
+            + $"With no dropouts, the sum's multiplier is {shares.WholeMultiplier:0.0000}.";
     }
 
     private static IEnumerable<string> Signal(PrivacyPlan plan)
@@ -69,22 +75,25 @@ internal static class PrivacyPlanText
         string whole = $"noise on the whole update of {plan.Dimension} parameters: norm {Times(plan.Clip / signal)}, ";
         yield return signal >= 1
             ? whole + $"the clip bound is {Times(signal)} times that"
-            : whole + $"{Times(1 / signal)} times the clip bound; a cohort of {even:0} of {Math.Ceiling(even * plan.Population / plan.Cohort):0} centres at the same rate would make them equal. " +
-                "Fewer parameters, fewer rounds or a larger epsilon help too.";
+            : whole + $"{Times(1 / signal)} times the clip bound; a cohort of {even:0} of "
+                + $"{Math.Ceiling(even * plan.Population / plan.Cohort):0} sites at the same rate would make them equal. Fewer "
+                + "parameters, fewer rounds or a larger epsilon also help.";
     }
 
     private static string Sampling(PrivacyPlan plan) => plan.SamplingRate < 1
-        ? $"Accounted is Poisson sampling: each centre is in a round by a draw of its own, so that cohorts vary in size and the mean is divided by {plan.Cohort} all the same. " +
-            $"A run that takes exactly {plan.Cohort} centres is not covered by these numbers; without any credit for sampling its epsilon is {plan.EpsilonWithoutSampling:0.00}."
+        ? "The accounting assumes Poisson sampling: each site is selected independently, so cohorts vary in size, but the sum "
+            + $"is always divided by {plan.Cohort}. These numbers do not cover a run that selects exactly {plan.Cohort} sites; "
+            + $"without amplification by sampling, its epsilon is {plan.EpsilonWithoutSampling:0.00}."
         : plan.Cohort == plan.Population
-            ? "Every centre is in every round: nothing is gained by sampling, and none is counted on."
-            : "Centres that add noise know that they take part: no credit for sampling is counted on, as if every centre were in every round.";
+            ? "Every site takes part in every round, so there is no amplification by sampling."
+            : "Sites that add noise know that they take part, so the accounting claims no amplification by sampling: it "
+                + "assumes that every site is in every round.";
 
     private static string Costs(double noise, double epsilon, string accountant) => $"noise multiplier {noise:0.0000} costs epsilon {epsilon:0.0000} ({accountant})";
 
     private static string OnCoordinate(string of, double stddev, double signal, bool lacksDimension) =>
         $"noise on each coordinate of the {of}: standard deviation {stddev:0.###e+0}, the clip bound is {Times(signal)} times that"
-        + (lacksDimension ? " (--dimension tells how it is for the whole of it)" : "");
+        + (lacksDimension ? " (pass --dimension to see the noise on the whole vector)" : "");
 
     private static PlanFigure Signal(double coordinate, double? vector, string whole) =>
         new("signal to noise", vector is { } signal ? $"{signal:0.###}" : $"{coordinate:0.##}", vector is null ? "one coordinate" : whole);

@@ -1,36 +1,35 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>Everything a report shows, as it stood when the run ended.</summary>
+/// <summary>The data that a report shows, captured when the run ended.</summary>
 internal sealed record ReportContents
 {
-    /// <summary>The end of the run in one object.</summary>
     public required RunSummary Summary { get; init; }
 
-    /// <summary>One or two sentences on what was run.</summary>
+    /// <summary>One or two sentences that describe the run.</summary>
     public required string Description { get; init; }
 
-    /// <summary>Whether seconds are simulated ones.</summary>
+    /// <summary>Whether times are simulated.</summary>
     public required bool IsVirtualTime { get; init; }
 
-    /// <summary>The command that repeats or continues the run; shown at the foot of the page.</summary>
+    /// <summary>The command that repeats or resumes the run; shown at the bottom of the page.</summary>
     public required string Command { get; init; }
 
     /// <summary>The committed rounds in order.</summary>
     public required IReadOnlyList<ReportedRound> Rows { get; init; }
 
-    /// <summary>What asked clients did.</summary>
+    /// <summary>One bar for each task that was sent to a site.</summary>
     public required IReadOnlyList<TimelineBar> Bars { get; init; }
 
-    /// <summary>Bars that were counted and not kept.</summary>
+    /// <summary>The number of bars that exceeded the limit and were not recorded.</summary>
     public long BarsLeftOut { get; init; }
 
     /// <summary>Attempts that failed, with the reason.</summary>
     public required IReadOnlyList<(int Round, int Attempt, string Reason)> Failures { get; init; }
 
-    /// <summary>Who holds what, as an SVG document; null where the run has no data.</summary>
+    /// <summary>An SVG chart of how the data is divided among sites, or null if the run has no data.</summary>
     public string? PartitionSvg { get; init; }
 
-    /// <summary>The contents of a log whose run has ended.</summary>
+    /// <summary>Collects the contents from the log of a finished run.</summary>
     public static ReportContents Of(
         RunLog log, RunSummary summary, string description, string command, bool isVirtualTime, string? partitionSvg) => new()
         {

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>The page of a report: no script, nothing loaded from elsewhere, readable by screen readers.</summary>
+/// <summary>Renders a run's report as a self-contained, accessible HTML page without scripts.</summary>
 internal sealed class ReportPage(ReportContents contents)
 {
     private const int TableRowsMax = 40, FailuresMax = 20, MinutesFrom = 600, HoursFrom = 4 * 3600;
@@ -9,7 +9,7 @@ internal sealed class ReportPage(ReportContents contents)
 
     private RunSummary Summary => contents.Summary;
 
-    /// <summary>In which unit the run's time can be read along an axis.</summary>
+    /// <summary>The unit of the time axis, chosen by the run's duration.</summary>
     private (double Seconds, string Name) TimeUnit => contents.Rows is [.., { ClosedSeconds: var last }] && last > MinutesFrom ? last > HoursFrom ? (3600, "hours") : (60, "minutes") : (1, "seconds");
 
     private string TimeName => contents.IsVirtualTime ? $"virtual {TimeUnit.Name}" : TimeUnit.Name;
@@ -26,11 +26,13 @@ internal sealed class ReportPage(ReportContents contents)
 
         if (Summary.Best is { By: not ("accuracy" or "loss") and var by } && !labels.Contains(by))
         {
-            DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false, "Nobody measured it by round.");
+            DrawCurves(MetricText.Title(by), row => row.Measure, value => MetricText.Score(value), isShare: false,
+                "This metric was not measured by round.");
         }
 
-        DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true, "Nobody measured accuracy in this run.");
-        DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false, "Nobody measured a loss in this run.");
+        DrawCurves("Accuracy", row => row.Accuracy, value => Figures.Percent(value), isShare: true,
+            "Accuracy was not measured in this run.");
+        DrawCurves("Loss", row => row.Loss, value => Figures.Loss(value), isShare: false, "Loss was not measured in this run.");
         DrawMetrics();
         DrawOutcomes();
         DrawTimeline();
@@ -43,8 +45,8 @@ internal sealed class ReportPage(ReportContents contents)
         return _html.Append("</main>\n</body>\n</html>\n").ToString();
     }
 
-    /// <summary>Everything before the first heading of a page.</summary>
-    /// <param name="title">Escaped.</param>
+    /// <summary>Returns the start of a page, up to its first heading.</summary>
+    /// <param name="title">The page title, already escaped.</param>
     internal static string Begin(string title) => $"""
         <!doctype html>
         <html lang="en">
@@ -62,9 +64,9 @@ internal sealed class ReportPage(ReportContents contents)
 
         """;
 
-    /// <summary>A table that scrolls where it is wider than the page.</summary>
-    /// <param name="heads">One for each column, escaped.</param>
-    /// <param name="rows">As many cells each, escaped.</param>
+    /// <summary>Returns a table that scrolls horizontally if it is wider than the page.</summary>
+    /// <param name="heads">The column headings, already escaped.</param>
+    /// <param name="rows">The rows, with one escaped cell for each heading.</param>
     internal static string Table(IEnumerable<string> heads, IEnumerable<IEnumerable<string>> rows)
     {
         var table = new StringBuilder($"<div class=\"scroll\"><table>\n<tr>{string.Concat(heads.Select(head => $"<th>{head}</th>"))}</tr>\n");
@@ -83,27 +85,29 @@ internal sealed class ReportPage(ReportContents contents)
         _html.Append(Summary.Approximate is { } note ? $"<p><strong>Note:</strong> {Text(note)}</p>\n" : "");
         _html.Append(Summary.Leak is { } leak ? $"<p><strong>Warning:</strong> {Text($"{leak}")}</p>\n" : "").Append("<dl class=\"facts\">\n");
         Fact("rounds committed", $"{Summary.CommittedRounds}", $"of {Summary.Rounds}");
-        Fact("accuracy", Figures.Percent(Summary.Accuracy), Summary.IsOfCentres ? "of the centres' own models, on average" : On());
+        Fact("accuracy", Figures.Percent(Summary.Accuracy), Summary.IsOfCentres ? "mean of the sites' own models" : On());
         Fact("loss", Figures.Loss(Summary.Loss), Summary.IsOfCentres ? "of the last model" : On());
         if (Summary.Best is { } best)
         {
-            Fact("best model", $"round {best.Round}", $"{MetricText.Title(best.By)} {best.Value:0.####}; it is what the run leaves");
+            Fact("best model", $"round {best.Round}", $"{MetricText.Title(best.By)} {best.Value:0.####}; the run's final model");
         }
 
-        Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds), $"{Figures.Seconds(Summary.WallSeconds)} real");
-        Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} came late");
-        Happened("stragglers", Summary.Stragglers, "late at the close");
-        Happened("dropouts", Summary.Dropouts, "vanished or declined");
-        Happened("joins", Summary.Joins, "while training");
-        Happened("updates refused", Summary.Refused, "at admission");
-        Happened("failed attempts", Summary.FailedAttempts, "at rounds, tried again");
+        Fact(contents.IsVirtualTime ? "virtual time" : "time", Figures.Seconds(Summary.VirtualSeconds),
+            $"{Figures.Seconds(Summary.WallSeconds)} wall-clock");
+        Fact("updates counted", Figures.Count(Summary.ClientUpdates), $"{Figures.Count(Summary.LateUpdates)} arrived late");
+        Happened("stragglers", Summary.Stragglers, "missed the end of their round");
+        Happened("dropouts", Summary.Dropouts, "disconnected or declined");
+        Happened("joins", Summary.Joins, "during training");
+        Happened("updates refused", Summary.Refused, "failed validation");
+        Happened("failed attempts", Summary.FailedAttempts, "their rounds were retried");
         _html.Append("</dl>\n</header>\n");
     }
 
     private string Ended()
     {
         string reason = Summary.EndDetail.Length == 0 ? Summary.EndReason : Summary.EndDetail;
-        return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. Seed {Summary.Seed}.";
+        return $"The run {(Summary.EndReason == "failed" ? "has failed" : "has ended")}: {reason.TrimEnd('.')}. Random seed "
+            + $"{Summary.Seed}.";
     }
 
     private string On() => MetricText.Basis(Summary) is { } rows ? $"on {rows}" : "of the last model";
@@ -112,7 +116,8 @@ internal sealed class ReportPage(ReportContents contents)
     {
         if (Summary.Metrics is { } metrics)
         {
-            Section($"How good the model is {On()}", MetricsSection.Draw(metrics));
+            Section("Quality of the model, measured "
+                + $"{(MetricText.Basis(Summary) is null ? "after the last round" : On())}", MetricsSection.Draw(metrics));
         }
 
         if (Summary.Validation is { } validation)
@@ -124,7 +129,7 @@ internal sealed class ReportPage(ReportContents contents)
     private void Fact(string name, string value, string detail) =>
         _html.Append($"<div><dt>{Text(name)}</dt><dd>{Text(value)}<small>{Text(detail)}</small></dd></div>\n");
 
-    /// <summary>What has not happened needs no place.</summary>
+    /// <summary>Adds a count to the header unless it is zero.</summary>
     private void Happened(string name, long count, string detail)
     {
         if (count > 0)
@@ -155,10 +160,10 @@ internal sealed class ReportPage(ReportContents contents)
     private void DrawOutcomes()
     {
         string? chart = OutcomeChart.Draw(contents.Rows, contents.Failures);
-        Section("How the asked clients ended", chart is null
+        Section("Outcomes of the selected sites", chart is null
             ? "<p class=\"soft\">No round was committed.</p>\n"
-            : SvgCanvas.Legend([("counted", "counted"), ("carried", "late from an earlier round, counted here"), ("straggler", "late"),
-                ("dropped-out", "vanished or declined"), ("refused", "refused"), ("failed", "an attempt at the round failed")]) + chart);
+            : SvgCanvas.Legend([("counted", "counted"), ("carried", "carried over from an earlier round"), ("straggler", "late"),
+                ("dropped-out", "dropped out or declined"), ("refused", "refused"), ("failed", "failed attempt")]) + chart);
     }
 
     private void DrawTimeline()
@@ -168,11 +173,12 @@ internal sealed class ReportPage(ReportContents contents)
             return;
         }
 
-        string shown = chart.Shown < chart.Attempts ? $"{chart.Shown} of {chart.Attempts} attempts, evenly spread; " : "";
+        string shown = chart.Shown < chart.Attempts ? $"{chart.Shown} of {chart.Attempts} attempts, evenly spaced. " : "";
         string left = contents.BarsLeftOut > 0 ? $" {Figures.Count(contents.BarsLeftOut)} later bars were not recorded." : "";
-        string note = $"<p class=\"soft\">{shown}seconds since the round began{(chart.HasOneScale ? "" : ", each round on a scale of its own")}; the number is the centre's." +
-            $" At most {TimelineChart.BarsMax} centres of a round are drawn.{left}</p>\n";
-        Section("Who trained, who was late, who vanished",
+        string note = $"<p class=\"soft\">{shown}Bars show seconds since the round "
+            + $"began{(chart.HasOneScale ? "" : ", each round on its own scale")}, and are labelled with site numbers. At most "
+            + $"{TimelineChart.BarsMax} sites are drawn per round.{left}</p>\n";
+        Section("Timeline of the rounds",
             note + SvgCanvas.Legend([.. OutcomeText.Ended.Select(outcome => (OutcomeText.Key(outcome), OutcomeText.Name(outcome)))]) + chart.Svg);
     }
 
@@ -183,7 +189,7 @@ internal sealed class ReportPage(ReportContents contents)
             return;
         }
 
-        var chart = new LineChart { Title = "Members by time", AlongLabel = TimeName, IsAlongWhole = false, Format = value => $"{value:0}" };
+        var chart = new LineChart { Title = "Connected sites by time", AlongLabel = TimeName, IsAlongWhole = false, Format = value => $"{value:0}" };
         Section(chart.Title, chart.Draw([.. contents.Rows.Select(row => (row.ClosedSeconds / TimeUnit.Seconds, (double)row.Members))]) ?? "");
     }
 
@@ -201,14 +207,14 @@ internal sealed class ReportPage(ReportContents contents)
         }
 
         _html.Append("</div>\n");
-        Section("Centre by centre", SitesSection.Table(centres));
+        Section("Results by site", SitesSection.Table(centres));
     }
 
     private void DrawPartition()
     {
         if (contents.PartitionSvg is { } svg)
         {
-            Section("Who holds what", $"<div class=\"partition\">\n{svg}</div>\n");
+            Section("Data by site", $"<div class=\"partition\">\n{svg}</div>\n");
         }
     }
 
@@ -219,7 +225,8 @@ internal sealed class ReportPage(ReportContents contents)
             return;
         }
 
-        var table = new StringBuilder("<div class=\"scroll\"><table>\n<tr><th>round</th><th>attempt</th><th class=\"text\">why</th></tr>\n");
+        var table = new StringBuilder("<div class=\"scroll\"><table>\n<tr><th>round</th><th>attempt</th><th "
+            + "class=\"text\">reason</th></tr>\n");
         foreach ((int round, int attempt, string reason) in contents.Failures.Take(FailuresMax))
         {
             table.Append($"<tr><td>{round}</td><td>{attempt}</td><td class=\"text\">{Text(reason)}</td></tr>\n");
@@ -233,14 +240,16 @@ internal sealed class ReportPage(ReportContents contents)
     {
         IReadOnlyList<int> shown = Figures.Spread(contents.Rows.Count, TableRowsMax);
         string table = Table(
-            ["round", "closed at", "members", "asked", "counted", "carried", "late", "vanished", "refused", "accuracy", "loss", "real time"],
+            ["round", "closed at", "sites", "selected", "counted", "carried over", "late", "dropped out", "refused", "accuracy", "loss",
+                "wall-clock time"],
             shown.Select(i => contents.Rows[i]).Select(row => (string[])
             [
                 $"{row.Round}", Figures.Seconds(row.ClosedSeconds), $"{row.Members}", $"{row.Asked}", $"{row.Counted}", $"{row.Carried}",
                 $"{row.Stragglers}", $"{row.Dropouts}", $"{row.Refused}", Figures.Percent(row.Accuracy), Figures.Loss(row.Loss), Figures.Seconds(row.WallSeconds),
             ]));
         string note = shown.Count < contents.Rows.Count
-            ? $"<p class=\"soft\">{shown.Count} of {contents.Rows.Count} rounds, evenly spread; all are in rounds.csv.</p>\n" : "";
+            ? $"<p class=\"soft\">{shown.Count} of {contents.Rows.Count} rounds, evenly spaced; rounds.csv has all of "
+                + "them.</p>\n" : "";
         Section("Rounds", $"{note}{table}");
     }
 
@@ -248,7 +257,8 @@ internal sealed class ReportPage(ReportContents contents)
     {
         _html.Append($"<section><h2>Run it again</h2>\n<p><code>{Text(contents.Command)}</code></p>\n");
         _html.Append($"<p class=\"soft\">Model <code>{Text(Summary.ModelDigest)}</code> (SHA-256 of its safetensors file). ");
-        _html.Append("Beside this page: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, summary.json.</p></section>\n");
+        _html.Append("Data files in this folder: rounds.csv, rounds.jsonl, timeline.csv, centres.csv, "
+            + "summary.json.</p></section>\n");
     }
 
     private void Section(string title, string body) => _html.Append($"<section>\n<h2>{Text(title)}</h2>\n{body}</section>\n");

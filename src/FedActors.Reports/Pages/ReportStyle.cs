@@ -1,6 +1,9 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>The page's style: system fonts, Okabe and Ito's colours, light and dark by the reader's own setting.</summary>
+/// <summary>
+/// The report's style sheet: system fonts, the Okabe-Ito palette, and a light or dark theme according to the reader's
+/// preference.
+/// </summary>
 internal static class ReportStyle
 {
     public const string Css = """

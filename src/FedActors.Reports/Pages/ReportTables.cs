@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Pages;
 
-/// <summary>The tables beside a report's page: CSV after RFC 4180 with a header, numbers with a point and all their digits.</summary>
+/// <summary>A report's data files, as RFC 4180 CSV with a header. Numbers have a decimal point and full precision.</summary>
 internal static class ReportTables
 {
     public static string RoundsCsv(IReadOnlyList<ReportedRound> rows)
@@ -48,7 +48,10 @@ internal static class ReportTables
         return text.ToString();
     }
 
-    /// <summary>A name that another column has, or that a spreadsheet would take for a formula, gets a prefix.</summary>
+    /// <summary>
+    /// Returns a metric's column name, with a prefix if it collides with another column or would be read as a spreadsheet
+    /// formula.
+    /// </summary>
     private static string ColumnOf(string label, string[] taken)
     {
         string name = taken.Contains(label) || label.TrimStart()[0] is '=' or '+' or '-' or '@' ? $"metric_{label}" : label;

@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Pages;
 
 /// <summary>
-/// Writes a report's directory: one self-contained page and the tables behind it. Everything is drawn and written under other names first and
-/// then takes the place of an earlier report's files, so that a report that fails leaves the earlier one; no other file is ever touched.
+/// Writes a report directory: a self-contained page and its data files. All files are written under temporary names and then
+/// renamed, so a failure leaves the previous report intact. Files that do not belong to a report are never touched.
 /// </summary>
 internal static class ReportWriter
 {
@@ -13,12 +13,15 @@ internal static class ReportWriter
 
     private const string PartialEnding = ".partial";
 
-    // The page is last: where it is, the rest is there too.
+    // The page is written last, so its presence implies that the other files exist.
     private static readonly string[] RunNames = ["rounds.csv", "rounds.jsonl", "timeline.csv", "centres.csv", SummaryName, PageName];
     private static readonly string[] ComparisonNames = ["table.csv", SummaryName, PageName];
     private static readonly string[] Names = [.. RunNames.Union(ComparisonNames)];
 
-    /// <summary>Says why a report cannot go to a directory; null where it can, because the directory is new, empty or holds a report and nothing else.</summary>
+    /// <summary>
+    /// Returns the reason why a report cannot be written to the directory, or null if the directory is new, is empty or
+    /// contains only a report.
+    /// </summary>
     public static string? ObstacleAt(string directory)
     {
         if (File.Exists(directory))
@@ -35,37 +38,37 @@ internal static class ReportWriter
             .Select(path => Path.GetFileName(path)).Order(StringComparer.Ordinal).FirstOrDefault();
         if (foreign is not null)
         {
-            return $"the directory holds {foreign}, which is not a report's";
+            return $"the directory contains {foreign}, which is not part of a report";
         }
 
         bool isOthersPage = File.Exists(Path.Combine(directory, PageName)) && !File.Exists(Path.Combine(directory, SummaryName));
-        return isOthersPage ? $"the directory holds {PageName} without a report's {SummaryName}, so that it is not known to be a report's" : null;
+        return isOthersPage ? $"the directory contains {PageName} but no {SummaryName}, so it may not be a report" : null;
     }
 
-    /// <summary>Writes the report, replacing the files of one that is there.</summary>
+    /// <summary>Writes the report, replacing any existing one.</summary>
     /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
     public static string Write(string directory, ReportContents contents) => Write(directory,
     [
         .. ResultCsv.Files([new AnalysisResult("") { Name = "model", Validation = contents.Summary.Validation }]),
         .. RunNames.Zip(Draw(contents)),
     ]);
 
-    /// <summary>Writes the report of a comparison, replacing the files of a report that is there.</summary>
+    /// <summary>Writes the report of a comparison, replacing any existing report.</summary>
     /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
     public static string Write(string directory, Comparison comparison, string command) => Write(
         directory, ComparisonTables.Csv(comparison), ComparisonTables.Json(comparison), ComparisonTables.Page(comparison, command));
 
     /// <summary>Writes a table, its JSON and its page under the file names of a comparison.</summary>
     /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
     public static string Write(string directory, string csv, string json, string page) =>
         Write(directory, [.. ComparisonNames.Zip([csv, json + "\n", page])]);
 
-    /// <summary>Writes these files in their order, and deletes the other files of an earlier report.</summary>
+    /// <summary>Writes the files in order, then deletes any other files of an earlier report.</summary>
     /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
     public static string Write(string directory, IReadOnlyList<(string Name, string Text)> files)
     {
         if (ObstacleAt(directory) is { } obstacle)
@@ -105,7 +108,7 @@ internal static class ReportWriter
         bool isPartial = name.EndsWith(PartialEnding, StringComparison.Ordinal);
         name = isPartial ? name[..^PartialEnding.Length] : name;
 
-        // A user's own data may be called survival.csv; beside a summary it is a report's.
+        // A user's data file could also be named survival.csv. It counts as a report file only if a summary is next to it.
         bool isResult = ResultCsv.IsName(name) && (isPartial || File.Exists(Path.Combine(Path.GetDirectoryName(path)!, SummaryName)));
         return (Names.Contains(name) || isResult) && !Directory.Exists(path);
     }

@@ -1,18 +1,18 @@
 namespace FedActors.Reports.PrivacyPlans;
 
-/// <summary>What has been spent after a round.</summary>
-/// <param name="Round">1 or more.</param>
-/// <param name="Epsilon">At the plan's delta.</param>
+/// <summary>The privacy budget spent after a round.</summary>
+/// <param name="Round">The round, counted from 1.</param>
+/// <param name="Epsilon">Epsilon at the plan's delta.</param>
 internal sealed record EpsilonPoint(int Round, double Epsilon)
 {
-    // A curve of so many points looks smooth; each costs an accounting.
+    // Enough points for a smooth curve. Each point requires a run of the accountant.
     private const int CurvePoints = 24;
 
-    /// <summary>The rounds after which people want to know: 1, a tenth, a half, all.</summary>
-    /// <param name="rounds">All of them, 1 or more.</param>
+    /// <summary>Returns the rounds to highlight: the first, and 10 %, 50 % and 100 % of the run.</summary>
+    /// <param name="rounds">The total number of rounds, at least 1.</param>
     internal static IReadOnlyList<int> Milestones(int rounds) => [.. new[] { 1, rounds / 10, rounds / 2, rounds }.Where(round => round >= 1).Distinct().Order()];
 
-    /// <summary>The rounds of a curve, milestones included.</summary>
+    /// <summary>Returns the rounds at which the curve is computed, including the milestones.</summary>
     internal static IEnumerable<int> Stops(int rounds) =>
         Enumerable.Range(1, CurvePoints).Select(i => (int)Math.Max(1, (long)rounds * i / CurvePoints)).Concat(Milestones(rounds)).Distinct().Order();
 }

@@ -1,18 +1,21 @@
 namespace FedActors.Reports.PrivacyPlans;
 
-/// <summary>What example-level privacy costs a centre that takes part in every round, by the account that its node keeps.</summary>
+/// <summary>
+/// The example-level privacy cost for a site that takes part in every round, computed with the same accountant as its node
+/// uses.
+/// </summary>
 internal sealed record ExamplePlan : NoisePlan
 {
     /// <summary><c>dp-sgd</c> or <c>dp-ftrl</c>.</summary>
     public required string Mechanism { get; init; }
 
-    /// <summary>Examples of the centre.</summary>
+    /// <summary>The number of examples at the site.</summary>
     public required long Examples { get; init; }
 
-    /// <summary>Examples in a step's batch, on average.</summary>
+    /// <summary>The expected batch size.</summary>
     public required double Batch { get; init; }
 
-    /// <summary>Steps in each round.</summary>
+    /// <summary>The number of steps per round.</summary>
     public required int Steps { get; init; }
 
     /// <summary>Standard deviation of the noise on each coordinate of a batch's mean gradient.</summary>
@@ -20,12 +23,15 @@ internal sealed record ExamplePlan : NoisePlan
 
     public override double CoordinateSignal => Batch / NoiseMultiplier;
 
-    /// <summary>The plan for a wanted epsilon.</summary>
-    /// <param name="local">With <see cref="LocalTraining.ExamplePrivacy"/>, whose noise is computed, whatever it says.</param>
-    /// <param name="examples">Of the centre, 1 or more.</param>
-    /// <param name="rounds">In which it trains, 1 or more.</param>
-    /// <param name="dimension">Of the model; null where not known.</param>
-    /// <param name="epsilon">Positive and finite.</param>
+    /// <summary>Returns the plan that meets a target epsilon.</summary>
+    /// <param name="local">
+    /// Training settings with <see cref="LocalTraining.ExamplePrivacy"/>. Its noise multiplier is replaced by the calibrated
+    /// one.
+    /// </param>
+    /// <param name="examples">The number of examples at the site, at least 1.</param>
+    /// <param name="rounds">The number of rounds in which the site trains, at least 1.</param>
+    /// <param name="dimension">The number of model parameters, or null if unknown.</param>
+    /// <param name="epsilon">The target; must be positive and finite.</param>
     public static ExamplePlan For(LocalTraining local, long examples, int rounds, int? dimension, double epsilon)
     {
         ExamplePrivacy privacy = Require(local, examples);
@@ -35,7 +41,7 @@ internal sealed record ExamplePlan : NoisePlan
         return Of(With(multiplier), examples, rounds, dimension) with { WantedEpsilon = epsilon };
     }
 
-    /// <summary>What the task's own noise costs.</summary>
+    /// <summary>Returns the plan for the configured noise multiplier.</summary>
     public static ExamplePlan Of(LocalTraining local, long examples, int rounds, int? dimension)
     {
         ExamplePrivacy privacy = Require(local, examples);
@@ -56,11 +62,14 @@ internal sealed record ExamplePlan : NoisePlan
         };
     }
 
-    /// <summary>The plan of the centre that spends most. That need not be the smallest: one example beyond a whole batch is one more step in each pass.</summary>
-    /// <param name="examples">Of each centre.</param>
+    /// <summary>
+    /// Returns the plan of the site that spends the most. This is not always the smallest site: one example beyond a full batch
+    /// adds a step to every epoch.
+    /// </summary>
+    /// <param name="examples">The number of examples at each site.</param>
     public static ExamplePlan OfCostliest(LocalTraining local, IEnumerable<long> examples, int rounds, int? dimension)
     {
-        // Among centres with as many steps, the smallest draws each example most often.
+        // Among sites with the same number of steps, the smallest has the highest sampling rate.
         long[] candidates = [.. examples.GroupBy(local.StepsOn, (_, alike) => alike.Min()).Order()];
         double delta = Require(local, candidates[0]).Delta;
         var accountant = new RdpAccountant();
@@ -72,7 +81,8 @@ internal sealed record ExamplePlan : NoisePlan
         ExamplePrivacy privacy = local.ExamplePrivacy ?? throw new ArgumentException("The run has no example-level privacy to plan; set training.example-privacy.noise-multiplier.", nameof(local));
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(examples);
         return privacy.Delta < 1.0 / examples ? privacy : throw new ArgumentException(
-            $"delta is {privacy.Delta:0.######e+0} with {examples} examples in a centre; allowed: above 0 and below 1/{examples} = {1.0 / examples:0.###e+0}, because at "
-            + "delta = 1/n a mechanism may publish one example in n outright and still be called private.");
+            $"delta is {privacy.Delta:0.######e+0} with {examples} examples at a site; allowed: above 0 and below 1/{examples} "
+            + $"= {1.0 / examples:0.###e+0}, because at delta = 1/n a mechanism may publish one example in n outright and still "
+            + "be called private.");
     }
 }

@@ -1,36 +1,38 @@
 namespace FedActors.Reports.PrivacyPlans;
 
-/// <summary>What every plan says, whether centres or their examples are protected.</summary>
+/// <summary>The values common to client-level and example-level privacy plans.</summary>
 internal abstract record NoisePlan
 {
     public required int Rounds { get; init; }
 
-    /// <summary>The chance of a privacy failure that is put up with.</summary>
+    /// <summary>The accepted probability that the privacy guarantee fails.</summary>
     public required double Delta { get; init; }
 
     /// <summary>The clip bound on the norm of an update, or of one example's gradient.</summary>
     public required double Clip { get; init; }
 
-    /// <summary>Parameters of the model; null where not told.</summary>
+    /// <summary>The number of model parameters, or null if unknown.</summary>
     public required int? Dimension { get; init; }
 
-    /// <summary>Whose epsilon the plan keeps: <c>pld</c> or <c>rdp</c>.</summary>
+    /// <summary>The accountant that computes epsilon: <c>pld</c> or <c>rdp</c>.</summary>
     public required string Accountant { get; init; }
 
-    /// <summary>The wanted epsilon; null where the noise was given instead.</summary>
+    /// <summary>The target epsilon, or null if the noise multiplier was given instead.</summary>
     public double? WantedEpsilon { get; init; }
 
-    /// <summary>Standard deviation of the noise that is accounted, on the sum of a cohort or a batch, over the clip bound.</summary>
+    /// <summary>
+    /// The standard deviation of the accounted noise on the sum of a cohort or batch, divided by the clip bound.
+    /// </summary>
     public required double NoiseMultiplier { get; init; }
 
-    /// <summary>Epsilon after some rounds, the last one included.</summary>
+    /// <summary>Epsilon at selected rounds, including the last.</summary>
     public required IReadOnlyList<EpsilonPoint> Curve { get; init; }
 
     public double Epsilon => Curve[^1].Epsilon;
 
-    /// <summary>Clip bound over noise of one coordinate of the mean.</summary>
+    /// <summary>The clip bound divided by the noise on one coordinate of the mean.</summary>
     public abstract double CoordinateSignal { get; }
 
-    /// <summary>Clip bound over the norm of the whole noise vector; null where no dimension was told.</summary>
+    /// <summary>The clip bound divided by the norm of the noise vector, or null if the dimension is unknown.</summary>
     public double? VectorSignal => Dimension is { } d ? CoordinateSignal / Math.Sqrt(d) : null;
 }

@@ -1,18 +1,24 @@
 namespace FedActors.Reports.PrivacyPlans;
 
-/// <summary>What each centre adds to its own update where centres make the noise themselves, for a full cohort.</summary>
-/// <param name="NoiseMultiplier">Standard deviation of one centre's noise over the clip bound.</param>
-/// <param name="Deviation">The same in units of the ring, as the centre is asked for it.</param>
-/// <param name="RingExponent">One unit of the ring is two to the minus this.</param>
-/// <param name="SurvivorsMin">With fewer updates a round is not opened: there would be less noise than is accounted.</param>
-/// <param name="ColludersMax">So many of them may know their own noise and tell the aggregator.</param>
-/// <param name="LeastMultiplier">The noise multiplier of the sum that is left then; never below the one that is accounted.</param>
-/// <param name="WholeMultiplier">The standard deviation of the sum's noise over the clip bound where nobody drops out: what the model suffers.</param>
+/// <summary>The noise that each site of a full cohort adds to its update under distributed differential privacy.</summary>
+/// <param name="NoiseMultiplier">The standard deviation of one site's noise, divided by the clip bound.</param>
+/// <param name="Deviation">The standard deviation in ring units, as sent to the site.</param>
+/// <param name="RingExponent">One ring unit is 2^-RingExponent.</param>
+/// <param name="SurvivorsMin">
+/// The fewest updates with which a round is unmasked. Fewer would carry less noise than is accounted for.
+/// </param>
+/// <param name="ColludersMax">The number of sites that may reveal their noise to the aggregator.</param>
+/// <param name="LeastMultiplier">
+/// The noise multiplier that remains with the fewest survivors and the most colluders. Never below the accounted one.
+/// </param>
+/// <param name="WholeMultiplier">
+/// The noise multiplier of the sum without dropouts, which is the noise that the model receives.
+/// </param>
 internal sealed record NoiseShares(
     double NoiseMultiplier, long Deviation, int RingExponent, int SurvivorsMin, int ColludersMax, double LeastMultiplier, double WholeMultiplier)
 {
-    /// <summary>The shares of a run; null where its centres add none.</summary>
-    /// <param name="run">With its model's dimension, if updates are hidden.</param>
+    /// <summary>Returns the shares of a run, or null if its sites add no noise.</summary>
+    /// <param name="run">The run's options, which must include the model's dimension if updates are masked.</param>
     internal static NoiseShares? Of(RunOptions run)
     {
         if (run.NoisyTask is not { NoiseDeviation: { } deviation } task)

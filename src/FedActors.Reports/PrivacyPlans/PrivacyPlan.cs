@@ -1,38 +1,46 @@
 namespace FedActors.Reports.PrivacyPlans;
 
-/// <summary>What client-level privacy costs a run and gives it, computed by what the run itself uses: its ledger's account and its centres' shares of the noise.</summary>
+/// <summary>
+/// The cost and effect of client-level privacy for a run, computed with the run's own accountant and noise shares.
+/// </summary>
 internal sealed record PrivacyPlan : NoisePlan
 {
     /// <summary>Who adds the noise: <c>central</c> or <c>distributed</c>.</summary>
     public required string Mechanism { get; init; }
 
-    /// <summary>What it is made of: <c>discrete-gaussian</c> or <c>skellam</c>.</summary>
+    /// <summary>The noise distribution: <c>discrete-gaussian</c> or <c>skellam</c>.</summary>
     public required string Noise { get; init; }
 
-    /// <summary>Rounds after which the run ends, because the next would exceed its budget: at most <see cref="NoisePlan.Rounds"/>.</summary>
+    /// <summary>The number of rounds that fit in the privacy budget; at most <see cref="NoisePlan.Rounds"/>.</summary>
     public required int RoundsWithinBudget { get; init; }
 
-    /// <summary>Centres in a round: the expected number under Poisson sampling.</summary>
+    /// <summary>The number of sites in a round; the expected number under Poisson sampling.</summary>
     public required int Cohort { get; init; }
 
     public required int Population { get; init; }
 
-    /// <summary>The chance of each centre to be in a round, as far as the account gives credit for it.</summary>
+    /// <summary>The sampling rate that the accountant uses for amplification.</summary>
     public required double SamplingRate { get; init; }
 
-    /// <summary>The noise multiplier that the pld accountant would want; null where the noise was given, or is of a kind that it does not know.</summary>
+    /// <summary>
+    /// The noise multiplier that the PLD accountant requires. Null if the noise was given, or if that accountant does not
+    /// support its distribution.
+    /// </summary>
     public double? NoiseMultiplierPld { get; init; }
 
-    /// <summary>The noise multiplier that the rdp accountant would want; null where the noise was given.</summary>
+    /// <summary>The noise multiplier that the RDP accountant requires, or null if the noise was given.</summary>
     public double? NoiseMultiplierRdp { get; init; }
 
-    /// <summary>What each centre adds; null where the aggregator adds all of it.</summary>
+    /// <summary>The noise that each site adds, or null if the aggregator adds all of it.</summary>
     public required NoiseShares? Shares { get; init; }
 
-    /// <summary>Standard deviation of the noise on a full cohort's sum, over the clip bound.</summary>
+    /// <summary>The standard deviation of the noise on a full cohort's sum, divided by the clip bound.</summary>
     public required double SumMultiplier { get; init; }
 
-    /// <summary>Epsilon after the same rounds where exactly <see cref="Cohort"/> centres were taken each time: no credit is given for sampling.</summary>
+    /// <summary>
+    /// Epsilon without amplification by sampling, which applies if exactly <see cref="Cohort"/> sites are selected in each
+    /// round.
+    /// </summary>
     public required double EpsilonWithoutSampling { get; init; }
 
     /// <summary>Standard deviation of the noise on each coordinate of the mean update.</summary>
@@ -40,13 +48,18 @@ internal sealed record PrivacyPlan : NoisePlan
 
     public override double CoordinateSignal => Cohort / SumMultiplier;
 
-    /// <summary>The cohort at which the noise vector is no longer than the clip bound, at the same sampling rate; null where no dimension was told.</summary>
+    /// <summary>
+    /// The cohort size at which the noise norm equals the clip bound at the same sampling rate, or null if the dimension is
+    /// unknown.
+    /// </summary>
     public double? CohortForEvenSignal => Dimension is { } d ? Math.Ceiling(SumMultiplier * Math.Sqrt(d)) : null;
 
-    /// <summary>The plan for the epsilon that the run may spend: its noise is computed, whatever it says.</summary>
-    /// <param name="run">With client-level privacy.</param>
-    /// <param name="dimension">Of the model; null where not known, which only central noise allows.</param>
-    /// <exception cref="ArgumentException">The run contradicts itself, or no noise is enough.</exception>
+    /// <summary>
+    /// Returns the plan that meets the run's epsilon budget. The configured noise multiplier is replaced by the calibrated one.
+    /// </summary>
+    /// <param name="run">A run with client-level privacy.</param>
+    /// <param name="dimension">The number of model parameters. May be null only with central noise.</param>
+    /// <exception cref="ArgumentException">The options are inconsistent, or no amount of noise meets the budget.</exception>
     public static PrivacyPlan For(RunOptions run, int? dimension)
     {
         ClientPrivacy privacy = RequirePrivacy(run);
@@ -59,8 +72,8 @@ internal sealed record PrivacyPlan : NoisePlan
         };
     }
 
-    /// <summary>What the run's own noise costs and gives.</summary>
-    /// <exception cref="ArgumentException">The run contradicts itself.</exception>
+    /// <summary>Returns the plan for the configured noise multiplier.</summary>
+    /// <exception cref="ArgumentException">The options are inconsistent.</exception>
     public static PrivacyPlan Of(RunOptions run, int? dimension)
     {
         ClientPrivacy privacy = RequirePrivacy(run);
@@ -97,7 +110,7 @@ internal sealed record PrivacyPlan : NoisePlan
         return (privacy.NoiseMultiplier > 0 ? privacy : privacy with { NoiseMultiplier = 1 }).Validate(run.CohortSize) is { } flaw ? throw new ArgumentException($"{flaw}.") : privacy;
     }
 
-    /// <summary>The most rounds that cost no more than the budget, as the ledger lets them begin.</summary>
+    /// <summary>Returns the largest number of rounds within the budget, by the same rule as the privacy ledger.</summary>
     private static int RoundsWithin(double budget, int wanted, Func<int, double> after)
     {
         if (after(wanted) <= budget)
@@ -112,6 +125,7 @@ internal sealed record PrivacyPlan : NoisePlan
             (within, beyond) = after(middle) <= budget ? (middle, beyond) : (within, middle);
         }
 
-        return within > 0 ? within : throw new ArgumentException($"epsilon is {budget:0.####}, but one round costs {after(1):0.####}, so that none could begin; allowed: as much or more.");
+        return within > 0 ? within : throw new ArgumentException($"epsilon is {budget:0.####}, but one round costs "
+            + $"{after(1):0.####}, so no round could start; allowed: at least the cost of one round.");
     }
 }

@@ -1,9 +1,11 @@
 namespace FedActors.Reports.Results;
 
-/// <summary>Users' text in CSV files.</summary>
+/// <summary>Escapes user-supplied text for CSV files.</summary>
 internal static class CsvText
 {
-    /// <summary>The text as one cell. What a spreadsheet would take for a formula gets a leading apostrophe.</summary>
+    /// <summary>
+    /// Returns the text as one cell. Text that a spreadsheet would evaluate as a formula gets a leading apostrophe.
+    /// </summary>
     public static string Cell(string text)
     {
         bool isFormula = text.AsSpan().TrimStart() is ['=' or '+' or '-' or '@', ..]

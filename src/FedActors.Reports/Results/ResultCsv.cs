@@ -1,6 +1,8 @@
 namespace FedActors.Reports.Results;
 
-/// <summary>Results as CSV files in long form, with all digits. An empty cell is withheld or does not exist.</summary>
+/// <summary>
+/// Writes results as long-format CSV files with full precision. An empty cell is a withheld or undefined value.
+/// </summary>
 internal static class ResultCsv
 {
     private static readonly (string Name, string Header, Func<AnalysisResult, IEnumerable<object?[]>?> Rows)[] Tables =
@@ -31,11 +33,11 @@ internal static class ResultCsv
 
     private const string ParticipantsName = "participants.csv";
 
-    /// <summary>Whether a report may have a file of that name.</summary>
+    /// <summary>Whether the file name is one that a report uses.</summary>
     public static bool IsName(string name) => name == ParticipantsName || Tables.Any(table => table.Name == name)
         || (name.Split('-', '.') is ["table", var number, "csv"] && number.Length > 0 && number.All(char.IsAsciiDigit));
 
-    /// <summary>The files for which the analyses have rows.</summary>
+    /// <summary>Returns the CSV files that have at least one row.</summary>
     public static IEnumerable<(string Name, string Text)> Files(IReadOnlyList<AnalysisResult> results) =>
         from table in Tables
         let rows = results.SelectMany(result => (table.Rows(result) ?? []).Select(row => row.Prepend(result.Name))).ToList()

@@ -1,9 +1,11 @@
 namespace FedActors.Reports.Results;
 
-/// <summary>HTML with numbered tables and figures. Arguments are plain text unless their name says HTML.</summary>
+/// <summary>
+/// Builds HTML with numbered tables and figures. Arguments are plain text unless their name ends in <c>Html</c>.
+/// </summary>
 internal sealed class ResultDocument
 {
-    /// <summary>Stands for a figure that is withheld or does not exist.</summary>
+    /// <summary>The placeholder for a withheld or undefined value.</summary>
     public const string Dash = "–";
 
     private const int ColumnsMax = 5;
@@ -12,7 +14,7 @@ internal sealed class ResultDocument
     private readonly Dictionary<int, ResultTable> _tables = [];
     private int _tableCount, _figureCount;
 
-    /// <summary>The tables that methods have formatted themselves, by their number on the page.</summary>
+    /// <summary>The tables that analysis methods formatted themselves, keyed by their number on the page.</summary>
     public IReadOnlyDictionary<int, ResultTable> MethodTables => _tables;
 
     public static string Text(string text) => ShownText.Escape(text);
@@ -40,7 +42,7 @@ internal sealed class ResultDocument
     public void Figure(string caption, string html) =>
         Append($"<figure>\n{html}<figcaption><b>Figure {++_figureCount}.</b> {Text(caption)}</figcaption>\n</figure>\n");
 
-    /// <summary>A table that is wider than a sheet of paper continues in further blocks, which repeat the names of the rows.</summary>
+    /// <summary>Adds a table. One that is too wide to print is split into blocks that repeat the row names.</summary>
     public void Table(ResultTable table)
     {
         int columns = table.Rows.Append(table.Header).Max(row => row.Count) - 1;
@@ -53,12 +55,12 @@ internal sealed class ResultDocument
         IEnumerable<string> Part(IReadOnlyList<string> row, int block) => row.Skip(1 + (block * width)).Take(width);
     }
 
-    /// <param name="rowsHtml">Each from <see cref="Row"/>.</param>
-    /// <param name="forest">The plot in each row's first cell, which has no heading; null for none.</param>
+    /// <param name="rowsHtml">Rows built by <see cref="Row"/>.</param>
+    /// <param name="forest">A forest plot for an extra first column without a heading, or null for none.</param>
     public void Table(string title, IEnumerable<string> heads, IEnumerable<string> rowsHtml, string? note, ForestPlot? forest = null) =>
         Captioned(title, note, Grid(heads, rowsHtml, forest));
 
-    /// <param name="name">Leading spaces indent it.</param>
+    /// <param name="name">The row's name. A leading space indents it.</param>
     /// <param name="stripHtml">The row's part of a forest plot.</param>
     public static string Row(string name, IEnumerable<string> cellsHtml, string? stripHtml = null) =>
         $"<tr><th scope=\"row\"{(name.StartsWith(' ') ? " class=\"level\"" : "")}>{Heading(name.TrimStart())}</th>"
@@ -85,6 +87,6 @@ internal sealed class ResultDocument
             + $"<thead><tr>{string.Concat(cells)}</tr></thead>\n<tbody>\n{string.Concat(rowsHtml)}</tbody>\n{foot}</table></div>\n";
     }
 
-    /// <summary>A line may break after an underscore, but not within "(n = 740)".</summary>
+    /// <summary>Allows line breaks after underscores and prevents them within "(n = 740)".</summary>
     private static string Heading(string text) => Text(text).Replace("_", "_<wbr>").Replace("(n = ", "(n\u00a0=\u00a0");
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Reports.Results;
 
 /// <summary>
-/// The style of tables and figures inside an element of the class <c>results</c>. The page supplies ink, soft, rule and card.
-/// The colours are Okabe and Ito's, and curves also differ in their dashes.
+/// The style of tables and figures inside an element with the class <c>results</c>. The page must define the CSS variables ink,
+/// soft, rule and card. Curves use the Okabe-Ito palette and also differ in their dash patterns.
 /// </summary>
 internal static class ResultStyle
 {

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Reports.Results;
 
-/// <summary>Statistics with the digits that a paper would print.</summary>
+/// <summary>Formats statistics with the precision that journals use.</summary>
 internal static partial class StudyNumbers
 {
     private static readonly Dictionary<string, string> Spellings = new(StringComparer.Ordinal)
@@ -12,16 +12,20 @@ internal static partial class StudyNumbers
         ["chi squared"] = "χ²", ["df"] = "degrees of freedom",
     };
 
-    /// <summary>A whole number in full; any other with three significant digits, and one decimal at least.</summary>
+    /// <summary>
+    /// Formats an integer in full, and any other number with three significant digits and at least one decimal.
+    /// </summary>
     public static string Value(double value) => double.IsInteger(value) && Math.Abs(value) < 1e15 ? Count((long)value)
         : Fixed(value, Math.Max(1, Decimals(value, 3)));
 
     public static string Count(long count) => Math.Abs(count) < 10_000 ? $"{count}" : $"{count:#,0}";
 
-    /// <summary>Three decimals, so that a value near 0.05 shows on which side it lies.</summary>
+    /// <summary>Formats a p-value. Small values get three decimals, to show on which side of 0.05 they lie.</summary>
     public static string PValue(double p) => p < 0.001 ? "<0.001" : p > 0.99 ? ">0.99" : p.ToString(p < 0.1 ? "0.000" : "0.00");
 
-    /// <summary>Such as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to give the interval's width two digits.</summary>
+    /// <summary>
+    /// Formats an estimate as <c>1.52 (1.10 to 2.09)</c>, with enough decimals to show two digits of the interval's width.
+    /// </summary>
     /// <param name="isRatio">Whether a value near zero keeps two significant digits.</param>
     public static string WithInterval(Interval interval, bool isRatio = false, int decimalsMin = 2)
     {
@@ -38,11 +42,16 @@ internal static partial class StudyNumbers
         string One(double value) => Fixed(value, !isRatio ? decimals : value >= 1000 ? 0 : Math.Max(decimals, Decimals(value, 2)));
     }
 
-    /// <summary>Such as <c>0.412 (0.163)</c>: the error has three significant digits, and the estimate as many decimals.</summary>
+    /// <summary>
+    /// Formats an estimate as <c>0.412 (0.163)</c>. The error has three significant digits, and the estimate the same number of
+    /// decimals.
+    /// </summary>
     public static string WithError(double estimate, double error) =>
         $"{Fixed(estimate, Decimals(error, 3))} ({Fixed(error, Decimals(error, 3))})";
 
-    /// <summary>A key of <see cref="AnalysisResult.Statistics"/> in words: <c>logRankPValue</c> is "Log-rank p-value".</summary>
+    /// <summary>
+    /// Converts a key of <see cref="AnalysisResult.Statistics"/> to a label: <c>logRankPValue</c> becomes "Log-rank p-value".
+    /// </summary>
     public static string StatisticName(string key)
     {
         string words = Capital().Replace(key, letter => $" {letter.Value.ToLowerInvariant()}").Trim();
@@ -55,7 +64,9 @@ internal static partial class StudyNumbers
 
     public static string Capitalised(string text) => text is [>= 'a' and <= 'z', ..] ? $"{(char)(text[0] - 32)}{text[1..]}" : text;
 
-    /// <summary>With so many decimals, unless the value is extreme. A zero has no sign.</summary>
+    /// <summary>
+    /// Formats with a fixed number of decimals, or in scientific notation if the value is extreme. Zero has no sign.
+    /// </summary>
     public static string Fixed(double value, int decimals)
     {
         if (!double.IsFinite(value))

@@ -21,7 +21,8 @@ internal static class SurvivalSection
             $"Kaplan-Meier estimates{(hasBands ? " with pointwise 95% confidence bands" : "; survival.csv has their intervals")}."
             + (result.Statistics?.TryGetValue("logRankPValue", out double p) == true
                 ? $" Log-rank test: p {(StudyNumbers.PValue(p) is var text && char.IsAsciiDigit(text[0]) ? "= " : "")}{text}." : "")
-            + (study.CellMin > 1 ? $" Each step covers at least {study.CellMin} events, so a curve lies too high between steps." : "")
+            + (study.CellMin > 1 ? $" Each step covers at least {study.CellMin} events, so a curve overestimates survival "
+                + "between steps." : "")
             + (isWithheld ? " A dash is a withheld count." : ""),
             string.Concat(curves.Chunk(perPanel).Select(some => SurvivalChart.Draw(some, end, time, hasBands))));
     }

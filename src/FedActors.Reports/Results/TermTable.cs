@@ -2,7 +2,9 @@ using static FedActors.Reports.Results.ResultDocument;
 
 namespace FedActors.Reports.Results;
 
-/// <summary>A model's terms with a forest plot. The levels of a category stand under its name, the reference level first.</summary>
+/// <summary>
+/// A table of a model's terms with a forest plot. The levels of a category are listed under its name, reference level first.
+/// </summary>
 internal sealed class TermTable
 {
     private const string Intercept = "(Intercept)";
@@ -20,7 +22,10 @@ internal sealed class TermTable
 
     private bool HasRatios => _result.RatioName is not null;
 
-    /// <summary>The exponentiated intercept is no ratio, so it is left to the footnote unless it is all that the model has.</summary>
+    /// <summary>
+    /// The intercept, if it goes in the footnote. An exponentiated intercept is not a ratio, so it gets a row only if it is the
+    /// only term.
+    /// </summary>
     private TermEstimate? Footnoted => !HasRatios || _terms.Count == 1 ? null
         : _terms.FirstOrDefault(term => term is { Name: Intercept, Estimate: not null, Note: null });
 
@@ -100,7 +105,8 @@ internal sealed class TermTable
         string[] others = [.. (_result.References ?? new Dictionary<string, string>())
             .Where(pair => !grouped.Contains(pair.Key)).Select(pair => $"{pair.Key} = {pair.Value}")];
         return $"CI, confidence interval; SE, standard error.{(HasRatios ? " The axis is logarithmic." : "")}"
-            + (_terms.Select(Plotted).OfType<Interval>().Any(_plot.Exceeds) ? " An arrow marks an interval that exceeds it." : "")
+            + (_terms.Select(Plotted).OfType<Interval>().Any(_plot.Exceeds) ? " An arrow marks an interval that extends beyond "
+                + "the axis." : "")
             + " The effect of a numeric term is per unit."
             + (Footnoted is { } intercept ? $" Intercept (SE): {Cells(intercept)[1]}." : "")
             + (others.Length > 0 ? $" Reference levels: {string.Join("; ", others)}." : "")

@@ -5,7 +5,7 @@ namespace FedActors.Reports.Results;
 /// <summary>A model's performance on held-out rows, for the report of a study and that of a trained model.</summary>
 internal static class ValidationSection
 {
-    /// <summary>Each score's name for readers and for CSV files.</summary>
+    /// <summary>Each score's display name and CSV key.</summary>
     public static readonly (string Name, string Key, Func<HeldOutScores, Interval?> Of)[] Scores =
     [
         ("AUC", "auc", scores => scores.Auc),
@@ -19,7 +19,7 @@ internal static class ValidationSection
         ("Accuracy", "accuracy", scores => scores.Accuracy),
     ];
 
-    /// <summary>All of it, as the body of a section. The page needs <see cref="ResultStyle"/>.</summary>
+    /// <summary>Returns the HTML body of the section. The page must include <see cref="ResultStyle"/>.</summary>
     public static string Draw(IReadOnlyList<ValidationResult> schemes)
     {
         var page = new ResultDocument();
@@ -52,7 +52,7 @@ internal static class ValidationSection
         }
     }
 
-    /// <param name="model">What was validated, for the table's title.</param>
+    /// <param name="model">The model's name in the table's title.</param>
     public static void DrawSites(ResultDocument page, ValidationResult scheme, string model)
     {
         if (scheme.Sites is not { Count: > 0 } sites)

@@ -2,7 +2,7 @@ using static FedActors.Reports.Results.ResultDocument;
 
 namespace FedActors.Reports.Studies;
 
-/// <summary>Which rows a study analyses and which it excludes.</summary>
+/// <summary>The report's section on the rows that a study analyses and excludes.</summary>
 internal static class ParticipantsSection
 {
     public static void DrawFlow(ResultDocument page, StudyResult result, StudyFacts facts)
@@ -10,7 +10,7 @@ internal static class ParticipantsSection
         Participants rows = result.Participants;
         string source = $"Rows at {Figures.Count(result.Study.Sites.Count, "site")}"
             + (facts.Data?.Where is { } filter ? $" where {filter}" : "")
-            + (rows.Sites.Any(site => site.HoldsBack) ? ", without the few that sites hold back" : "");
+            + (rows.Sites.Any(site => site.HoldsBack) ? ", excluding a few that sites withhold" : "");
         string missing = string.Concat(rows.Missing.OrderByDescending(pair => pair.Value)
             .Select(pair => $"<li>{Text(pair.Key)} missing: {(pair.Value is null ? "withheld" : Count(pair.Value))}</li>"));
         string excluded = rows.Incomplete == 0 ? "" : $"<div class=\"box out\">Excluded as incomplete {Size(rows.Incomplete)}"
@@ -18,7 +18,7 @@ internal static class ParticipantsSection
         page.Heading(2, "Participants");
         page.Warnings(StudyWarnings.Of(result.Study, rows));
         page.Figure(
-            rows.Incomplete == 0 ? "Flow of participants. No row lacks a needed value."
+            rows.Incomplete == 0 ? "Flow of participants. No row has a missing value in a required column."
             : $"Flow of participants. All analyses use the same rows.{(rows.Missing.Count > 1 ? " A row can lack several values." : "")}",
             $"<div class=\"flow\">\n<div class=\"box\">{Text(source)} {Size(rows.Analysed + rows.Incomplete)}</div>\n"
             + $"<div class=\"down\"></div>\n{excluded}<div class=\"box\">Analysed {Size(rows.Analysed)}</div>\n</div>\n");
@@ -29,7 +29,7 @@ internal static class ParticipantsSection
         Participants all = result.Participants;
         if (all.Sites.All(site => site.Analysed is null))
         {
-            page.Paragraph($"The sites are {string.Join(", ", result.Study.Sites)}. They did not disclose their own numbers of rows.");
+            page.Paragraph($"The sites are {string.Join(", ", result.Study.Sites)}. They did not disclose their row counts.");
             return;
         }
 
@@ -39,7 +39,7 @@ internal static class ParticipantsSection
             rows.Select(row => Row(row.Site,
                 [Count(row.Incomplete), Count(row.Analysed), Number((1.0 * row.Analysed / Math.Max(1, all.Analysed))?.ToString("0.0%"))])),
             rows.Any(row => row.Analysed is null || row.Incomplete is null)
-                ? "A dash is a count that the disclosure threshold or the site's policy withholds." : null);
+                ? "A dash marks a count that is withheld by the disclosure threshold or the site's policy." : null);
     }
 
     private static string Size(long? rows) => rows is null ? "<b>number withheld</b>" : $"<b>n = {Count(rows)}</b>";

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Studies;
 
-/// <summary>The sites' private comparisons, which only a process that holds all their rows can show together.</summary>
+/// <summary>Formats the sites' private comparisons. Only a single-process run can show them together.</summary>
 internal static class SiteComparisons
 {
     private const int SitesShownMax = 40;

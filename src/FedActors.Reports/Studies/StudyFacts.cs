@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Studies;
 
-/// <summary>What a report says about the run behind a <see cref="StudyResult"/>. A fact that is null is not mentioned.</summary>
+/// <summary>Facts about the run that produced a <see cref="StudyResult"/>. The report omits facts that are null.</summary>
 /// <param name="Run">The run's name.</param>
 internal sealed record StudyFacts(string Run, StudyHost Host)
 {
@@ -14,16 +14,16 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
 
     public StudyPlan? Plan { get; init; }
 
-    /// <summary>The data set and the rows that the run asks for.</summary>
+    /// <summary>The requested data set and row filter.</summary>
     public DataRequest? Data { get; init; }
 
-    /// <summary>What the analyses and their validation needed each site to permit.</summary>
+    /// <summary>The permissions that the analyses and their validation required from each site.</summary>
     public SitePermissions Permissions { get; init; }
 
-    /// <summary>How many rounds were committed.</summary>
+    /// <summary>The number of committed rounds.</summary>
     public int? Rounds { get; init; }
 
-    /// <summary>How many answers the journal holds a site's signed receipt for.</summary>
+    /// <summary>The number of site responses with a signed receipt in the journal.</summary>
     public int? Receipts { get; init; }
 
     public DateTimeOffset? Finished { get; init; }
@@ -37,7 +37,7 @@ internal sealed record StudyFacts(string Run, StudyHost Host)
     /// <summary>The hash of the journal's last record.</summary>
     public string? RecordDigest { get; init; }
 
-    /// <summary>The command that writes the report again.</summary>
+    /// <summary>The command that regenerates the report.</summary>
     public string? Command { get; init; }
 }
 

@@ -2,10 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Reports.Studies;
 
-/// <summary>A study's result as <c>--json</c> prints it, in <c>run</c>, <c>simulate</c> and <c>results</c> alike.</summary>
+/// <summary>A study's result in the <c>--json</c> format of <c>run</c>, <c>simulate</c> and <c>results</c>.</summary>
 internal static class StudyJson
 {
-    /// <summary>Writes the properties into an object that is open.</summary>
+    /// <summary>Writes the properties into the writer's current object.</summary>
     public static void WriteTo(Utf8JsonWriter json, StudyResult result)
     {
         foreach ((string name, JsonNode? value) in ToObject(result))
@@ -15,7 +15,10 @@ internal static class StudyJson
         }
     }
 
-    /// <summary><c>analysis</c> repeats the first analysis that has terms, or else the first.</summary>
+    /// <summary>
+    /// Converts the result. The <c>analysis</c> property repeats the first analysis that has terms, or the first analysis if
+    /// none has.
+    /// </summary>
     public static JsonObject ToObject(StudyResult result)
     {
         static JsonNode? Of(AnalysisResult analysis) =>

@@ -2,7 +2,9 @@ using static FedActors.Reports.Results.ResultDocument;
 
 namespace FedActors.Reports.Studies;
 
-/// <summary>The page of a study's report, in the order of a paper's results. It has no script and loads nothing.</summary>
+/// <summary>
+/// The HTML page of a study's report, ordered like the results of a paper. It is self-contained and has no scripts.
+/// </summary>
 internal static class StudyPage
 {
     public static ResultDocument Draw(StudyResult result, StudyFacts facts)
@@ -44,7 +46,7 @@ internal static class StudyPage
 
         page.Heading(2, "Protections");
         page.Definitions("entries", StudyProse.Protections(result.Study, facts).Select(entry => (entry.Name, Text(entry.Text))));
-        page.Heading(2, "The run");
+        page.Heading(2, "Run details");
         page.Definitions("entries", StudyProse.Run(result, facts)
             .Select(entry => (entry.Name, entry.IsCode ? $"<code>{Text(entry.Text)}</code>" : Text(entry.Text))));
         page.Append("</main>\n</body>\n</html>\n");
@@ -110,7 +112,7 @@ internal static class StudyPage
         }
     }
 
-    /// <summary>Two models of one outcome have the same title; their names tell them apart.</summary>
+    /// <summary>Returns the title, with the analysis name appended if another analysis has the same title.</summary>
     private static string TitleOf(AnalysisResult analysis, AnalysisResult[] all) =>
         all.Count(other => other.Title == analysis.Title) > 1 ? $"{analysis.Title} ({analysis.Name})" : analysis.Title;
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Reports.Studies;
 
-/// <summary>What a report says in words about methods, protections and the run. Each sentence depends on a fact of the run.</summary>
+/// <summary>
+/// The report's prose on methods, protections and the run. Every sentence is derived from a fact about the run.
+/// </summary>
 internal static class StudyProse
 {
     public static string Methods(StudyResult result, StudyFacts facts)
@@ -26,15 +28,15 @@ internal static class StudyProse
     {
         bool isCluster = facts.Host == StudyHost.Cluster;
         yield return ("Rows", isCluster ? "The rows stayed at their sites. Sites sent descriptions of their columns, and sums."
-            : $"This run was {(facts.Host == StudyHost.Process ? "made" : "simulated")} in one process, which read the rows of "
-                + "all sites. Only a cluster keeps the sites' rows apart.");
-        yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed saw each site's sums." : "")}"
+            : $"This run was {(facts.Host == StudyHost.Process ? "executed" : "simulated")} in one process, which read the rows "
+                + "of all sites. Only a cluster keeps the sites' rows apart.");
+        yield return ("Masks", !study.IsMasked ? $"None.{(isCluster ? " The seed node saw each site's sums." : "")}"
             : !isCluster ? "The sums were masked as on a cluster. Within one process this protects nothing."
-            : "Each site masked its sums (secure aggregation), so the seed saw only totals over all sites. "
-                + "Masks do not hide figures that are computed for a single site, such as results by site.");
-        yield return ("Disclosure threshold", study.CellMin <= 1 ? "None. Small counts are shown as they are."
+            : "Each site masked its sums (secure aggregation), so the seed node saw only totals over all sites. Masks do not "
+                + "hide values that are computed for a single site, such as results by site.");
+        yield return ("Disclosure threshold", study.CellMin <= 1 ? "None. Small counts are not withheld."
             : $"{study.CellMin} rows, the highest of the sites' thresholds. Smaller counts other than zero are withheld."
-                + (study.IsMasked ? " The seed sees masked totals before it applies the threshold to them." : ""));
+                + (study.IsMasked ? " The seed node sees the totals before it applies the threshold to them." : ""));
         if (isCluster)
         {
             yield return ("Approval", "Each site accepted the run's description under its own policy before it sent anything "
@@ -43,12 +45,14 @@ internal static class StudyProse
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.EventTimes))
         {
-            yield return ("Event times", "The sites permitted sums for each time of a grid. Such sums can differ by one person.");
+            yield return ("Event times", "The sites permitted sums at each point of a time grid. Consecutive sums can differ "
+                + "by one person.");
         }
 
         if (isCluster && facts.Permissions.HasFlag(SitePermissions.LeaveOneSiteOut))
         {
-            yield return ("Leave one site out", "The sites permitted sums over all sites but one, which reveal each site's part.");
+            yield return ("Leave one site out", "The sites permitted sums over all sites but one, which reveal each site's "
+                + "contribution.");
         }
 
         if (facts.Receipts is > 0 and { } receipts)

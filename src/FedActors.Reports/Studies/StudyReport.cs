@@ -3,9 +3,9 @@ namespace FedActors.Reports.Studies;
 /// <summary>The report of a run of analyses: one self-contained page, its tables as CSV, and the result's JSON.</summary>
 internal static class StudyReport
 {
-    /// <summary>Writes the report, replacing the files of one that is there.</summary>
+    /// <summary>Writes the report, replacing any existing one.</summary>
     /// <returns>The full path of the page.</returns>
-    /// <exception cref="IOException">The directory holds something other than a report, or cannot be written to.</exception>
+    /// <exception cref="IOException">The directory contains something other than a report, or is not writable.</exception>
     public static string Write(string directory, StudyResult result, StudyFacts facts) =>
         ReportWriter.Write(directory, Files(result, facts));
 

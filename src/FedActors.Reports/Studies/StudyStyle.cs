@@ -1,6 +1,9 @@
 namespace FedActors.Reports.Studies;
 
-/// <summary>The style of a study's report. Elements have no style attributes, so that one hash in a page's policy covers it.</summary>
+/// <summary>
+/// The style sheet of a study's report. Elements have no style attributes, so one hash in the content security policy covers
+/// all styling.
+/// </summary>
 internal static class StudyStyle
 {
     public const string Css = """

@@ -1,6 +1,9 @@
 namespace FedActors.Reports.Studies;
 
-/// <summary>A study's result as plain text. It quotes the sites' data, so a terminal needs control characters replaced.</summary>
+/// <summary>
+/// A study's result as plain text. It includes text from the sites' data, so callers must replace control characters before
+/// printing it.
+/// </summary>
 internal static class StudyText
 {
     private const int Width = 110, SitesShownMax = 40;
@@ -28,7 +31,7 @@ internal static class StudyText
         ];
     }
 
-    /// <summary>Aligns cells in columns: the first to the left, the others to the right.</summary>
+    /// <summary>Aligns cells in columns: the first column left, the others right.</summary>
     public static IEnumerable<string> Table(IReadOnlyList<IReadOnlyList<string>> rows)
     {
         int[] widths =
@@ -59,7 +62,8 @@ internal static class StudyText
             ]),
             .. Paragraph(missing.Length > 0 ? $"Missing values: {missing}" : null),
             .. Paragraph(withholds
-                ? $"A count is withheld by a site's policy, or if it is or would reveal one below {study.CellMin}." : null),
+                ? "A count is withheld if a site's policy requires it, or if it is or would reveal a count below "
+                    + $"{study.CellMin}." : null),
             .. StudyWarnings.Of(study, participants).SelectMany(warning => Paragraph($"warning: {warning}")),
         ];
     }

@@ -3,18 +3,22 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Reports.Summaries;
 
-/// <summary>Says what sets a run in the store apart from a configuration: setting by setting, with both values.</summary>
+/// <summary>Compares configurations setting by setting, and describes the differences with both values.</summary>
 internal static class ChangedSettings
 {
     private const int ShownMax = 8, LettersMax = 80;
 
     private static readonly JsonSerializerOptions Legible = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
-    // What a task does not say: how updates are made, weighed and hidden.
+    // The settings that a region must share with its parent but that tasks do not carry: how updates are computed, weighted and
+    // masked.
     private static readonly string[] OfRegions = ["strategy.", "compression.", "aggregation.encryption", "privacy.mechanism", "run.examples-max", "run.receipts",
         "model.settings", "model.arguments"];
 
-    /// <summary>For example <c>training.learning-rate = 0.1 (here 0.05)</c>. Settings that a run may change on its way are left out.</summary>
+    /// <summary>
+    /// Describes how a stored run differs from a configuration, for example <c>training.learning-rate = 0.1 (here 0.05)</c>.
+    /// Settings that may change during a run are omitted.
+    /// </summary>
     public static string Between(RegisteredRun run, FederationOptions here)
     {
         FederationOptions there;
@@ -24,7 +28,7 @@ internal static class ChangedSettings
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {
-            return $"its settings are of another release and cannot be compared ({error.Message.TrimEnd('.')})";
+            return $"its settings were written by another release and cannot be compared ({error.Message.TrimEnd('.')})";
         }
 
         Dictionary<string, string> before = Flat(EffectiveConfiguration.Json(there)), now = Flat(EffectiveConfiguration.Json(here));
@@ -34,16 +38,19 @@ internal static class ChangedSettings
             .. now.Keys.Union(before.Keys).Where(name => counting.Contains(name) && before.GetValueOrDefault(name) != now.GetValueOrDefault(name))
                 .Select(name => $"{name} = {Shown(before, name)} (here {Shown(now, name)})"),
         ];
-        return changed.Length == 0 ? $"its configuration is {run.Configuration.Short} (here {here.Configuration.Short}), which another release has written"
+        return changed.Length == 0 ? $"its configuration is {run.Configuration.Short} (here {here.Configuration.Short}), which "
+            + "was written by another release"
             : $"{string.Join(", ", changed.Take(ShownMax))}{(changed.Length > ShownMax ? $" and {changed.Length - ShownMax} more" : "")}";
     }
 
-    /// <summary>The settings that a region must have as the run above has them.</summary>
+    /// <summary>Returns the settings that must be equal in a region and its parent run.</summary>
     public static IReadOnlyDictionary<string, string> ForRegions(FederationOptions options) => Flat(EffectiveConfiguration.Json(options))
         .Where(setting => setting.Key != "strategy.assembly" && Array.Exists(OfRegions, name => setting.Key.StartsWith(name, StringComparison.Ordinal))).ToDictionary();
 
-    /// <summary>Which of these a region has otherwise, with both values; null where none.</summary>
-    /// <param name="above">Those of the run above, whose release may know others.</param>
+    /// <summary>
+    /// Describes the settings in which a region differs from its parent run, or returns null if there are none.
+    /// </summary>
+    /// <param name="above">The parent run's settings. It may use a different release with different settings.</param>
     public static string? InRegion(IReadOnlyDictionary<string, string> above, FederationOptions here)
     {
         IReadOnlyDictionary<string, string> own = ForRegions(here);
@@ -51,7 +58,9 @@ internal static class ChangedSettings
         return changed.Length == 0 ? null : string.Join(", ", changed.Take(ShownMax));
     }
 
-    /// <summary>The settings of a run that differ from those of an empty file, each by its full name. Texts are unquoted; lists are JSON.</summary>
+    /// <summary>
+    /// Returns the settings that differ from the defaults, keyed by full name. Strings are unquoted; lists are JSON.
+    /// </summary>
     public static IReadOnlyDictionary<string, string> Of(FederationOptions options)
     {
         Dictionary<string, string> usual = Flat(EffectiveConfiguration.Json(FederationReader.ReadText("", "the defaults")));
@@ -61,7 +70,9 @@ internal static class ChangedSettings
         static string Plain(JsonNode? value) => value is JsonValue ? value.ToString() : value?.ToJsonString(Legible) ?? "null";
     }
 
-    /// <summary>A configuration for people to edit that reads back to these options: a line for each setting that differs from its default.</summary>
+    /// <summary>
+    /// Returns an editable configuration that parses back to these options, with one line for each non-default setting.
+    /// </summary>
     public static string AsText(FederationOptions options)
     {
         string json = Json(options);
@@ -69,14 +80,14 @@ internal static class ChangedSettings
         HashSet<string> said = [];
         try
         {
-            // Some defaults follow from other settings, so a setting that reads back otherwise gets a line, too.
+            // Some defaults depend on other settings, so add lines until every setting parses back to its value.
             while (wanted.Keys.Where(name => !said.Contains(name) && read.GetValueOrDefault(name, "null") != wanted[name]).ToArray() is [_, ..] missing)
             {
                 said.UnionWith(missing);
                 read = Read(Text());
             }
 
-            // A line whose value follows from the other lines goes again: it would keep that value when somebody edits those.
+            // Remove lines whose values follow from other lines. They would pin the old value when a user edits those lines.
             foreach (string name in said.Reverse().ToArray())
             {
                 if (said.Remove(name) && !ReadsBack())
@@ -108,10 +119,10 @@ internal static class ChangedSettings
 
         static Dictionary<string, string> Read(string text) => Flat(Json(FederationReader.ReadText(text, "the changed settings")));
 
-        // The reader derives that list from the lines that are left out.
+        // The reader derives TableDefaults from the settings that are omitted.
         static string Json(FederationOptions run) => EffectiveConfiguration.Json(run with { TableDefaults = [] });
 
-        // Without the outer braces, so that lines can be added.
+        // Omit the outer braces so that lines can be appended.
         string Whole() => JsonNode.Parse(json)!.ToJsonString(new JsonSerializerOptions(Legible) { WriteIndented = true })[1..^1].TrimStart('\r', '\n');
     }
 
@@ -120,7 +131,7 @@ internal static class ChangedSettings
         : (JsonNode.Parse(json)?.ToJsonString(Legible) ?? "null") is var value && value.Length > LettersMax ? $"{value[..LettersMax]}..."
         : value;
 
-    /// <summary>Each setting by its full name; lists are values.</summary>
+    /// <summary>Flattens JSON to a dictionary keyed by full setting name. Lists are not flattened.</summary>
     private static Dictionary<string, string> Flat(string json)
     {
         var found = new Dictionary<string, string>();

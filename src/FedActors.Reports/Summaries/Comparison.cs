@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>The same scenario for every pair of two settings' values.</summary>
+/// <summary>The results of running one scenario for every combination of two settings' values.</summary>
 internal sealed record Comparison
 {
     public required string Scenario { get; init; }
@@ -14,7 +14,7 @@ internal sealed record Comparison
 
     public required string ColumnSetting { get; init; }
 
-    /// <summary>Row by row, each with the same columns in the same order.</summary>
+    /// <summary>The runs in row-major order. Every row has the same columns in the same order.</summary>
     public required IReadOnlyList<ComparedRun> Runs { get; init; }
 
     public IEnumerable<string> Columns => Runs.Select(run => run.Column).Distinct();

@@ -1,12 +1,16 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>Numbers as people read them, in displays and reports alike.</summary>
+/// <summary>Formats numbers for the console and for reports.</summary>
 internal static class Figures
 {
-    /// <summary>A share in [0, 1] as a percentage with one decimal; a dash for null and NaN.</summary>
+    /// <summary>
+    /// Formats a proportion in [0, 1] as a percentage with one decimal, or as a dash if it is null or not finite.
+    /// </summary>
     public static string Percent(double? share) => share is { } s && double.IsFinite(s) ? $"{s * 100:0.0} %" : "-";
 
-    /// <summary>A loss with four significant places; a dash for null, <c>NaN</c> or <c>∞</c> where it is that.</summary>
+    /// <summary>
+    /// Formats a loss with four decimals, or in scientific notation if it is very large or small. Null becomes a dash.
+    /// </summary>
     public static string Loss(double? loss) => loss switch
     {
         null => "-",
@@ -16,21 +20,24 @@ internal static class Figures
         { } l => $"{l:0.0000}",
     };
 
-    /// <summary>The value of a named metric: as a loss, but whole numbers and thousands in full.</summary>
+    /// <summary>Formats a named metric like a loss, except that integers and values of 1000 or more have no decimals.</summary>
     public static string Metric(double? value) =>
         value is { } number && Math.Abs(number) < 1e9 && (Math.Abs(number) >= 1000 || double.IsInteger(number)) ? $"{number:0}" : Loss(value);
 
-    /// <summary>How good a model is: its accuracy, where somebody has measured one, and its loss.</summary>
+    /// <summary>Formats a model's accuracy, if measured, and its loss.</summary>
     public static string Quality(double? accuracy, double? loss, string between = "  ") => $"{(accuracy is null ? "" : $"accuracy {Percent(accuracy)}{between}")}loss {Loss(loss)}";
 
-    /// <summary>A value of a table: five digits, and all of those before the point.</summary>
+    /// <summary>Formats a table value with five significant digits, or with all of its integer digits if it has more.</summary>
     public static string Value(double value) =>
         value.ToString(Math.Abs(value) is >= 1e5 and < 1e15 ? "0" : "G5", System.Globalization.NumberFormatInfo.InvariantInfo);
 
-    /// <summary>An epsilon with three digits after the point; a dash for null.</summary>
+    /// <summary>Formats an epsilon with three decimals, or as a dash if it is null.</summary>
     public static string Epsilon(double? epsilon) => epsilon is { } spent ? $"{spent:0.000}" : "-";
 
-    /// <summary>A length of time in the largest units that say enough: <c>0.042 s</c>, <c>12.3 s</c>, <c>2 min 05 s</c>, <c>3 h 20 min</c>, <c>2 d 4 h</c>.</summary>
+    /// <summary>
+    /// Formats a duration in suitable units: <c>0.042 s</c>, <c>12.3 s</c>, <c>2 min 05 s</c>, <c>3 h 20 min</c>, <c>2 d 4
+    /// h</c>.
+    /// </summary>
     public static string Seconds(double seconds) => seconds switch
     {
         _ when !double.IsFinite(seconds) || seconds < 0 => "-",
@@ -47,7 +54,10 @@ internal static class Figures
     /// <summary>A count and its noun: <c>1 node</c>, <c>2 nodes</c>.</summary>
     public static string Count(long count, string one) => $"{count} {one}{(count == 1 ? "" : "s")}";
 
-    /// <summary>At most <paramref name="max"/> of the indices below <paramref name="count"/>, evenly spread, the first and the last among them.</summary>
+    /// <summary>
+    /// Returns at most <paramref name="max"/> evenly spaced indices below <paramref name="count"/>, including the first and the
+    /// last.
+    /// </summary>
     public static IReadOnlyList<int> Spread(int count, int max) =>
         count <= max || max < 2
             ? [.. Enumerable.Range(0, Math.Min(count, Math.Max(max, 0)))]

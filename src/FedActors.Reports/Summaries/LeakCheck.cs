@@ -5,25 +5,26 @@ namespace FedActors.Reports.Summaries;
 /// <summary>Decides whether a score is nearly perfect, and finds the column that probably leaks the label.</summary>
 internal static class LeakCheck
 {
-    // From High on, a score is suspect if one or two columns make it. From Perfect on, it is suspect in any case.
+    // A score of at least High is suspicious if one or two columns dominate the model. A score of at least Perfect is always
+    // suspicious.
     private const double High = 0.98, Perfect = 0.999, OneColumn = 0.6, TwoColumns = 0.85;
 
-    // The cross-entropy of a calibrated model with an AUC of 0.98, as a share of the entropy of the classes.
+    // The cross-entropy of a calibrated model with an AUC of 0.98, as a fraction of the entropy of the classes.
     private const double LossShareMax = 0.3;
 
-    /// <summary>Fewer rows are too often all right by chance.</summary>
+    /// <summary>With fewer rows, a perfect score too often occurs by chance.</summary>
     public const int RowsMin = 10;
 
     private const int PerfectRowsMin = 50;
 
-    /// <summary>Null for an ordinary score, and for a model that is not of a table.</summary>
-    /// <param name="metrics">Its <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is not known.</param>
-    /// <param name="measuredOn">test or train.</param>
-    /// <param name="round">The round that made the measured model.</param>
+    /// <summary>Returns a warning, or null if the score is ordinary or the model is not for a table.</summary>
+    /// <param name="metrics">The scores. <see cref="ModelMetrics.Examples"/> is 0 if the number of rows is unknown.</param>
+    /// <param name="measuredOn"><c>test</c> or <c>train</c>.</param>
+    /// <param name="round">The round that produced the evaluated model.</param>
     /// <param name="model">Loads the model; called only for a nearly perfect score.</param>
     public static LeakWarning? Of(ModelMetrics metrics, string? measuredOn, int round, ModelCard card, Func<ModelVector?> model)
     {
-        // An accuracy or a loss can be good because one class is rare, and any score on training rows because they are memorised.
+        // Accuracy and loss can look good because one class is rare, and any score on training rows because of memorisation.
         double? score = metrics.Auc ?? metrics.R2;
         bool mayBeHigh = score is null ? metrics.Accuracy >= High || metrics.Loss <= LossShareMax * Math.Log(2) : score >= High;
         if (card.Schema is not { Columns.Count: > 0 } schema || metrics.Examples is > 0 and < RowsMin || !mayBeHigh)
@@ -48,7 +49,8 @@ internal static class LeakCheck
         string check = $"is known only after \"{schema.Label.Name}\" or is derived from it, exclude it with";
         if (reliance is null)
         {
-            return new LeakWarning(finding, "A column may leak the label", $"if a column {check} `data.ignored = [NAME]` in the run's file");
+            return new LeakWarning(finding, "A column may leak the label", $"if a column {check} `data.ignored = [NAME]` in the "
+                + "run file");
         }
 
         (string Name, double Share)[] named = [.. reliance.Columns.Take(Math.Max(1, count))];
@@ -56,11 +58,11 @@ internal static class LeakCheck
         return new LeakWarning(
             finding,
             $"It relies most on {names} ({100 * named.Sum(column => column.Share):0} % of the effect of all columns), which may leak the label",
-            $"if {(count > 1 ? "such a" : "that")} column {check} `data.ignored = [{string.Join(", ", named.Select(column => Written(column.Name)))}]` "
-                + "in the run's file");
+            $"if {(count > 1 ? "such a" : "that")} column {check} `data.ignored = "
+            + $"[{string.Join(", ", named.Select(column => Written(column.Name)))}]` in the run file");
     }
 
-    /// <summary>The same from a round's accuracy or loss, for a run whose sites report no test figures.</summary>
+    /// <summary>Checks a round's accuracy or loss, for runs whose sites report no test metrics.</summary>
     public static LeakWarning? Of(RoundRecord record, ModelCard card, Func<ModelVector?> model)
     {
         RoundMetrics measured = record.Metrics;
@@ -68,21 +70,22 @@ internal static class LeakCheck
             : label.IsClass ? new ModelMetrics { Examples = 0, Accuracy = measured.Accuracy, Loss = measured.Loss }
             : new ModelMetrics { Examples = 0, R2 = 1 - (measured.Loss / VarianceOf(label)), IsApproximate = true };
 
-        // A label of ordinary size is not scaled, so the schema lacks its deviation. A nearly perfect model's answers vary as it does.
+        // A label of ordinary magnitude is not scaled, so the schema lacks its standard deviation. The variance of a nearly
+        // perfect model's predictions is a good substitute.
         double? VarianceOf(SchemaLabel label) => label.Deviation != 1 ? label.Deviation * label.Deviation : RelianceOf(card, model)?.Variance;
 
         return metrics is null ? null : Of(metrics, measured.MeasuredOn, record.Round.Value - (measured.MeasuredOn == "train" ? 1 : 0), card, model);
     }
 
-    /// <summary>Whether the errors or the loss are far below those of a model that knows only how frequent the classes are.</summary>
-    /// <param name="others">The share of answers that are not the most frequent class.</param>
+    /// <summary>Whether the error rate or the loss is far below that of a model that knows only the class frequencies.</summary>
+    /// <param name="others">The fraction of predictions that are not the most frequent class.</param>
     private static bool BeatsOneAnswer(ModelMetrics metrics, double others)
     {
         double rare = Math.Min(others, 0.5), entropy = -(rare * Math.Log(rare)) - ((1 - rare) * Math.Log(1 - rare));
         return rare >= 0.05 && ((metrics.Accuracy >= High && 5 * (1 - metrics.Accuracy) < rare) || metrics.Loss <= LossShareMax * entropy);
     }
 
-    /// <summary>How many columns make the model's answers nearly alone: 1, 2, or 0 if the effect is spread.</summary>
+    /// <summary>Returns the number of columns that dominate the predictions: 1, 2, or 0 if the effect is spread out.</summary>
     private static int Dominant(ColumnReliance reliance) => reliance.Columns switch
     {
         [var first, var second, _, _, _, ..] when first.Share + second.Share >= TwoColumns && second.Share >= first.Share / 2 => 2,
@@ -98,12 +101,12 @@ internal static class LeakCheck
         }
         catch (MalformedInputException)
         {
-            // Only the script that trains this model can compute with it.
+            // Only the model's training script can evaluate it.
             return null;
         }
     }
 
-    /// <summary>A column's name as a settings file takes it.</summary>
+    /// <summary>Quotes a column name for a configuration file if necessary.</summary>
     private static string Written(string name) =>
         char.IsAsciiLetter(name.FirstOrDefault()) && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '_') ? name
             : $"\"{JsonEncodedText.Encode(name, System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping)}\"";

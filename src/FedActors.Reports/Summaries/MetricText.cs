@@ -1,12 +1,12 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>What was measured of a model, in words: the same on screens, in logs and on pages.</summary>
+/// <summary>Formats model metrics consistently for the console, logs and reports.</summary>
 internal static class MetricText
 {
-    /// <summary>On which rows something was measured.</summary>
-    /// <param name="measuredOn">test, train, or null where nobody says.</param>
-    /// <param name="count">How many they are; null where that is not known.</param>
-    /// <returns>Such as "60 test rows"; null where nobody says.</returns>
+    /// <summary>Describes the rows on which a metric was measured.</summary>
+    /// <param name="measuredOn"><c>test</c>, <c>train</c>, or null if unknown.</param>
+    /// <param name="count">The number of rows, or null if unknown.</param>
+    /// <returns>A phrase such as "60 test rows", or null if the kind of rows is unknown.</returns>
     public static string? Rows(string? measuredOn, long? count) => measuredOn switch
     {
         "test" => count is { } tested ? Figures.Count(tested, "test row") : "test rows",
@@ -14,11 +14,11 @@ internal static class MetricText
         _ => null,
     };
 
-    /// <summary>The accuracy, if there is one, and <see cref="Line"/>.</summary>
+    /// <summary>Formats the accuracy, if any, followed by <see cref="Line"/>.</summary>
     public static string All(ModelMetrics metrics) =>
         metrics.Accuracy is { } share ? $"accuracy {Figures.Percent(share)}, {Line(metrics)}" : Line(metrics);
 
-    /// <summary>All that one number says of the whole, except the accuracy.</summary>
+    /// <summary>Formats all overall metrics except the accuracy.</summary>
     public static string Line(ModelMetrics metrics)
     {
         if (metrics.MeanAbsoluteError is not null)
@@ -29,14 +29,14 @@ internal static class MetricText
 
         if (metrics.RarestClassExamples is not { } rarest)
         {
-            return "no figures by class";
+            return "no per-class metrics";
         }
 
         string about = metrics.IsApproximate ? "about " : "";
         string byClass = metrics.F1 is null ? "F1, recall and precision withheld for small counts"
             : $"F1 {Score(metrics.F1)}, recall {Figures.Percent(metrics.Recall)} and precision {Figures.Percent(metrics.Precision)} "
                 + $"averaged over classes, calibration error {about}{Figures.Percent(metrics.CalibrationError)}";
-        string few = rarest < FewExamples ? $" (the rarest class has {Figures.Count(rarest, "row")}: chance decides)" : "";
+        string few = rarest < FewExamples ? $" (unreliable: the rarest class has {Figures.Count(rarest, "row")})" : "";
         return $"AUC {(metrics.Auc is null ? "" : about)}{Score(metrics.Auc)}, {byClass}{few}";
     }
 
@@ -44,7 +44,7 @@ internal static class MetricText
     public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, string between = ", ") =>
         string.Join(between, (metrics ?? []).Select(metric => $"{metric.Key} {Figures.Metric(metric.Value)}"));
 
-    /// <summary>Test metrics that sites have pooled, with the model and the number of sites.</summary>
+    /// <summary>Formats test metrics pooled over sites, with the model's round and the number of sites.</summary>
     public static string Named(IEnumerable<KeyValuePair<string, double>>? metrics, int round, int sites) =>
         $"{Named(metrics)} on the test data of {Figures.Count(sites, "site")}, {Model(round)}";
 
@@ -52,26 +52,28 @@ internal static class MetricText
     public static string? Named(CentresSummary? centres) => centres is { NamedMetricsRound: { } round, NamedMetricsSites: { } sites }
         ? Named(centres.NamedMetrics, round, sites) : null;
 
-    /// <summary>The labels of the named metrics in these rounds, those of evaluation first.</summary>
+    /// <summary>Returns the labels of the named metrics in these rounds, evaluation metrics first.</summary>
     public static IReadOnlyList<string> Labels(IEnumerable<ReportedRound> rows) =>
         [.. rows.SelectMany(row => row.Named ?? []).OrderBy(metric => metric.IsOfTraining).Select(metric => metric.Label).Distinct()];
 
     /// <summary>The AUC for a table, with a tilde if it is approximate.</summary>
     public static string Auc(ModelMetrics? metrics) => $"{(metrics is { IsApproximate: true, Auc: not null } ? "~" : "")}{Score(metrics?.Auc)}";
 
-    /// <summary>Which model a cluster's pooled figures are of, and whether it is the one that <c>model export</c> gives.</summary>
+    /// <summary>
+    /// Names the model that a cluster's pooled metrics refer to, and the model that <c>model export</c> writes if that differs.
+    /// </summary>
     public static string Model(CentresSummary centres) => centres.MetricsRound is { } round ? Model(round, centres.ExportedRound) : "the last model";
 
-    /// <param name="round">The round that made the model; 0 for the initial one.</param>
-    /// <param name="exported">The round of the exported model, which is named if it is another.</param>
+    /// <param name="round">The round that produced the model; 0 for the initial model.</param>
+    /// <param name="exported">The round of the exported model, which is mentioned if it differs.</param>
     public static string Model(int round, int? exported = null) => (round == 0 ? "the initial model" : $"the model of round {round}")
         + (exported is { } other && other != round ? $" (model export gives round {other})" : "");
 
-    /// <summary>The rows and the model that a summary's figures were measured on; null if nobody says.</summary>
+    /// <summary>Describes the rows and the model that a summary's metrics refer to, or returns null if unknown.</summary>
     public static string? Basis(RunSummary summary) => Rows(summary.MeasuredOn, summary.Metrics?.Examples) is not { } rows ? null
         : summary.MeasuredRound is { } round ? $"{rows}, {Model(round)}" : rows;
 
-    /// <summary>Whose test rows a cluster's pooled figures cover. If that is not all sites, it names them.</summary>
+    /// <summary>Describes the test rows that a cluster's pooled metrics cover, naming the sites if some are missing.</summary>
     public static string Coverage(CentresSummary centres, ModelMetrics metrics)
     {
         string rows = Rows("test", metrics.Examples)!;
@@ -85,15 +87,15 @@ internal static class MetricText
         return $"{rows} of {sites} of {Figures.Count(centres.Centres, "site")}{names}";
     }
 
-    /// <summary>How good the model is at the worst site, where only the step is known at which it stands.</summary>
-    /// <param name="from">Where the step begins; null where nobody says.</param>
-    /// <param name="isShare">Whether it is the accuracy, and not R2.</param>
-    /// <returns>The end of a sentence; empty where nobody says.</returns>
+    /// <summary>Describes the score at the worst site, which is known only as a range.</summary>
+    /// <param name="from">The lower end of the range, or null if unknown.</param>
+    /// <param name="isShare">True for accuracy, false for R2.</param>
+    /// <returns>A clause to append to a sentence; empty if the range is unknown.</returns>
     public static string Worst(double? from, bool isShare) => from is not { } least ? ""
         : isShare ? $"; at the worst site {100 * least:0} to {100 * (least + (1.0 / ScoreDigits.Steps)):0} %" : $"; at the worst site R2 {(least == 0 ? "" : $"{least:0.00} to ")}{least + (1.0 / ScoreDigits.Steps):0.00}{(least == 0 ? " or less" : "")}";
 
-    /// <summary>A measure as a heading names it.</summary>
-    /// <param name="measure">As settings name it.</param>
+    /// <summary>Returns a metric's name for a heading.</summary>
+    /// <param name="measure">The metric as spelled in settings.</param>
     public static string Title(string measure) => measure switch
     {
         "auc" => "AUC",
@@ -101,11 +103,11 @@ internal static class MetricText
         _ => $"{char.ToUpperInvariant(measure[0])}{measure[1..].Replace('-', ' ')}",
     };
 
-    /// <summary>A number that is at most 1, with three digits; a dash where there is none.</summary>
+    /// <summary>Formats a score with three decimals, or as a dash if it is missing.</summary>
     public static string Score(double? value) => value is { } score && double.IsFinite(score) ? $"{score:0.000}" : "-";
 
     private const int NamesMax = 8;
 
-    // With ten cases the area under the curve is known to about a tenth.
+    // With ten cases, the standard error of an AUC is about 0.1.
     private const int FewExamples = 10;
 }

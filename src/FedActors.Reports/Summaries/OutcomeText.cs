@@ -1,13 +1,13 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>How a slot's outcome is called in tables and pictures.</summary>
+/// <summary>The names of slot outcomes in tables and charts.</summary>
 internal static class OutcomeText
 {
-    /// <summary>The outcomes that a bar can have, in the order of legends.</summary>
+    /// <summary>The outcomes that a timeline bar can have, in legend order.</summary>
     public static readonly SlotOutcome[] Ended =
         [SlotOutcome.Counted, SlotOutcome.Straggler, SlotOutcome.DroppedOut, SlotOutcome.Declined, SlotOutcome.Refused];
 
-    /// <summary>One word for files and style classes.</summary>
+    /// <summary>Returns the outcome's key for data files and CSS classes.</summary>
     public static string Key(SlotOutcome outcome) => outcome switch
     {
         SlotOutcome.DroppedOut => "dropped-out",
@@ -17,10 +17,10 @@ internal static class OutcomeText
     public static string Name(SlotOutcome outcome) => outcome switch
     {
         SlotOutcome.Counted => "counted",
-        SlotOutcome.Straggler => "late: still at work at the close",
-        SlotOutcome.DroppedOut => "vanished",
+        SlotOutcome.Straggler => "late: still working when the round closed",
+        SlotOutcome.DroppedOut => "dropped out",
         SlotOutcome.Declined => "declined",
-        SlotOutcome.Refused => "refused at admission",
+        SlotOutcome.Refused => "refused: failed validation",
         _ => Key(outcome),
     };
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>One committed round as a line of a table.</summary>
+/// <summary>One committed round as a table row.</summary>
 internal sealed record ReportedRound
 {
     /// <summary>The round, counted from 1.</summary>
@@ -8,79 +8,87 @@ internal sealed record ReportedRound
 
     public required int Attempt { get; init; }
 
-    /// <summary>When the attempt started, in the run's own seconds (virtual in simulation).</summary>
+    /// <summary>The start of the attempt, in seconds of run time (virtual in a simulation).</summary>
     public required double StartedSeconds { get; init; }
 
-    /// <summary>When its model was ready, in the run's own seconds.</summary>
+    /// <summary>The time at which the round's model was ready, in seconds of run time.</summary>
     public required double ClosedSeconds { get; init; }
 
-    /// <summary>Members when the round closed.</summary>
+    /// <summary>The number of connected sites when the round closed.</summary>
     public required int Members { get; init; }
 
     public required int Asked { get; init; }
 
-    /// <summary>Updates of this round's own that were counted.</summary>
+    /// <summary>The number of counted updates that were computed for this round.</summary>
     public required int Counted { get; init; }
 
-    /// <summary>Late updates of earlier rounds that were counted here.</summary>
+    /// <summary>The number of late updates from earlier rounds that this round counted.</summary>
     public required int Carried { get; init; }
 
-    /// <summary>Clients still at work when the round closed.</summary>
+    /// <summary>The number of sites that were still working when the round closed.</summary>
     public required int Stragglers { get; init; }
 
-    /// <summary>Clients lost, left or declined.</summary>
+    /// <summary>The number of sites that disconnected, left or declined.</summary>
     public required int Dropouts { get; init; }
 
-    /// <summary>Updates that failed admission.</summary>
+    /// <summary>The number of updates that failed validation.</summary>
     public required int Refused { get; init; }
 
-    /// <summary>Mean training loss; null where unknown.</summary>
+    /// <summary>The mean training loss, or null if unknown.</summary>
     public double? TrainLoss { get; init; }
 
-    /// <summary>Mean of the centres' losses of the model the round started from; null where not measured.</summary>
+    /// <summary>The sites' mean loss for the round's starting model, or null if not measured.</summary>
     public double? LocalLoss { get; init; }
 
-    /// <summary>Mean of the centres' accuracies of that model; null where not measured.</summary>
+    /// <summary>The sites' mean accuracy for the round's starting model, or null if not measured.</summary>
     public double? LocalAccuracy { get; init; }
 
-    /// <summary>What the population's privacy has been charged after this round; null where none was promised.</summary>
+    /// <summary>
+    /// The privacy budget that the population has spent after this round, or null without differential privacy.
+    /// </summary>
     public double? Epsilon { get; init; }
 
-    /// <summary>Test loss of the new model; null without test examples.</summary>
+    /// <summary>The test loss of the new model, or null without test examples.</summary>
     public double? EvaluatedLoss { get; init; }
 
-    /// <summary>Test accuracy of the new model in [0, 1]; null without test examples.</summary>
+    /// <summary>The test accuracy of the new model in [0, 1], or null without test examples.</summary>
     public double? EvaluatedAccuracy { get; init; }
 
-    /// <summary>What the run keeps its best model by; null where nobody measured it.</summary>
+    /// <summary>The value of the metric that selects the best model, or null if not measured.</summary>
     public double? Measure { get; init; }
 
-    /// <summary>The scripts' metrics of this round's training and of the model that it made; null for none.</summary>
+    /// <summary>The scripts' metrics for this round's training and for the resulting model, or null if there are none.</summary>
     [JsonIgnore]
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics => Named.ByLabel();
 
-    /// <summary>Why the evaluation failed or a metric is missing; null if nothing is.</summary>
+    /// <summary>The reason why the evaluation failed or a metric is missing, or null.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Problem { get; init; }
 
-    /// <summary>Euclidean norm of new minus old model.</summary>
+    /// <summary>The Euclidean norm of the difference between the new and the old model.</summary>
     public required double UpdateNorm { get; init; }
 
-    /// <summary>Real seconds since this process began when the round was committed; 0 for rounds of an earlier process.</summary>
+    /// <summary>
+    /// The wall-clock seconds from the start of this process to the commit; 0 for rounds of an earlier process.
+    /// </summary>
     public required double WallSeconds { get; init; }
 
-    /// <summary>Digest of the new model.</summary>
+    /// <summary>The digest of the new model.</summary>
     public required string NextModel { get; init; }
 
-    /// <summary>The accuracy to show: evaluated, else the centres' own; null where nobody measured.</summary>
+    /// <summary>
+    /// The accuracy to display: the test accuracy if there is one, otherwise the sites' mean. Null if not measured.
+    /// </summary>
     public double? Accuracy => EvaluatedAccuracy ?? LocalAccuracy;
 
-    /// <summary>On which examples <see cref="Accuracy"/> and <see cref="Loss"/> were measured: test, or train for those that the centres train on.</summary>
+    /// <summary>
+    /// The examples on which <see cref="Accuracy"/> and <see cref="Loss"/> were measured: <c>test</c> or <c>train</c>.
+    /// </summary>
     public string? MeasuredOn => EvaluatedLoss is not null ? "test" : LocalLoss is not null ? "train" : null;
 
-    /// <summary>The loss to show: evaluated, else the centres' own, else the training loss.</summary>
+    /// <summary>The loss to display: the first available of the test loss, the sites' mean loss and the training loss.</summary>
     public double? Loss => EvaluatedLoss ?? LocalLoss ?? TrainLoss;
 }

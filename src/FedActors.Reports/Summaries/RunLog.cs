@@ -1,11 +1,11 @@
 namespace FedActors.Reports.Summaries;
 
 /// <summary>
-/// Collects a run's events into the rows, bars and counts that displays and reports show. Fed by one thread at a time, the aggregator's;
-/// whoever shows progress is called on that thread and must be quick.
+/// Collects a run's events into the rows, bars and counts for progress displays and reports. Not thread-safe. Callbacks run on
+/// the aggregator's thread and must return quickly.
 /// </summary>
-/// <param name="wallSeconds">Real seconds since the run began.</param>
-/// <param name="barsMax">Timeline bars beyond this many are counted, not kept.</param>
+/// <param name="wallSeconds">Returns the wall-clock seconds since the run began.</param>
+/// <param name="barsMax">The maximum number of timeline bars to keep. Further bars are only counted.</param>
 internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
 {
     private readonly List<ReportedRound> _rows = [];
@@ -19,73 +19,73 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
     private bool _hasOrigin;
     private bool _hasStarted;
 
-    /// <summary>Called after each event has been taken in.</summary>
+    /// <summary>Called after each event has been processed.</summary>
     public Action<RunEvent>? Changed { get; set; }
 
-    /// <summary>Called after each event has been taken in, with its moment: for those who are told outside.</summary>
+    /// <summary>Called after each event has been processed, with the event's time. Used for exports.</summary>
     public Action<Instant, RunEvent>? Heard { get; set; }
 
     /// <summary>Called with the rounds that earlier processes of the run committed.</summary>
     public Action<IReadOnlyList<RoundRecord>>? Recalled { get; set; }
 
-    /// <summary>Told what is done after the last round, where that takes long.</summary>
+    /// <summary>Receives progress messages about slow work after the last round.</summary>
     public Action<string>? Noted { get; set; }
 
     /// <summary>The committed rounds in order.</summary>
     public IReadOnlyList<ReportedRound> Rows => _rows;
 
-    /// <summary>Who took part in them.</summary>
+    /// <summary>Each site's participation in the committed rounds.</summary>
     public ParticipationBook Participation { get; } = new();
 
-    /// <summary>What asked clients did, in the order in which slots ended.</summary>
+    /// <summary>One bar for each task, in order of completion.</summary>
     public IReadOnlyList<TimelineBar> Bars => _bars;
 
-    /// <summary>Bars that were not kept.</summary>
+    /// <summary>The number of bars that exceeded the limit.</summary>
     public long BarsLeftOut { get; private set; }
 
     /// <summary>Attempts that failed, with the reason.</summary>
     public IReadOnlyList<(int Round, int Attempt, string Reason)> Failures => _failures;
 
-    /// <summary>The problems with metrics that a display has written for good, and that the ending need not repeat.</summary>
+    /// <summary>The metric problems that a display has already printed, which the final summary does not repeat.</summary>
     public HashSet<string> ShownProblems { get; } = [];
 
     /// <summary>The open round's plan, or null between rounds.</summary>
     public RoundPlan? OpenRound => _plan;
 
-    /// <summary>Updates counted so far in the open round.</summary>
+    /// <summary>The number of updates counted so far in the open round.</summary>
     public int OpenCounted { get; private set; }
 
-    /// <summary>The best committed model; null where the run keeps none, or none has been measured.</summary>
+    /// <summary>The best committed model, or null if the run does not track one or none has been evaluated.</summary>
     public BestModel? Best { get; private set; }
 
-    /// <summary>The round of the model that the run leaves.</summary>
+    /// <summary>The round of the final model.</summary>
     private ReportedRound? Reported => _rows.FindLast(row => Best is null || row.Round == Best.Round.Value);
 
     public int Members { get; private set; }
 
-    /// <summary>Members that joined after the first round had started.</summary>
+    /// <summary>The number of sites that joined after the first round started.</summary>
     public long Joins { get; private set; }
 
-    /// <summary>Updates that came after their round had closed.</summary>
+    /// <summary>The number of updates that arrived after their round closed.</summary>
     public long LateUpdates { get; private set; }
 
-    /// <summary>Seconds of the run's own time at the last event, those of earlier processes included.</summary>
+    /// <summary>The run time at the last event in seconds, including the time of earlier processes.</summary>
     public double Seconds { get; private set; }
 
-    /// <summary>The first moment of this process: its seconds count from here, on top of those of earlier processes.</summary>
+    /// <summary>Sets the start time of this process. Its elapsed time is added to that of earlier processes.</summary>
     public void SetOrigin(Instant origin)
     {
         _origin = origin;
         _hasOrigin = true;
     }
 
-    /// <summary>Says how many members there are from the beginning, for populations that do not greet one by one.</summary>
+    /// <summary>Sets the initial number of sites, for simulated populations that do not send individual join events.</summary>
     public void SetMembers(int members) => Members = members;
 
     /// <summary>
-    /// Takes in the rounds that earlier processes of this run committed. Each of those processes lasted, as far as its records tell, from
-    /// the start of its first round to the close of its last; the pauses between processes are no part of the run's time. What their
-    /// failed attempts and late updates were is not recorded and thus not counted.
+    /// Adds the rounds that earlier processes committed. Each process counts from the start of its first round to the close of
+    /// its last, so pauses between processes are excluded. Their failed attempts and late updates are not in the journal and
+    /// are not counted.
     /// </summary>
     public void Recall(IReadOnlyList<RoundRecord> committed)
     {
@@ -142,7 +142,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
                 _rows.Add(RowOf(committed.Record, SecondsOf(committed.Record.StartedAt), SecondsOf(committed.Record.ClosedAt)));
                 if (committed.Record.Round.CompareTo(Participation.Last) > 0)
                 {
-                    // An aggregator that takes over may tell of a round again.
+                    // After a failover, the new aggregator may report a round a second time.
                     Participation.Enter(committed.Record);
                     Best = committed.Record.Best;
                 }
@@ -167,7 +167,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Named = Reported?.Named,
         EvaluationProblem = _rows.LastOrDefault(row => row.Problem is not null)?.Problem,
 
-        // Centres measure the model that a round starts from.
+        // Sites evaluate the model that a round starts from.
         MeasuredRound = Reported is { MeasuredOn: { } on } row ? row.Round - (on == "test" ? 0 : 1) : null,
         Epsilon = _rows.Count == 0 ? null : _rows[^1].Epsilon,
         Delta = options.Privacy?.Delta,
@@ -198,7 +198,7 @@ internal sealed class RunLog(Func<double> wallSeconds, int barsMax = 20_000)
         Threads = threads,
     };
 
-    /// <summary>Where versions take the place of rounds, a client's time begins with its own question and may outlast the version.</summary>
+    /// <summary>In asynchronous runs, a site's task starts when the site is invited and may outlast the model version.</summary>
     private void OnInvited(RunEvent.ClientsInvited invited)
     {
         _plan = invited.Plan;

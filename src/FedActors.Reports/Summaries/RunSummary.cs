@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Reports.Summaries;
 
-/// <summary>The end of a run in one object: what <c>--json</c> prints.</summary>
+/// <summary>The result of a run, as printed by <c>--json</c>.</summary>
 internal sealed record RunSummary
 {
     public required string Scenario { get; init; }
@@ -13,29 +13,32 @@ internal sealed record RunSummary
 
     public required int CommittedRounds { get; init; }
 
-    /// <summary>Accuracy of the last model in [0, 1]; null where nobody measured.</summary>
+    /// <summary>The accuracy of the last model in [0, 1], or null if not measured.</summary>
     public double? Accuracy { get; init; }
 
-    /// <summary>Loss of the last model; null where nobody measured.</summary>
+    /// <summary>The loss of the last model, or null if not measured.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>On which examples accuracy and loss were measured: test, or train for those that the centres train on; null where nobody says.</summary>
+    /// <summary>The examples on which accuracy and loss were measured: <c>test</c>, <c>train</c>, or null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? MeasuredOn { get; init; }
 
-    /// <summary>The round that made the model that accuracy, loss and metrics are of; null where nobody says.</summary>
+    /// <summary>The round of the model that the accuracy, loss and metrics refer to, or null if unknown.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public int? MeasuredRound { get; init; }
 
-    /// <summary>Null unless the model is nearly perfect.</summary>
+    /// <summary>A warning about label leakage; null unless the model is nearly perfect.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public LeakWarning? Leak { get; init; }
 
-    /// <summary>For a regression on a table: that it is not the pooled fit, and how to get that. Otherwise null.</summary>
+    /// <summary>
+    /// For a regression on a table, a note that the model is not the exact pooled fit and how to obtain that fit. Otherwise
+    /// null.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Approximate { get; init; }
 
-    /// <summary>What is known of the model on these examples beyond accuracy and loss; null where it is not.</summary>
+    /// <summary>Further metrics on the same examples, or null if there are none.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public ModelMetrics? Metrics { get; init; }
 
@@ -43,25 +46,25 @@ internal sealed record RunSummary
     [JsonIgnore]
     public IReadOnlyList<ValidationResult>? Validation { get; init; }
 
-    /// <summary>What each site would learn privately from them.</summary>
+    /// <summary>The private comparison that each site would receive from the validation.</summary>
     [JsonIgnore]
     public IReadOnlyList<SiteComparison>? Comparisons { get; init; }
 
-    /// <summary>Written as in the result of an analysis.</summary>
+    /// <summary>The validation in the same JSON format as in the result of an analysis.</summary>
     [JsonPropertyName("validation"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonNode? ValidationJson => JsonSerializer.SerializeToNode(Validation, ResultJson.Default.IReadOnlyListValidationResult);
 
     [JsonPropertyName("comparisons"), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public JsonNode? ComparisonsJson => Comparisons is null ? null : SiteComparison.ToJson(Comparisons);
 
-    /// <summary>The scripts' metrics of the model that the run leaves, and of the round that made it; null for none.</summary>
+    /// <summary>The scripts' metrics for the final model and for the round that produced it, or null if there are none.</summary>
     [JsonIgnore]
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetrics => Named.ByLabel();
 
-    /// <summary>The count behind each of them.</summary>
+    /// <summary>The number of examples behind each named metric.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyDictionary<string, double>? NamedMetricCounts => Named.CountsByLabel();
 
@@ -69,52 +72,65 @@ internal sealed record RunSummary
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? EvaluationProblem { get; init; }
 
-    /// <summary>What the population's privacy has been charged, at <see cref="Delta"/>; null where none was promised.</summary>
+    /// <summary>
+    /// The privacy budget that the population has spent at <see cref="Delta"/>, or null without differential privacy.
+    /// </summary>
     public double? Epsilon { get; init; }
 
     public double? Delta { get; init; }
 
     /// <summary>
-    /// Length of the run in its own time: virtual in simulation, real otherwise. Of a resumed run it is the sum of its processes' times,
-    /// without the pauses between them; an earlier process counts from the start of its first committed round to the close of its last.
+    /// The duration of the run: virtual time in a simulation, otherwise wall-clock time. For a resumed run, it is the sum over
+    /// its processes without the pauses between them. An earlier process counts from the start of its first committed round to
+    /// the close of its last.
     /// </summary>
     public required double VirtualSeconds { get; init; }
 
-    /// <summary>Length of this process in real time.</summary>
+    /// <summary>The wall-clock duration of this process.</summary>
     public required double WallSeconds { get; init; }
 
-    /// <summary>Updates counted in committed rounds.</summary>
+    /// <summary>The number of updates counted in committed rounds.</summary>
     public required long ClientUpdates { get; init; }
 
-    /// <summary>Slots still at work when their attempt ended, in failed attempts of this process too.</summary>
+    /// <summary>The number of tasks still running when their attempt ended. Includes failed attempts of this process.</summary>
     public required long Stragglers { get; init; }
 
-    /// <summary>Slots whose client was lost, left or declined, in failed attempts of this process too.</summary>
+    /// <summary>
+    /// The number of tasks whose site disconnected, left or declined. Includes failed attempts of this process.
+    /// </summary>
     public required long Dropouts { get; init; }
 
-    /// <summary>Updates that failed admission, in failed attempts of this process too.</summary>
+    /// <summary>The number of updates that failed validation. Includes failed attempts of this process.</summary>
     public required long Refused { get; init; }
 
-    /// <summary>Updates that came after their round had closed, counted later or refused.</summary>
+    /// <summary>The number of updates that arrived after their round closed, whether counted later or refused.</summary>
     public required long LateUpdates { get; init; }
 
-    /// <summary>Attempts at rounds that failed in this process.</summary>
+    /// <summary>The number of attempts that failed in this process.</summary>
     public required long FailedAttempts { get; init; }
 
-    /// <summary>Members that joined after the first round had started; returns after a crash included.</summary>
+    /// <summary>
+    /// The number of sites that joined after the first round started, including those that rejoined after a crash.
+    /// </summary>
     public required long Joins { get; init; }
 
-    /// <summary>Who took part, and whom the last model serves how well; null where nobody asked.</summary>
+    /// <summary>Participation and model quality by site, or null if not requested.</summary>
     public CentresSummary? Centres { get; init; }
 
-    /// <summary>Whether accuracy and loss are the mean of the centres' own models: where layers stay at the centres, nobody has trained a global one.</summary>
+    /// <summary>
+    /// Whether accuracy and loss are means over the sites' personal models. If some layers stay at the sites, there is no
+    /// trained global model.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfCentres { get; init; }
 
-    /// <summary>SHA-256 of the last committed model's safetensors file.</summary>
+    /// <summary>The SHA-256 of the last committed model's safetensors file.</summary>
     public required string ModelDigest { get; init; }
 
-    /// <summary>The best model, which the run leaves in the place of the last one: accuracy, loss and metrics are its own; null where the run keeps none.</summary>
+    /// <summary>
+    /// The best model, or null if the run does not track one. If set, it is the final model, and the accuracy, loss and metrics
+    /// refer to it.
+    /// </summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BestRound? Best { get; init; }
 
@@ -123,35 +139,35 @@ internal sealed record RunSummary
 
     public required string EndDetail { get; init; }
 
-    /// <summary>Simulated events processed; 0 outside the simulator.</summary>
+    /// <summary>The number of simulated events; 0 outside the simulator.</summary>
     public long Events { get; init; }
 
-    /// <summary>Bytes of updates that went up, as they travelled; 0 outside the simulator.</summary>
+    /// <summary>The bytes of uploaded updates, as encoded for transfer; 0 outside the simulator.</summary>
     public long UploadedBytes { get; init; }
 
-    /// <summary>Bytes of models that came down; 0 outside the simulator.</summary>
+    /// <summary>The bytes of downloaded models; 0 outside the simulator.</summary>
     public long DownloadedBytes { get; init; }
 
-    /// <summary>Threads used for training and evaluation.</summary>
+    /// <summary>The number of threads used for training and evaluation.</summary>
     public int Threads { get; init; }
 
-    /// <summary>The same with what was found centre by centre.</summary>
+    /// <summary>Returns a copy with the per-site results.</summary>
     public RunSummary With(CentresSummary centres) => centres.IsOfCentresOnly
         ? this with { Centres = centres, IsOfCentres = true, Accuracy = centres.PersonalAccuracy?.Mean, Loss = centres.PersonalLoss?.Mean }
         : Metrics is null && centres.Metrics is { } all ? Measured(all, centres.MeasuredOn) with { Centres = centres }
         : this with { Centres = centres };
 
-    /// <summary>The same with how good its model is.</summary>
-    /// <param name="metrics">What was found; null changes nothing.</param>
+    /// <summary>Returns a copy with the model's metrics.</summary>
+    /// <param name="metrics">The metrics, or null to change nothing.</param>
     public RunSummary Measured(ModelMetrics? metrics, string? on) => metrics is null ? this : this with
     {
         Accuracy = metrics.Accuracy, Loss = metrics.Loss, MeasuredOn = on, Metrics = metrics, MeasuredRound = Best?.Round ?? CommittedRounds,
     };
 
-    /// <summary>The same with what a reader must know of the run's model: that it is approximate, or nearly perfect.</summary>
+    /// <summary>Returns a copy with notes on whether the model is approximate or suspiciously accurate.</summary>
     public RunSummary WithNotesOn(ModelCard card, ModelVector? model)
     {
-        // A handful of test rows says less than the centres' rows do.
+        // With very few test rows, the sites' rows are the better evidence.
         (ModelMetrics? metrics, string? on) = Metrics?.Examples >= LeakCheck.RowsMin ? (Metrics, MeasuredOn) : (Centres?.Metrics, Centres?.MeasuredOn);
         return this with
         {

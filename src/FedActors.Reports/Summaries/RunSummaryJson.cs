@@ -1,9 +1,10 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>A run's summary and rounds as JSON: camelCase names, one line, and null for numbers that are none.</summary>
+/// <summary>
+/// Serialises a run's summary and rounds as single-line JSON with camelCase names. Non-finite numbers become null.
+/// </summary>
 internal static class RunSummaryJson
 {
-    /// <summary>The summary as one JSON object on one line.</summary>
     public static string Write(RunSummary summary) => JsonSerializer.Serialize(summary, ReportJson.Default.RunSummary);
 
     internal static string Write(ReportedRound row) => JsonSerializer.Serialize(row, ReportJson.Default.ReportedRound);

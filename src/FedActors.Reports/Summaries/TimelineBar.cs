@@ -1,9 +1,9 @@
 namespace FedActors.Reports.Summaries;
 
-/// <summary>What one asked client did in one attempt at a round: a bar of the timeline.</summary>
-/// <param name="StartedSeconds">When it was asked, in the run's own seconds.</param>
-/// <param name="EndedSeconds">When its slot ended.</param>
+/// <summary>A timeline bar: one site's task in one attempt at a round.</summary>
+/// <param name="StartedSeconds">The time at which the task was sent, in seconds of run time.</param>
+/// <param name="EndedSeconds">The time at which the task ended, in seconds of run time.</param>
 /// <param name="Outcome">Counted, straggler, dropped out, declined or refused.</param>
-/// <param name="Detail">The reason, where there is one.</param>
+/// <param name="Detail">The reason for the outcome, if any.</param>
 internal sealed record TimelineBar(
     int Round, int Attempt, int Slot, int Client, double StartedSeconds, double EndedSeconds, SlotOutcome Outcome, string? Detail);

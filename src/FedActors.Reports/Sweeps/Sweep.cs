@@ -1,20 +1,21 @@
 namespace FedActors.Reports.Sweeps;
 
-/// <param name="Rungs">For how many rounds each turn trains. Of the trials of a turn the best third comes to the next.</param>
+/// <param name="Rungs">The number of rounds at each rung. The best third of a rung's trials advance to the next.</param>
 internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Rungs)
 {
-    /// <summary>Of so many trials one comes to the next turn, which trains for that many times the rounds.</summary>
+    /// <summary>The reduction factor: one in this many trials advances, and trains this many times longer.</summary>
     private const int Factor = 3;
 
     public const int TrialsMax = 10_000;
 
-    /// <summary>Every combination of the listed values, the last setting changing fastest.</summary>
-    /// <exception cref="FormatException">There are too many, or a range is among them.</exception>
+    /// <summary>Returns every combination of the listed values, with the last setting changing fastest.</summary>
+    /// <exception cref="FormatException">There are too many combinations, or a setting is a range.</exception>
     public static IReadOnlyList<Trial> Grid(IReadOnlyList<SweptSetting> settings)
     {
         if (settings.FirstOrDefault(setting => setting.Range is not null) is { } drawn)
         {
-            throw new FormatException($"{drawn.Path} is a range, of which a grid cannot try every number: list values, or say --search random or halving.");
+            throw new FormatException($"{drawn.Path} is a range, which a grid search cannot enumerate: list values, or use "
+                + "--search random or halving.");
         }
 
         double count = settings.Aggregate(1.0, (product, setting) => product * setting.Values.Count);
@@ -23,7 +24,9 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
         return count > TrialsMax ? throw new FormatException($"{count:0} combinations are more than {TrialsMax}; try fewer values, or --search random.") : Number(all);
     }
 
-    /// <summary>Values drawn for each setting by itself; a set that came before is drawn again, unless there are no others.</summary>
+    /// <summary>
+    /// Samples each setting independently. Duplicates are redrawn, so a small search space may yield fewer trials.
+    /// </summary>
     public static IReadOnlyList<Trial> Random(IReadOnlyList<SweptSetting> settings, int count, ulong seed)
     {
         var seen = new HashSet<string>();
@@ -43,7 +46,10 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
 
     public static Sweep Whole(IReadOnlyList<Trial> trials, int rounds) => new(trials, [rounds]);
 
-    /// <summary>Successive halving: all trials train for a few rounds, and the best third of each turn for three times as many, until the last three train to the end.</summary>
+    /// <summary>
+    /// Successive halving: all trials train for a few rounds, then the best third of each rung trains three times as long,
+    /// until the last three train to the end.
+    /// </summary>
     public static Sweep Halving(IReadOnlyList<Trial> trials, int rounds)
     {
         var rungs = new List<int> { rounds };
@@ -73,7 +79,7 @@ internal sealed record Sweep(IReadOnlyList<Trial> Trials, IReadOnlyList<int> Run
         }
     }
 
-    /// <summary>The best first: who came through most turns, then by value; whoever has none comes last.</summary>
+    /// <summary>Ranks the trials, best first: by rungs reached, then by value. Trials without a value come last.</summary>
     public static IReadOnlyList<TrialResult> Ranked(IEnumerable<TrialResult> results) =>
     [
         .. results.GroupBy(result => result.Trial, (_, runs) => (Turns: runs.Count(), Last: runs.Last()))

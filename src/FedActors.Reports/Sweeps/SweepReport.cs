@@ -1,13 +1,13 @@
 namespace FedActors.Reports.Sweeps;
 
-/// <summary>A sweep as a page for people, a table for spreadsheets and an object for programs.</summary>
+/// <summary>Renders a sweep as HTML, CSV and JSON.</summary>
 internal sealed record SweepReport(string Name, string Description, ulong Seed, IReadOnlyList<SweptSetting> Settings, IReadOnlyList<TrialResult> Results, string Command)
 {
     private const double Width = 420, Height = 220, Left = 58, Right = 16, Top = 12, Bottom = 40, DotMin = 3;
 
     public IReadOnlyList<TrialResult> Ranked { get; } = Sweep.Ranked(Results);
 
-    /// <summary>The best trial's last run; null where none could be measured.</summary>
+    /// <summary>The best trial's last run, or null if no trial could be evaluated.</summary>
     public TrialResult? Best => Ranked[0].Value is null ? null : Ranked[0];
 
     public ModelMeasure By => Ranked[0].By;
@@ -19,7 +19,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
 
     public string Show(double? value) => Show(By, value);
 
-    /// <summary>Why the order of the trials may say less than it seems to, a sentence each.</summary>
+    /// <summary>Returns warnings about why the ranking may be misleading.</summary>
     public IEnumerable<string> Doubts()
     {
         foreach (int setting in Enumerable.Range(0, Settings.Count).Where(ChangesNothing))
@@ -29,7 +29,7 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
 
         if (Results.Select(result => result.Examples).OfType<long>().Distinct().Order().ToArray() is [var least, .., var most])
         {
-            yield return $"The trials were not judged on the same examples, but on {least} to {most} of them.";
+            yield return $"The trials were evaluated on different numbers of examples, from {least} to {most}.";
         }
     }
 
@@ -72,8 +72,8 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
     {
         var page = new StringBuilder(ReportPage.Begin(Text(Name))).Append($"""
             <header><h1>{Text(Name)}</h1><p>{Text(Description)}</p></header>
-            <section><h2>Trials, the best first</h2>
-            <p class="soft">Judged by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", less is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" Seed {Seed}, the same for all.")} {Text(string.Join(' ', Doubts()))}</p>
+            <section><h2>Trials, best first</h2>
+            <p class="soft">Ranked by {Text(Goal.Name)}{(Goal.IsMoreBetter ? "" : ", lower is better")}.{(Settings.Any(setting => setting.Path == "seed") ? "" : $" All trials use random seed {Seed}.")} {Text(string.Join(' ', Doubts()))}</p>
 
             """);
         bool allDone = Results.All(result => result.EndReason == "rounds-done");
@@ -91,15 +91,16 @@ internal sealed record SweepReport(string Name, string Description, ulong Seed, 
             page.Append($"<section><h2>{Text(Settings[i].Path)}</h2>\n{Draw(i, shown)}</section>\n");
         }
 
-        return page.Append($"</div>\n<section><h2>Run it again</h2><p><code>{Text(Command)}</code></p><p class=\"soft\">Beside this page: table.csv, summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
+        return page.Append($"</div>\n<section><h2>Run it again</h2><p><code>{Text(Command)}</code></p><p class=\"soft\">Data "
+            + "files in this folder: table.csv, summary.json.</p></section>\n</main>\n</body>\n</html>\n").ToString();
     }
 
-    /// <summary>All runs as dots, larger where they trained longer: the setting's value along, how good it was up.</summary>
+    /// <summary>Draws a scatter plot of the metric against one setting. Runs that trained longer have larger dots.</summary>
     private string Draw(int setting, TrialResult[] shown)
     {
         if (Best is not { } best)
         {
-            return "<p class=\"soft\">No trial left a model that could be measured.</p>\n";
+            return "<p class=\"soft\">No trial produced a model that could be evaluated.</p>\n";
         }
 
         int[] turns = [.. shown.Select(result => result.Rounds).Distinct().Order()];

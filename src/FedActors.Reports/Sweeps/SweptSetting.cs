@@ -1,19 +1,22 @@
 namespace FedActors.Reports.Sweeps;
 
-/// <summary>A setting and what a sweep tries for it: listed values, or numbers of a range.</summary>
-/// <param name="Path">Its path, for example <c>training.learning-rate</c>.</param>
-/// <param name="Values">Each as it is written in a configuration; none for a range.</param>
+/// <summary>A setting and its search space: a list of values or a numeric range.</summary>
+/// <param name="Path">The setting's path, for example <c>training.learning-rate</c>.</param>
+/// <param name="Values">The values in configuration syntax; empty for a range.</param>
 internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, SweptRange? Range = null)
 {
-    /// <summary>Reads <c>path=value,value,...</c> or <c>path=low..high</c>, with <c>:log</c> at the end for a range that is drawn by its logarithm.</summary>
-    /// <exception cref="FormatException">It is neither, as a sentence.</exception>
+    /// <summary>
+    /// Parses <c>path=value,value,...</c> or <c>path=low..high</c>. The suffix <c>:log</c> makes a range log-uniform.
+    /// </summary>
+    /// <exception cref="FormatException">The text has neither form.</exception>
     public static SweptSetting Parse(string text)
     {
         int mark = text.IndexOf('=', StringComparison.Ordinal);
         string path = mark < 1 ? "" : text[..mark].Trim(), tried = text[(mark + 1)..].Trim();
         if (path.Length == 0 || tried.Length == 0)
         {
-            throw new FormatException($"'{text}' is no setting to try; write path=value,value or path=low..high, for example training.learning-rate=0.01,0.1.");
+            throw new FormatException($"'{text}' is not a setting to sweep; write path=value,value or path=low..high, for "
+                + "example training.learning-rate=0.01,0.1.");
         }
 
         return SweptRange.Find(path, tried) is { } range ? new SweptSetting(path, [], range) : new SweptSetting(path, Split(tried));
@@ -23,7 +26,7 @@ internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, S
 
     public string Assign(string value) => HoconDocument.Assignment(Path, value);
 
-    /// <summary>Commas within brackets, braces and quotes belong to a value.</summary>
+    /// <summary>Splits at commas, except those within brackets, braces or quotes.</summary>
     private static List<string> Split(string text)
     {
         var values = new List<string>();
@@ -44,16 +47,16 @@ internal sealed record SweptSetting(string Path, IReadOnlyList<string> Values, S
     }
 }
 
-/// <summary>Numbers from a lowest to a highest, both included.</summary>
-/// <param name="IsWhole">Whether they are whole, as both ends are written.</param>
-/// <param name="IsLogarithmic">Whether each power of ten is as likely as the others.</param>
-/// <param name="Unit">What stands behind both ends, such as s in 1s..60s.</param>
+/// <summary>An inclusive numeric range.</summary>
+/// <param name="IsWhole">Whether values are integers, which is the case if both ends are written as integers.</param>
+/// <param name="IsLogarithmic">Whether values are sampled log-uniformly.</param>
+/// <param name="Unit">The suffix of both ends, such as <c>s</c> in <c>1s..60s</c>.</param>
 internal sealed record SweptRange(double Low, double High, bool IsWhole, bool IsLogarithmic, string Unit = "")
 {
     private const string Logarithmic = ":log";
 
-    /// <summary>The range that a text is; null where it is none.</summary>
-    /// <exception cref="FormatException">It is one that nothing can be drawn from.</exception>
+    /// <summary>Parses a range, or returns null if the text is not one.</summary>
+    /// <exception cref="FormatException">The range is empty or otherwise invalid.</exception>
     public static SweptRange? Find(string path, string text)
     {
         bool isLogarithmic = text.EndsWith(Logarithmic, StringComparison.Ordinal);
@@ -70,7 +73,9 @@ internal sealed record SweptRange(double Low, double High, bool IsWhole, bool Is
             : new SweptRange(low, high, ends.All(end => long.TryParse(end, NumberStyles.AllowLeadingSign | NumberStyles.AllowLeadingWhite | NumberStyles.AllowTrailingWhite, CultureInfo.InvariantCulture, out _)), isLogarithmic, units[0]);
     }
 
-    /// <summary>One of them with three digits, which is as much as a sweep can tell apart.</summary>
+    /// <summary>
+    /// Samples a value. Real numbers are rounded to three significant digits, because a sweep cannot resolve more.
+    /// </summary>
     public string Draw(SeededRandom random)
     {
         double share = random.NextDouble(), extra = IsWhole ? 1 : 0;

@@ -1,17 +1,17 @@
 namespace FedActors.Reports.Sweeps;
 
-/// <param name="Number">From 1.</param>
-/// <param name="Settings">As <c>path=value</c>, in the order of the swept settings.</param>
-/// <param name="Rounds">How long it trains, where that is among the settings; else null.</param>
+/// <param name="Number">The trial's number, counted from 1.</param>
+/// <param name="Settings">The assignments as <c>path=value</c>, in the order of the swept settings.</param>
+/// <param name="Rounds">The number of rounds if that is a swept setting; otherwise null.</param>
 internal sealed record Trial(int Number, IReadOnlyList<string> Settings, int? Rounds = null);
 
-/// <param name="Accuracy">Accuracy of the model that it leaves; null where nobody measured.</param>
-/// <param name="Loss">Its loss; null where nobody measured.</param>
-/// <param name="Value">That measure of the model; null where there is none, as of a model that has diverged.</param>
+/// <param name="Accuracy">The accuracy of the final model, or null if not measured.</param>
+/// <param name="Loss">The loss of the final model, or null if not measured.</param>
+/// <param name="Value">The value of the ranking metric, or null if there is none, for example after divergence.</param>
 /// <param name="EndReason">Why the run ended, as in <see cref="RunSummary.EndReason"/>.</param>
 internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, double? Loss, ModelMeasure By, double? Value, double Seconds, string EndReason)
 {
-    /// <summary>Why it ended, as a sentence; null where <see cref="EndReason"/> says all.</summary>
+    /// <summary>Details of why the run ended, or null if <see cref="EndReason"/> is sufficient.</summary>
     public string? EndDetail { get; init; }
 
     /// <summary>The script's metric, if <see cref="By"/> is <see cref="ModelMeasure.Named"/>.</summary>
@@ -19,11 +19,14 @@ internal sealed record TrialResult(Trial Trial, int Rounds, double? Accuracy, do
 
     public MetricGoal Goal => Metric ?? MetricGoal.Of(By);
 
-    /// <summary>On how many examples the sites have measured <see cref="Value"/>; null where it is a round's own figure.</summary>
+    /// <summary>
+    /// The number of examples on which the sites measured <see cref="Value"/>, or null if the value comes from a round's
+    /// record.
+    /// </summary>
     public long? Examples { get; init; }
 
-    /// <param name="by">By what it is judged; null for accuracy, or the loss where that is all there is.</param>
-    /// <param name="metrics">What is known beyond accuracy and loss; null where nothing.</param>
+    /// <param name="by">The ranking metric. Null means accuracy, or loss if there is no accuracy.</param>
+    /// <param name="metrics">Metrics other than accuracy and loss, or null.</param>
     public static TrialResult Of(Trial trial, int rounds, double? accuracy, double? loss, ModelMetrics? metrics, ModelMeasure? by, double seconds, string endReason)
     {
         ModelMeasure judged = by ?? (accuracy is null ? ModelMeasure.Loss : ModelMeasure.Accuracy);

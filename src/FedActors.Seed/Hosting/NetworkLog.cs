@@ -1,6 +1,9 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary>Writes the web server's entries to the seed's log as the event <c>network</c>. Those below a warning are for debugging.</summary>
+/// <summary>
+/// Forwards the web server's log entries to the seed node's log as the event <c>network</c>. Entries below warning level become
+/// debug entries.
+/// </summary>
 internal sealed class NetworkLog(ILogger log) : ILoggerFactory
 {
     private readonly ForwardingLog _entries = new(
@@ -8,7 +11,8 @@ internal sealed class NetworkLog(ILogger log) : ILoggerFactory
 
     public ILogger CreateLogger(string categoryName) => _entries;
 
-    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("The seed has one log.");
+    public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException("A seed node does not support "
+        + "additional log providers.");
 
     public void Dispose()
     {

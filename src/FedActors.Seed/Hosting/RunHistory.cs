@@ -1,9 +1,10 @@
 namespace FedActors.Seed.Hosting;
 
 /// <summary>
-/// What members' actors may know of the runs: names, phases and model digests, as <c>fedactors runs</c> has them.
+/// The run information available to cluster members' actors: names, phases and model digests, as listed by <c>fedactors
+/// runs</c>.
 /// </summary>
-/// <param name="term">The epoch in which this seed leads; null while it does not.</param>
+/// <param name="term">Returns the epoch in which this seed node leads, or null if it is not the leader.</param>
 internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?> term) : IRunHistory
 {
     public long? Term => term();
@@ -18,11 +19,11 @@ internal sealed class RunHistory(RunCatalog catalog, SeedState state, Func<long?
         bool isQueueOpen = state.Queue.Status() is not null;
         RunRow[] rows = [.. catalog.Rows().Where(row => !RunCatalog.IsOfTotals(row.RunId))];
 
-        // Until a new leader has opened the queue, the catalog takes the run that it will resume for ended.
+        // Until a new leader opens the queue, the catalogue lists the run that it is about to resume as ended.
         RunRow? resumed = isQueueOpen ? null : rows.LastOrDefault(row => row is { IsConcurrent: false, State: not "queued" });
         List<ListedRun> runs = [.. rows.Select(row => Listed(row.RunId, row == resumed ? null : row.State))];
 
-        // The store has the seed's own run only once the sites have agreed on their columns.
+        // The run in the seed node's own file is stored only after the sites have agreed on their columns.
         if (state.Queue is { RunId: var own } queue && !runs.Exists(run => run.Run == own))
         {
             RunStatus? status = queue.Status();

@@ -7,9 +7,10 @@ internal sealed class SeedCluster
     private readonly ConcurrentDictionary<MemberName, PeerIdentity> _connected = new();
     private readonly ClusterEndpoint _endpoint;
     private readonly SeedMembership _membership;
-    private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed has just started and does not know yet who leads.", Retryable: true, RetryAfterMilliseconds: 200);
+    private volatile Refusal? _elsewhere = new(Reasons.NoLeader, "this seed node has just started and does not know the leader "
+        + "yet.", Retryable: true, RetryAfterMilliseconds: 200);
 
-    /// <param name="run">How the run stands that this seed leads; null where it leads none.</param>
+    /// <param name="run">Returns the state of the run that this seed node leads, or null if there is none.</param>
     public SeedCluster(SiteKit kit, PeerTransport transport, ClusterEndpoint endpoint, int membersMax, ILogger log, MemberOptions options, Func<RunState?> run)
     {
         _endpoint = endpoint;
@@ -18,7 +19,8 @@ internal sealed class SeedCluster
         _membership.Member.Run = run;
         endpoint.Revoked = _membership.Expel;
         endpoint.MemberRefusal = who => _elsewhere ?? (HasPlace(MemberName.Of(who)!.Value, membersMax) ? null : new Refusal(
-            Reasons.Overloaded, $"the cluster has its {membersMax} data centres (seed-node.limits.members); this one takes part in rounds as a guest.", Retryable: true));
+            Reasons.Overloaded, $"the cluster has reached its limit of {membersMax} sites (seed-node.limits.members); this node "
+                + "takes part in rounds as a non-member.", Retryable: true));
         endpoint.Attach = (who, outgoing) =>
         {
             _connected[MemberName.Of(who)!.Value] = who;
@@ -26,7 +28,7 @@ internal sealed class SeedCluster
         };
     }
 
-    /// <summary>Where the actors of this seed's runs are started.</summary>
+    /// <summary>The parent of the actors of this seed node's runs.</summary>
     public ActorTree Tree => _membership.Member.Tree;
 
     public IReadOnlyList<ClusterRow>? Members() =>
@@ -40,15 +42,16 @@ internal sealed class SeedCluster
 
     public void Follow(SeedIncarnation leader, string address)
     {
-        _elsewhere = new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address);
+        _elsewhere = new Refusal(Reasons.NotLeader, $"seed node {leader.Name} is the leader; connect to "
+            + $"{address}.", Retryable: true, Leader: address);
         _endpoint.PartFromNodes();
         _membership.Follow(leader.Name, new Uri(address));
     }
 
-    /// <summary>Leaves in order, while data centres are still connected.</summary>
+    /// <summary>Leaves the cluster gracefully. Must be called while the nodes are still connected.</summary>
     public void Leave() => _membership.DisposeAsync().AsTask().GetAwaiter().GetResult();
 
-    /// <summary>Whether a node may be a member: there is room, or it is one.</summary>
+    /// <summary>Whether a node is already a cluster member or the cluster has room for it.</summary>
     private bool HasPlace(MemberName node, int membersMax)
     {
         HashSet<MemberName> nodes = [.. _membership.Connected, .. _membership.Members.Select(member => member.Name)];

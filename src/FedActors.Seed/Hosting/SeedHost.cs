@@ -2,18 +2,20 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Hosting;
 
-/// <summary>One seed: its server, its part in having one leader, and the runs while it leads.</summary>
+/// <summary>A seed node: its server, its part in leader election, and the runs while it is the leader.</summary>
 internal sealed class SeedHost : ILeadershipHost
 {
-    // Together with the server's own bound these stay below what the whole stop may take.
+    // Together with the server's own timeout, these stay below the timeout for the whole shutdown.
     private static readonly TimeSpan ReleaseMax = TimeSpan.FromSeconds(2), StoreWorkMax = TimeSpan.FromSeconds(4), SuccessorMax = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan WarmUpEndMax = TimeSpan.FromSeconds(1);
 
     private static readonly Refusal Stopping = new(
-        Reasons.ShuttingDown, "this seed is stopping; connect again, to another one or to this one when it is back.", Retryable: true, RetryAfterMilliseconds: 50);
+        Reasons.ShuttingDown, "this seed node is stopping; connect to another one, or to this one after it "
+            + "restarts.", Retryable: true, RetryAfterMilliseconds: 50);
 
     private static readonly Refusal WithoutStore = new(
-        Reasons.StoreUnavailable, "this seed has not reached its store yet and tries again each second; connect to another one, or to this one again.",
+        Reasons.StoreUnavailable, "this seed node has not reached its store yet and retries every second; connect to another "
+            + "one, or try again later.",
         Retryable: true, RetryAfterMilliseconds: 1000);
 
     private readonly ILogger _log;
@@ -28,10 +30,11 @@ internal sealed class SeedHost : ILeadershipHost
     private readonly PeerTransport _transport;
     private readonly LeaderWatch _watch;
 
-    // Null in a rehearsal: a process has one actor system.
+    // Null in a warm-up rehearsal, because a process can host only one cluster member.
     private readonly SeedCluster? _cluster;
 
-    // Set by the leadership's thread only. The task completes when the runs of all terms have no more work in hand.
+    // The current term and a task that completes when the runs of all terms have finished their work. Only the leadership
+    // thread sets them.
     private volatile LeaderTerm? _term;
     private volatile Task _ending = Task.CompletedTask;
     private volatile bool _isStopping;
@@ -70,12 +73,14 @@ internal sealed class SeedHost : ILeadershipHost
         _leadership = new LeadershipDriver(new LeadershipMachine(self, lease), store.Lease, self, network.Address, lease.TimeToLive, clock.Now, this);
     }
 
-    /// <summary>Serves until it is asked to stop. A store that is not reached keeps it from leading, not from answering.</summary>
+    /// <summary>
+    /// Serves until a stop is requested. If the store is unreachable, the seed node cannot lead but still answers requests.
+    /// </summary>
     public static HostExit Run(SeedOptions options, SeedTask? task, StoreConnection store, SiteKit kit, HostLog log, StopRequest stop, IOwnActors? actors = null)
     {
         using RunAbove? above = UpstreamKit.Open(options) is { } aboveKit ? new RunAbove(options, aboveKit, log, stop) : null;
 
-        // Before anything is listened on or written: another process's store, or another federation's, ends this one.
+        // Open the store before listening or writing: if another process or federation owns it, this process must exit.
         bool isOpen = store.TryOpen();
         var clock = new WallClock(TimeProvider.System);
         using var state = new SeedState(clock.Now, options.Federation.Run, () => options.IsRehearsal ? RunExports.Muted() : RunExports.Of(
@@ -84,7 +89,8 @@ internal sealed class SeedHost : ILeadershipHost
         log.Copy += news.Hear;
         var view = new SeedView(state, store, kit, log, TimeProvider.System) { Above = above, News = news, RunsMax = options.Limits.RunsMax };
         using SeedNetwork network = SeedNetwork.Start(options, store, kit, view, state, log);
-        log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves {network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
+        log.Event(LogLevel.Information, "serving", $"seed {kit.Identity.Name} of '{kit.Identity.Federation}' serves "
+            + $"{network.Address} (listening on {network.Listening}); store {store.Name}; process {Environment.ProcessId}",
             ("seed", kit.Identity.Name), ("address", network.Address), ("store", store.Name), ("run", options.Federation.Name), ("process", Environment.ProcessId));
         if (!isOpen)
         {
@@ -111,7 +117,7 @@ internal sealed class SeedHost : ILeadershipHost
         (string reason, HostExit exit) = stop.Wait();
         host.StopAll(reason);
 
-        // It removes its files as it ends.
+        // Give the warm-up time to delete its files.
         warmUp.Wait(WarmUpEndMax);
         return exit;
     }
@@ -121,7 +127,7 @@ internal sealed class SeedHost : ILeadershipHost
         _watch.Rest();
         _cluster?.Lead();
         _state.Lead(_name, _network.Address, epoch);
-        _network.Router.StepDown(Lane.NotYet("the seed looks up which runs are under way"));
+        _network.Router.StepDown(Lane.NotYet("the seed node is looking up the active runs"));
         _network.Lanes.Queue.ExpectRun();
         LeaderTerm term = _term = new LeaderTerm(_services, epoch);
         RegionLane? region = _above is null ? null : new RegionLane(term, _network.Lanes.Queue, _above, _stop);
@@ -150,7 +156,8 @@ internal sealed class SeedHost : ILeadershipHost
         _state.NotLead((leader.Name, address), epoch);
         _watch.Follow(new Uri(address), epoch);
         _cluster?.Follow(leader, address);
-        _network.Router.StepDown(new Refusal(Reasons.NotLeader, $"seed {leader.Name} leads; connect to {address}.", Retryable: true, Leader: address));
+        _network.Router.StepDown(new Refusal(Reasons.NotLeader, $"seed node {leader.Name} is the leader; connect to "
+            + $"{address}.", Retryable: true, Leader: address));
     }
 
     public void NoLeader(string reason)
@@ -175,9 +182,9 @@ internal sealed class SeedHost : ILeadershipHost
     private void Tell(LeadershipInput input) => _leadership.Tell(input);
 
     private static Refusal NoLeaderYet(string reason) =>
-        new(Reasons.NoLeader, $"no seed leads at this moment: {reason.TrimEnd('.')}.", Retryable: true, RetryAfterMilliseconds: 50);
+        new(Reasons.NoLeader, $"there is currently no leader: {reason.TrimEnd('.')}.", Retryable: true, RetryAfterMilliseconds: 50);
 
-    /// <summary>An operator has started a run, or wants something else of one.</summary>
+    /// <summary>Called when an operator has started a run or changed a run's desired state.</summary>
     private void LookForWishes()
     {
         LeaderTerm? term = _term;
@@ -188,7 +195,10 @@ internal sealed class SeedHost : ILeadershipHost
         }
     }
 
-    /// <summary>The lease first, so that another seed leads while this one still says goodbye.</summary>
+    /// <summary>
+    /// Shuts down. The lease is released first, so that a standby can lead while this seed node is still closing its
+    /// connections.
+    /// </summary>
     private void StopAll(string reason)
     {
         bool wasLeading = _term is not null;
@@ -197,13 +207,14 @@ internal sealed class SeedHost : ILeadershipHost
         bool isReleased = _leadership.Stop(ReleaseMax);
         if (!isReleased)
         {
-            _log.Event(LogLevel.Warning, "lease-kept", "the store did not answer in time; another seed leads once the lease has expired");
+            _log.Event(LogLevel.Warning, "lease-kept", "the store did not respond in time; another seed node will lead once "
+                + "the lease expires");
         }
 
-        // The cluster takes a while to agree that this seed leaves; nodes do not wait for that.
+        // Leaving the cluster takes a while, so do it in parallel: nodes should not wait for it.
         var leaving = Task.Run(() => _cluster?.Leave());
 
-        // Nodes that are told who leads are back with the next round; others would ask around.
+        // Naming the successor lets nodes reconnect in time for the next round instead of trying each seed node.
         _network.Stop(isReleased && wasLeading && _network.PartFromSeeds() ? _leadership.Successor(SuccessorMax) : null);
         leaving.GetAwaiter().GetResult();
         _leadership.Dispose();
@@ -212,7 +223,8 @@ internal sealed class SeedHost : ILeadershipHost
         if (!_ending.Wait(StoreWorkMax))
         {
             _log.Event(LogLevel.Warning, "work-left",
-                $"the store has not finished within {StoreWorkMax.TotalSeconds:0} s what the aggregator had asked of it; the process ends without it, and the next leader goes by what the store has");
+                $"the store did not finish the aggregator's pending operations within {StoreWorkMax.TotalSeconds:0} s; the "
+                + "process exits anyway, and the next leader resumes from the store's contents");
         }
 
         _log.Event(LogLevel.Information, "stopped", "stopped");

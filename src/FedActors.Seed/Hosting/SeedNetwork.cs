@@ -3,7 +3,7 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Seed.Hosting;
 
-/// <summary>The web server of a seed, with the lanes that it routes nodes to.</summary>
+/// <summary>A seed node's web server and the lanes to which it routes nodes.</summary>
 internal sealed class SeedNetwork : IDisposable
 {
     private readonly SeedServer _server;
@@ -41,12 +41,12 @@ internal sealed class SeedNetwork : IDisposable
 
     public ClusterEndpoint Cluster { get; } = new() { IsStarting = true };
 
-    /// <summary>Where nodes and seeds reach this one.</summary>
+    /// <summary>The address at which nodes and other seed nodes reach this one.</summary>
     public string Address { get; private set; } = "";
 
     public string Listening { get; private set; } = "";
 
-    /// <summary>Starts to listen; nodes are told that no leader is known yet.</summary>
+    /// <summary>Starts listening. Until a leader is known, nodes are asked to retry.</summary>
     public static SeedNetwork Start(SeedOptions options, StoreConnection store, SiteKit kit, SeedView view, SeedState state, ILogger log)
     {
         var network = new SeedNetwork(options, store, kit, view, state, log);
@@ -57,10 +57,12 @@ internal sealed class SeedNetwork : IDisposable
         return network;
     }
 
-    /// <summary>Tells the seeds that watch this one that it stops; returns whether there are any.</summary>
+    /// <summary>Notifies the seed nodes that watch this one that it is stopping. Returns whether there were any.</summary>
     public bool PartFromSeeds() => _server.PartFromSeeds();
 
-    /// <summary>Tells everybody that this seed stops, and who leads now where that is known, and closes.</summary>
+    /// <summary>
+    /// Notifies all peers that this seed node is stopping, names the successor if known, and closes the server.
+    /// </summary>
     public void Stop(string? successor = null) => _server.StopAsync(successor).GetAwaiter().GetResult();
 
     public void Dispose()
@@ -72,8 +74,8 @@ internal sealed class SeedNetwork : IDisposable
 
 internal static class SeedAddress
 {
-    /// <summary>The address that is configured, or the first host of the certificate with the port that is listened on.</summary>
-    /// <exception cref="MalformedInputException">The certificate is not good for that host, so that nobody could connect.</exception>
+    /// <summary>Returns the configured address, or else the certificate's first host with the listening port.</summary>
+    /// <exception cref="MalformedInputException">The certificate is not valid for the host, so no node could connect.</exception>
     public static string Of(SeedOptions options, X509Certificate2 certificate, IPEndPoint listening)
     {
         string[] hosts = Hosts(certificate);
@@ -82,7 +84,8 @@ internal static class SeedAddress
             return hosts.Length > 0
                 ? $"https://{(hosts[0].Contains(':', StringComparison.Ordinal) ? $"[{hosts[0]}]" : hosts[0])}:{listening.Port}"
                 : throw new MalformedInputException("seed-node.advertise",
-                    "it is not set, and the certificate names no host. Issue the seed's kit with the host names that nodes dial (fedactors provision issue --host NAME).");
+                    "it is not set, and the certificate names no host. Issue the seed node's kit with the host names that "
+                    + "nodes connect to (fedactors provision issue --host NAME).");
         }
 
         string host = new Uri(address).IdnHost;

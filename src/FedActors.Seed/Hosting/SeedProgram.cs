@@ -1,29 +1,30 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary><c>fedactors seed</c>: from the command line to the exit code.</summary>
+/// <summary>The entry point of <c>fedactors seed</c>.</summary>
 internal static class SeedProgram
 {
     private const string ConfigurationName = "seed.conf";
     private const string Help = """
-        Runs a seed: it serves nodes over HTTPS and, while it leads, aggregates. Any number of seeds may share one store.
+        Runs a seed node. It serves nodes over HTTPS and, while it is the leader, aggregates their updates.
+        Any number of seed nodes may share one store.
 
         Usage:
           fedactors seed --config FILE | --kit DIR [--store STORE] [--listen ADDRESS] [--seed URL ...] [--upstream URL ...] [--tensorboard DIR] [--set path=value ...]
 
           --config FILE      The configuration; hocon/seed.conf explains every setting.
-          --kit DIR          The seed.conf in that kit, as fedactors provision makes it.
-          --store STORE      sqlite:DIRECTORY, or postgres://USER@HOST:PORT/DATABASE, which several seeds may share.
+          --kit DIR          A kit from fedactors provision; uses the seed.conf in it.
+          --store STORE      sqlite:DIRECTORY, or postgres://USER@HOST:PORT/DATABASE, which several seed nodes may share.
           --listen ADDRESS   Address and port, for example 0.0.0.0:7443.
-          --seed URL         Another seed's https address, for the nodes to know. Can be given several times.
-          --upstream URL     A seed of another federation, of which this one is a region; the kit for it is in upstream/. Can be given several times.
-          --tensorboard DIR  Write event files there, which tensorboard --logdir DIR shows.
-          --set path=value   Changes a setting, for example --set run.rounds=100. Can be given several times.
-          --with-parent      Stops when the standard input ends: for programs that start seeds.
+          --seed URL         Another seed node's https address, which is passed on to the nodes. Repeatable.
+          --upstream URL     A seed node of the parent federation, if this one is a region. Needs a kit in upstream/. Repeatable.
+          --tensorboard DIR  Writes event files for tensorboard --logdir DIR.
+          --set path=value   Changes a setting, for example --set run.rounds=100. Repeatable.
+          --with-parent      Stops when standard input closes. For programs that start seed nodes.
 
         Example:
           fedactors seed --kit kits/seed-1
 
-        Ctrl-C and SIGTERM stop it: the lease is given up first, so that another seed goes on at once.
+        Ctrl-C and SIGTERM stop it. The lease is released first, so that a standby takes over at once.
         """;
 
     private static readonly Dictionary<string, string> Shorthands = new()
@@ -35,7 +36,7 @@ internal static class SeedProgram
         ["--tensorboard"] = "export.tensorboard",
     };
 
-    // Requests that still run, and the store, each have their own bound; together they stay well below.
+    // The timeout for shutdown. The separate timeouts for running requests and for the store add up to much less.
     private static readonly TimeSpan StopMax = TimeSpan.FromSeconds(10);
 
     public static HostExit Run(string[] arguments)
@@ -49,7 +50,7 @@ internal static class SeedProgram
                 return parsed.WantsHelp ? HostExit.Done : HostExit.Usage;
             }
 
-            string file = parsed.File ?? throw new ArgumentException("seed wants --config FILE or --kit DIR. See --help.");
+            string file = parsed.File ?? throw new ArgumentException("seed requires --config FILE or --kit DIR. See --help.");
             SeedOptions options = Read(file, parsed.Settings);
             using var stop = new StopRequest(StopMax);
             if (parsed.EndsWithParent)
@@ -70,7 +71,7 @@ internal static class SeedProgram
     public static SeedOptions Read(string file, IReadOnlyList<string> settings) =>
         SeedReader.Read(ConfigurationLoader.LoadWithData(file, settings, "source = declared, declared { features = 12, classes = 2 }"));
 
-    /// <param name="actors">Actors of the program around it; null for none.</param>
+    /// <param name="actors">The host program's actors, or null.</param>
     public static HostExit Serve(SeedOptions options, HostLog log, StopRequest stop, IOwnActors? actors = null)
     {
         log.Warn(options.Ineffective);
@@ -79,7 +80,8 @@ internal static class SeedProgram
         SiteKit kit = SiteKit.Load(options.Kit);
         if (kit.Identity.Role != PeerRole.Seed)
         {
-            throw new MalformedInputException(options.Kit, $"this is the kit of {kit.Identity}, not of a seed. Name a seed's kit in seed-node.kit.");
+            throw new MalformedInputException(options.Kit, $"this kit belongs to {kit.Identity}, not to a seed node. Set "
+                + "seed-node.kit to a seed node's kit.");
         }
 
         SeedTask? task = options.Federation.Study is null ? FederatedTaskFactory.CreateForSeed(options.Federation) : null;
@@ -88,8 +90,9 @@ internal static class SeedProgram
             InstalledMethods.NeedsOf(options.Federation);
             if (options.Federation.Data.IsTable)
             {
-                log.Event(LogLevel.Warning, "setting", "a seed reads no table for analyses, and does not send data.csv or "
-                    + "data.sql to the sites. Settings such as categorical, missing, spellings and group act only in a node's file.");
+                log.Event(LogLevel.Warning, "setting", "a seed node reads no table for analyses, and does not send data.csv or "
+                    + "data.sql to the sites. Settings such as categorical, missing, spellings and group take effect only in a "
+                    + "node's file.");
             }
         }
         else

@@ -3,8 +3,9 @@ using FedActors.Actors;
 namespace FedActors.Seed.Hosting;
 
 /// <summary>
-/// Leads, stops and resumes a tiny run in a throwaway federation: its own authority, store and nodes, on a loopback port. Afterwards the
-/// code of a take-over is loaded and compiled, which otherwise takes longer than the take-over itself. Nothing of the real federation is used.
+/// Leads, stops and resumes a tiny run in a temporary federation with its own certificate authority, store and nodes on a
+/// loopback port. This loads and JIT-compiles the failover code, which would otherwise take longer than the failover itself.
+/// The real federation is not involved.
 /// </summary>
 internal static class TakeoverRehearsal
 {
@@ -13,7 +14,7 @@ internal static class TakeoverRehearsal
 
     private static readonly TimeSpan TimeMax = TimeSpan.FromSeconds(20), EndMax = TimeSpan.FromSeconds(1);
 
-    /// <param name="state">The seed's state directory. The rehearsal's files lie in it until it ends.</param>
+    /// <param name="state">The seed node's state directory, which holds the rehearsal's temporary files.</param>
     public static void Run(string state, CancellationToken stopping)
     {
         string directory = Path.Combine(state, Name);
@@ -27,7 +28,8 @@ internal static class TakeoverRehearsal
                 .. Enumerable.Range(0, Nodes).Select(node => new IssueOrder { Role = PeerRole.Node, Name = $"node-{node}" }),
             ]).Select(kit => Unpack(kit, directory))];
 
-            // The second leader resumes from the journal, as one that takes over does. Few rounds keep the optimising compiler idle.
+            // The second leader resumes from the journal, as after a failover. Using few rounds avoids triggering tiered
+            // recompilation.
             Lead(directory, kits[1..], rounds: 2, stopping);
             Lead(directory, kits[1..], rounds: 3, stopping);
         }
@@ -56,7 +58,8 @@ internal static class TakeoverRehearsal
         SeedOptions options = SeedProgram.Read(file, []) with { IsRehearsal = true };
         using var stop = new StopRequest();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        using CancellationTokenRegistration overdue = limit.Token.Register(() => stop.Ask("it has taken too long", HostExit.Failed));
+        using CancellationTokenRegistration overdue = limit.Token.Register(() => stop.Ask("the rehearsal timed "
+            + "out", HostExit.Failed));
         limit.CancelAfter(TimeMax);
         var clients = new List<Client>();
         using var log = new HostLog(entry =>
@@ -93,7 +96,7 @@ internal static class TakeoverRehearsal
         }
     }
 
-    /// <summary>A node that draws its updates at random.</summary>
+    /// <summary>A node that sends random updates.</summary>
     private sealed class Client
     {
         private readonly WorkPool _work = new(1);

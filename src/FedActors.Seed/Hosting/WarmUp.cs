@@ -1,14 +1,16 @@
 namespace FedActors.Seed.Hosting;
 
-/// <summary>Loads and compiles the code of a run, and opens the store's connections, before this seed needs them. It changes nothing.</summary>
+/// <summary>
+/// Loads and JIT-compiles the code of a run and opens the store's connections in advance. It does not modify the store.
+/// </summary>
 internal static class WarmUp
 {
     private const string Play = """
         name = warm-up, run { rounds = 3, cohort = 6, uploads-min = 1 }, data { source = none, centres = 6 }, model { kind = none, parameters = 64 }, threads = 1
         """;
 
-    /// <summary>Starts it on a thread of its own.</summary>
-    /// <param name="dial">Connects to this seed's own server.</param>
+    /// <summary>Starts the warm-up on a dedicated thread.</summary>
+    /// <param name="dial">Connects to this seed node's own server.</param>
     public static Task Begin(SeedOptions options, FederationStore store, Func<Task> dial, ILogger log, CancellationToken stopping) =>
         Task.Factory.StartNew(() => Run(options, store, dial, log, stopping), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 
@@ -20,8 +22,9 @@ internal static class WarmUp
         }
         catch (Exception error)
         {
-            // An address that only others can reach is no fault.
-            log.Event(LogLevel.Debug, "not-dialled", $"this seed does not reach its own address; its first node waits a moment longer: {error.Message}",
+            // Not an error: the advertised address may be reachable only from other machines.
+            log.Event(LogLevel.Debug, "not-dialled", "this seed node cannot reach its own address, so its first connection "
+                + $"will be slightly slower: {error.Message}",
                 ("reason", error.Message));
         }
 
@@ -34,17 +37,19 @@ internal static class WarmUp
             }
             else
             {
-                // No other seed shares this store, so only the first round gains.
+                // A SQLite store has no standby, so only the code of the first round needs warming up.
                 InProcessFederation.Rehearse(Play, stopping);
             }
 
-            log.Event(LogLevel.Information, "warmed-up", "this seed can take over without delay: its code is compiled and its connections are open");
+            log.Event(LogLevel.Information, "warmed-up", "this seed node can take over without delay: its code is compiled and "
+                + "its connections are open");
         }
         catch (Exception error)
         {
-            // Its first take-over is slower, and nothing else is lost.
+            // The only consequence is a slower first failover.
             log.Event(stopping.IsCancellationRequested ? LogLevel.Debug : LogLevel.Warning, "not-warmed-up",
-                $"the warm-up failed; a take-over by this seed takes a moment longer: {error.Message}", ("reason", error.Message));
+                "the warm-up failed, so a failover to this seed node will be slightly slower: "
+                + $"{error.Message}", ("reason", error.Message));
         }
     }
 }

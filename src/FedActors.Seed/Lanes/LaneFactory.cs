@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Lanes;
 
-/// <summary>Makes the lanes of a seed, and keeps their spools from one term to the next. Safe for many threads.</summary>
+/// <summary>Creates a seed node's lanes and keeps their spools across leadership terms. Thread-safe.</summary>
 internal sealed class LaneFactory
 {
     private const string ConcurrentPrefix = "concurrent-";
@@ -27,7 +27,9 @@ internal sealed class LaneFactory
         _spools.GetOrAdd(run.RunId, name => new UpdateSpool(DirectoryOf(name), name, _options.Limits, _space)),
         _state.AddConcurrent(run), _log.ForRun(run.RunId));
 
-    /// <summary>Deletes the spools of all other concurrent runs, also those that an earlier process has left.</summary>
+    /// <summary>
+    /// Deletes the spools of all concurrent runs except the given ones, including spools left by an earlier process.
+    /// </summary>
     public void KeepSpoolsOf(IReadOnlyCollection<string> runs)
     {
         try
@@ -45,7 +47,8 @@ internal sealed class LaneFactory
         }
         catch (Exception error) when (error is IOException or UnauthorizedAccessException)
         {
-            _log.Event(LogLevel.Warning, "spool-trouble", $"updates of ended runs stay in {Root} for now: {error.Message}",
+            _log.Event(LogLevel.Warning, "spool-trouble", $"could not delete the updates of ended runs from {Root}: "
+                + $"{error.Message}",
                 ("reason", error.Message));
         }
     }

@@ -1,13 +1,13 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// Leads all runs of one term: those of the queue one after the other, and each concurrent run in a lane of its own. The runs
-/// share the lease and the store, and nothing else.
+/// Leads all runs during one leadership term: queued runs in sequence, and each concurrent run in its own lane. The runs share
+/// only the lease and the store.
 /// </summary>
 /// <param name="region">Leads the queue's lane if this federation is a region.</param>
 internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlanner planner, RegionLane? region, StopRequest stop)
 {
-    // For so long the lane of an ended run still tells nodes of the end, and takes their evaluations.
+    // How long the lane of an ended run stays open to notify nodes of the end and to accept their evaluations.
     private static readonly TimeSpan LaneAfterEnd = TimeSpan.FromMinutes(1);
 
     private readonly SeedServices _seed = term.Seed;
@@ -17,7 +17,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
     private volatile bool _hasFailedRun;
     private bool _isOpen;
 
-    /// <returns>Completes when the term is over and its runs ask nothing more of the store.</returns>
+    /// <returns>A task that completes when the term is over and its runs have no pending store operations.</returns>
     public async Task RunAsync()
     {
         try
@@ -35,12 +35,12 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         catch (Exception error)
         {
-            // Runs handle their own failures. This is the end of the term, or a fault of the store or the seed.
+            // Runs handle their own failures, so either the term has ended or the store or seed node has failed.
             if (!term.Over.IsCancellationRequested)
             {
                 string reason = HostFailure.MessageOf(error);
                 lanes.Queue.Log.Event(LogLevel.Error, "aggregator-failed",
-                    $"the runs of epoch {term.Epoch} cannot be led: {reason}",
+                    $"cannot lead the runs of epoch {term.Epoch}: {reason}",
                     ("epoch", term.Epoch.Value), ("reason", reason));
                 _seed.Resign(term.Epoch, reason);
             }
@@ -51,7 +51,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
 
     private IEnumerable<Task> Running() => _concurrent.Values.Append(_queue).OfType<Task>();
 
-    /// <returns>Whether any run is under way, or may be waiting.</returns>
+    /// <returns>Whether any run is active or may be waiting.</returns>
     private bool StartDueRuns()
     {
         bool hasEnded = ForgetEndedRuns();
@@ -59,7 +59,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         {
             IReadOnlyList<string> active = region is null ? _seed.Store.ConcurrentRuns.Active() : [];
 
-            // If the seed's own file names a concurrent run, the queue leads it.
+            // A concurrent run that is also the run in the seed node's own file is led by the queue.
             IEnumerable<string> names = active.Except(_concurrent.Keys).Where(name => name != _seed.Options.Federation.Name);
             PlannedRun[] due = [.. names.Select(_seed.Store.Runs.Find).OfType<RegisteredRun>().Select(planner.Started)];
             PlannedRun? next = _queue is null && region is null ? planner.NextInQueue() : null;
@@ -68,7 +68,7 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
                 lanes.KeepSpoolsOf([.. active, .. _concurrent.Keys]);
             }
 
-            // Lanes are listed in the store's order. A run that has begun keeps its turn in its privacy population.
+            // Open lanes in store order. Start resumed runs first, so that they keep their turn in their privacy population.
             List<(PlannedRun Plan, Lane Lane)> starting = [.. due.Select(plan => (plan, OpenLane(plan)))];
             starting.InsertRange(0, next is null ? [] : [(next, lanes.Queue)]);
             foreach ((PlannedRun plan, Lane lane) in starting.OrderBy(run => !run.Plan.HasBegun))
@@ -88,12 +88,12 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         }
         catch (StoreException)
         {
-            // The lease reports a store that does not answer; the next pass tries again.
+            // The lease reports an unresponsive store. The next pass retries.
             return true;
         }
     }
 
-    /// <summary>Throws what a lane has thrown.</summary>
+    /// <summary>Removes completed lanes and rethrows their exceptions.</summary>
     private bool ForgetEndedRuns()
     {
         if (_queue is { IsCompleted: true } queue)
@@ -129,11 +129,11 @@ internal sealed class LaneSupervisor(LeaderTerm term, LaneFactory lanes, RunPlan
         (string name, string? by) = (plan.Options.Name, plan.Options.Run.StartedBy);
         if (by is not null && plan.End is null)
         {
-            lane.Log.Event(LogLevel.Information, "next-run", $"run {name} begins, as {by} has wished", ("run", name), ("by", by));
+            lane.Log.Event(LogLevel.Information, "next-run", $"run {name} begins, started by {by}", ("run", name), ("by", by));
         }
         else if (by is not null && lane == lanes.Queue && plan.End!.Reason != RunEndReason.Failed)
         {
-            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} was trained last, and stays the present one",
+            lane.Log.Event(LogLevel.Information, "last-run", $"run {name} was trained last and remains the current run",
                 ("run", name), ("by", by));
         }
 

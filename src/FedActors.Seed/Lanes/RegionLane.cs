@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// The queue's lane in a region: it trains the parent's runs one after the other. A region names no lane to its parent, so it
-/// takes part in the run of the parent's queue or, while that is idle, in the oldest concurrent run.
+/// The queue's lane in a region, which takes part in the parent's runs in sequence. A region does not request a lane from its
+/// parent, so it joins the parent's queued run or, if the queue is idle, the oldest concurrent run.
 /// </summary>
 internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, StopRequest stop)
 {
@@ -11,11 +11,14 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
     private readonly SeedOptions _options = term.Seed.Options;
     private readonly FederationStore _store = term.Seed.Store;
 
-    // Whether the nodes have been told of a run's end; otherwise they are told what the region waits for.
+    // Whether the nodes have been notified of a run's end. If not, they are sent the reason why the region is waiting.
     private bool _hasEndedRun;
     private bool _hasServed;
 
-    /// <returns>The last run, if the seed is to exit after it; null if the seed stops because of the parent's run.</returns>
+    /// <returns>
+    /// The last run, if the seed node should exit after it. Null if the seed node stops because of a problem with the parent
+    /// run.
+    /// </returns>
     public async Task<RunScope?> RunAsync()
     {
         try
@@ -25,7 +28,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         catch (Exception error) when (!term.Over.IsCancellationRequested)
         {
             HostExit exit = error is MalformedInputException or RunAbandonedException ? HostExit.Refused : HostExit.Failed;
-            stop.Ask($"the region cannot train what the run above wants: {error.Message}", exit);
+            stop.Ask($"the region cannot take part in the parent run: {error.Message}", exit);
             return null;
         }
     }
@@ -36,7 +39,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         {
             RunBrief brief = await NextAsync(last?.Run.Name);
 
-            // The last model of a run that has ended in the parent arrives as soon as the region asks to take part.
+            // If the parent run has ended, its last model arrives as soon as the region asks to join.
             bool isToEnd = last is not null && await above.HasEndedAsync(last, brief, term.Over);
             string name = isToEnd ? last!.Run.Name : brief.Run;
             try
@@ -78,7 +81,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
         catch (RunAbandonedException)
         {
-            run.CloseSessions(Lane.NotYet($"this region passes over run {run.Name}", retryMilliseconds: 500));
+            run.CloseSessions(Lane.NotYet($"this region skips run {run.Name}", retryMilliseconds: 500));
             lane.Progress.Exports.End(RunOutcome.Stopped, model: "");
             throw;
         }
@@ -117,13 +120,13 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
 
     private void ReportWait(string detail)
     {
-        lane.Log.Event(LogLevel.Information, "above-waiting", $"the region waits for the run above: {detail}",
+        lane.Log.Event(LogLevel.Information, "above-waiting", $"the region is waiting for the parent run: {detail}",
             ("reason", detail));
         if (!_hasEndedRun)
         {
             term.WhileLeading(() =>
             {
-                string waits = $"this region waits for the run above: {detail}";
+                string waits = $"this region is waiting for the parent run: {detail}";
                 lane.Progress.Wait(new RunNotice.NothingAbove(detail));
                 lane.Tables.Tell(new RunBrief(lane.Progress.RunId, RunStage.Wait) { Detail = waits });
                 lane.Sessions.StepDown(Lane.NotYet(waits, retryMilliseconds: 500));
@@ -131,7 +134,9 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
     }
 
-    /// <summary>Whether the region's file has fitted another run. If not, the file is probably wrong.</summary>
+    /// <summary>
+    /// Whether the region's configuration has worked for another run. If not, the configuration is probably wrong.
+    /// </summary>
     private bool HasServedBefore(string run)
     {
         try
@@ -140,7 +145,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         }
         catch (IOException)
         {
-            // The lease reports a store that does not answer, which ends no seed.
+            // The lease reports an unresponsive store, which is not a reason to exit.
             return true;
         }
     }
@@ -154,7 +159,7 @@ internal sealed class RegionLane(LeaderTerm term, Lane lane, RunAbove above, Sto
         catch (Exception error) when (error is IOException or MalformedInputException)
         {
             lane.Log.Event(LogLevel.Warning, "above-last-run",
-                $"the run that this region has led last cannot be read, and is not gone on with if it is over: {error.Message}",
+                $"cannot read the region's last run, so it will not be resumed if the parent run has ended: {error.Message}",
                 ("reason", error.Message));
             return null;
         }

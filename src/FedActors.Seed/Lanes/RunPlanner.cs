@@ -1,18 +1,22 @@
 namespace FedActors.Seed.Lanes;
 
 /// <summary>
-/// Reads from the store which runs a leader has to lead, and in which order the queue has them. It serves one term.
+/// Reads from the store which runs the leader must lead, and their order in the queue. One instance serves one term.
 /// </summary>
-/// <param name="ownTask">The model and strategy of the run in the seed's own file; null if that computes analyses.</param>
+/// <param name="ownTask">
+/// The model and strategy of the run in the seed node's own file, or null if that run computes analyses.
+/// </param>
 internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
 {
-    // The queue's runs that have been led in this term, or found finished.
+    // The queued runs that this term has already led or found finished.
     private readonly HashSet<string> _passed = [];
     private bool _hasPlanned;
 
     private FederationOptions Own => seed.Options.Federation;
 
-    /// <summary>The queue's next run; null if none waits. The first call gives at least the run that was trained last.</summary>
+    /// <summary>
+    /// Returns the queue's next run, or null if none is waiting. The first call falls back to the most recently trained run.
+    /// </summary>
     public PlannedRun? NextInQueue()
     {
         RegisteredRun[] started = [.. StartedRuns.Behind(seed.Store, Own.Name)];
@@ -28,7 +32,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
     }
 
     /// <summary>
-    /// A run that an operator has started. One that cannot be read is planned as failed, so that it holds up no other.
+    /// Plans a run that an operator started. An unreadable run is planned as failed, so that it does not block the queue.
     /// </summary>
     public PlannedRun Started(RegisteredRun known)
     {
@@ -47,7 +51,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
         }
     }
 
-    /// <summary>The run that the previous leader had opened last, if it has rounds or scores left.</summary>
+    /// <summary>Returns the run that the previous leader opened last, if it still has rounds or scoring to do.</summary>
     private PlannedRun? Interrupted(RegisteredRun[] started)
     {
         PlannedRun last = Array.FindLast(started, run => run.HasBegun) is { } known ? Started(known) : OwnRun();
@@ -60,7 +64,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
             started.Where(run => run.Wish != RunWish.Stop && !_passed.Contains(run.RunId)).Select(Started);
         foreach (PlannedRun run in _passed.Contains(Own.Name) ? waiting : waiting.Prepend(OwnRun()))
         {
-            // The failure of a run that cannot be read has yet to be reported.
+            // An unreadable run is returned too, because its failure has not been reported yet.
             if (run.End is null or { Reason: RunEndReason.Failed })
             {
                 return run;
@@ -72,7 +76,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
         return null;
     }
 
-    /// <summary>While no run waits, operators mean the one that was trained last.</summary>
+    /// <summary>Returns the most recently trained run, which operator commands refer to while the queue is empty.</summary>
     private PlannedRun TrainedLast(RegisteredRun[] started)
     {
         IRoundJournal journal = seed.Store.OpenJournal(seed.Self);
@@ -93,7 +97,7 @@ internal sealed class RunPlanner(SeedServices seed, SeedTask? ownTask)
         }
         catch (Exception error) when (error is MalformedInputException or HoconException)
         {
-            // The aggregator reports that when it opens the run, as it does settings that differ from the stored ones.
+            // The aggregator reports this error when it opens the run, as it does for changed settings.
         }
 
         return new PlannedRun(Own) { Task = ownTask };

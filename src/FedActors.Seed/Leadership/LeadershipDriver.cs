@@ -1,13 +1,13 @@
 namespace FedActors.Seed.Leadership;
 
-/// <summary>What a seed does when its leadership changes; called on the driver's thread, so that each has to be quick.</summary>
+/// <summary>Callbacks for leadership changes. They run on the driver's thread and must return quickly.</summary>
 internal interface ILeadershipHost
 {
     void Lead(Epoch epoch);
 
     void StepDown(Epoch epoch, string reason);
 
-    /// <summary>Another seed leads: nodes are sent there, and its process is watched.</summary>
+    /// <summary>Called when another seed node is the leader: redirect nodes to it and watch its process.</summary>
     void Follow(SeedIncarnation leader, string address, Epoch epoch);
 
     void NoLeader(string reason);
@@ -16,12 +16,12 @@ internal interface ILeadershipHost
 }
 
 /// <summary>
-/// Drives a seed's <see cref="LeadershipMachine"/> in real time on two threads of its own: one steps the machine and keeps its timers, one
-/// asks the store, which may take its time. Neither shares a thread with anything else, so that a busy seed still renews its lease.
+/// Drives a <see cref="LeadershipMachine"/> in real time on two dedicated threads: one steps the machine and runs its timers,
+/// and the other calls the store, which may block. Dedicated threads let a busy seed node still renew its lease.
 /// </summary>
 internal sealed class LeadershipDriver : IDisposable
 {
-    // One claim is under way at a time, and inputs from outside are news about leaders: more than this is a fault of the program.
+    // Only one claim is in flight at a time and leader notifications are rare, so a longer queue indicates a bug.
     private const int WaitingMax = 4096;
 
     private readonly LeadershipMachine _machine;
@@ -34,8 +34,8 @@ internal sealed class LeadershipDriver : IDisposable
     private readonly List<LeadershipEffect> _effects = [];
     private volatile bool _isClosed;
 
-    /// <param name="machine">Decides everything; touched by this driver's thread only.</param>
-    /// <param name="lease">The lease; touched by one thread only.</param>
+    /// <param name="machine">The state machine; used only on this driver's thread.</param>
+    /// <param name="lease">The lease store; used by one thread only.</param>
     public LeadershipDriver(
         LeadershipMachine machine, ILeaseStore lease, SeedIncarnation self, string address, TimeSpan timeToLive, Func<Instant> clock, ILeadershipHost host)
     {
@@ -53,28 +53,30 @@ internal sealed class LeadershipDriver : IDisposable
 
     public void Tell(LeadershipInput input) => Do(() => Step(input));
 
-    /// <summary>Gives the lease up, where it is held, and claims no more; waits until the store knows.</summary>
-    /// <returns>Whether the store answered in time; if not, the lease expires by itself.</returns>
+    /// <summary>Releases the lease if it is held, stops claiming it, and waits for the store to confirm.</summary>
+    /// <returns>Whether the store responded in time. If not, the lease expires on its own.</returns>
     public bool Stop(TimeSpan patience)
     {
         using var done = new ManualResetEventSlim();
         Tell(new LeadershipInput.Stop());
 
-        // A claim under way is answered first, its answer is stepped, and what that asks of the store, a release, is done: then all is said.
+        // Pass through both queues twice: wait for a claim in flight, step its response, then wait for the resulting release.
         Do(() => _asker.Ask(() => Do(() => _asker.Ask(done.Set))));
         return done.Wait(patience);
     }
 
-    /// <summary>After a stop: where the seed is reached that has taken the lease over; null where nobody has in time.</summary>
+    /// <summary>
+    /// After <see cref="Stop"/>, returns the address of the new leader, or null if none took the lease in time.
+    /// </summary>
     public string? Successor(TimeSpan patience)
     {
         Task<LeaseView?> answer = _asker.Successor(patience);
 
-        // A store that hangs is not waited for.
+        // The timeout also covers a hung store.
         return answer.Wait(patience) ? answer.Result?.Address : null;
     }
 
-    /// <summary>Ends both threads; a claim under way is not waited for.</summary>
+    /// <summary>Stops both threads without waiting for a claim in flight.</summary>
     public void Dispose()
     {
         _isClosed = true;
@@ -86,7 +88,7 @@ internal sealed class LeadershipDriver : IDisposable
         }
     }
 
-    /// <summary>A timer that is due goes first: the leader's own deadline must not wait behind anything.</summary>
+    /// <summary>The driver's loop. Due timers come before inputs, so that the lease deadline is never delayed.</summary>
     private void Run()
     {
         while (!_isClosed)
@@ -118,7 +120,7 @@ internal sealed class LeadershipDriver : IDisposable
 
     private TimeSpan UntilNextTimer()
     {
-        // The platform waits whole milliseconds; one too many is better than a spin.
+        // Waits have millisecond resolution; round up to avoid spinning.
         TimeSpan? wait = _timers.Min() - _clock() + TimeSpan.FromMilliseconds(1);
         return wait is not { } left ? Timeout.InfiniteTimeSpan : left > TimeSpan.Zero ? left : TimeSpan.Zero;
     }
@@ -137,7 +139,8 @@ internal sealed class LeadershipDriver : IDisposable
             case LeadershipEffect.SetTimer timer: _timers[(int)timer.Timer] = _clock() + timer.Due; break;
             case LeadershipEffect.CancelTimer timer: _timers[(int)timer.Timer] = null; break;
             case LeadershipEffect.Report report: _host.Report(report.Event); break;
-            default: throw new InvariantBrokenException($"A seed has no way to perform {effect.GetType().Name}.");
+            default: throw new InvariantBrokenException("The leadership driver does not support the effect "
+                + $"{effect.GetType().Name}.");
         }
     }
 }

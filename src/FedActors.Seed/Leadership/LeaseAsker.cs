@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Leadership;
 
-/// <summary>Asks the store for the lease on a thread of its own, one question after the other.</summary>
+/// <summary>Runs lease operations against the store one at a time on a dedicated thread.</summary>
 internal sealed class LeaseAsker : IDisposable
 {
-    // The machine has one claim under way; releases are rare.
+    // The machine has at most one claim in flight, and releases are rare.
     private const int WaitingMax = 64;
 
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(5);
@@ -29,11 +29,11 @@ internal sealed class LeaseAsker : IDisposable
 
     public void Claim(Epoch? over) => Ask(() => Answer(() => _lease.Claim(new LeaseClaim(_self, _address, _timeToLive, over)), "claiming the lease"));
 
-    public void Look() => Ask(() => Answer(_lease.Look, "looking at the lease"));
+    public void Look() => Ask(() => Answer(_lease.Look, "reading the lease"));
 
     public void Release(Epoch epoch) => Ask(() => GiveUp(epoch));
 
-    /// <summary>Looks until another seed holds the lease; null where none does in time, or the store does not say.</summary>
+    /// <summary>Polls until another seed node holds the lease. The result is null on a timeout or a store failure.</summary>
     public Task<LeaseView?> Successor(TimeSpan patience)
     {
         var answer = new TaskCompletionSource<LeaseView?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -41,7 +41,7 @@ internal sealed class LeaseAsker : IDisposable
         return answer.Task;
     }
 
-    /// <summary>Does something once all questions before it have been answered.</summary>
+    /// <summary>Queues an action behind all earlier operations.</summary>
     public void Ask(Action question) => Invariant.Require(_questions.TryAdd(question));
 
     public void Dispose()
@@ -68,7 +68,7 @@ internal sealed class LeaseAsker : IDisposable
         }
         catch (Exception error)
         {
-            // Whatever a store throws, the outcome is unknown and the next claim finds out.
+            // After any exception the outcome is unknown; the next claim resolves it.
             answer = new LeadershipInput.StoreFailed(
                 error is IOException or MalformedInputException ? error.Message : $"{doing} failed: {error.Message}", askedAt);
         }
@@ -104,7 +104,7 @@ internal sealed class LeaseAsker : IDisposable
         }
         catch (Exception error)
         {
-            // Nobody waits for it: what is not released expires.
+            // No retry is needed: an unreleased lease expires.
             _tell(new LeadershipInput.StoreFailed($"releasing the lease failed: {error.Message}", _clock()));
         }
     }

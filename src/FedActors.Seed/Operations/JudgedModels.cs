@@ -1,24 +1,25 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Says how good a run's exported model is once the run has ended, where the sites keep the test rows: they judge it then, each
-/// in its own time.
+/// Logs and exports the quality of a finished run's exported model. The sites hold the test rows and report their evaluations
+/// at different times.
 /// </summary>
-/// <param name="patience">How long further sites are waited for before it is said, or said again.</param>
+/// <param name="patience">How long to wait for more sites before reporting, or before reporting again.</param>
 internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILogger log, TimeSpan patience)
 {
     private int _isDue;
 
-    /// <summary>Told of the round and the metrics of the exported model.</summary>
+    /// <summary>Receives the round and the metrics of the exported model.</summary>
     public Action<int, ModelMetrics>? Told { get; init; }
 
-    /// <summary>Told of the round and the scripts' metrics of the exported model.</summary>
+    /// <summary>Receives the round and the scripts' metrics of the exported model.</summary>
     public Action<int, IReadOnlyDictionary<string, double>>? NamedTold { get; init; }
 
     public LeakWatch? Leaks { get; init; }
 
     /// <summary>
-    /// A site has judged a model of a run that is over. Completes when that is said, or will be with what others say.
+    /// Called when a site has evaluated a finished run's model. Completes after the report, or at once if a report is already
+    /// scheduled.
     /// </summary>
     public async Task HearAsync(string run)
     {
@@ -31,7 +32,7 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         Finish(run);
     }
 
-    /// <summary>All sites have judged: what is still to be said is said now.</summary>
+    /// <summary>Makes any scheduled report now. Called when all sites have evaluated the model.</summary>
     public void Finish(string run)
     {
         if (Interlocked.Exchange(ref _isDue, 0) == 0)
@@ -45,9 +46,9 @@ internal sealed class JudgedModels(Func<string, CentresSummary?> centresOf, ILog
         }
         catch (Exception error)
         {
-            // The store may be away, or closed with the seed: whoever asks for the run's centres reads the same.
+            // The store may be unreachable or already closed. The same metrics remain available through `fedactors centres`.
             log.Event(LogLevel.Debug, "model",
-                $"run {run}: what its sites say of the last model cannot be read: {error.Message}", ("run", run),
+                $"run {run}: cannot read the sites' evaluations of the last model: {error.Message}", ("run", run),
                 ("reason", error.Message));
         }
     }

@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Which committed models are still in the store, told to whoever asks for one that is not.</summary>
+/// <summary>Explains which committed models the store still has when a requested one is gone.</summary>
 internal static class KeptModels
 {
-    // The last so many rounds are looked at; who keeps more than that knows it.
+    // The number of most recent rounds to check.
     private const int RoundsMax = 1000;
 
     public static Problem? Missing(RegisteredRun run, int round, Sha256Digest model, IRoundJournal journal,
@@ -18,12 +18,13 @@ internal static class KeptModels
         List<int> kept = [.. blobs.Contains(run.InitialModel) ? [0] : (int[])[],
             .. journal.Read(run.RunId, Math.Max(1, last - RoundsMax + 1), RoundsMax)
             .Where(record => blobs.Contains(record.NextModel)).Select(record => record.Round.Value)];
-        string which = kept.Count == 0 ? "no model of the run is kept" : $"kept are the models of rounds {Ranges(kept)}";
+        string which = kept.Count == 0 ? "the store has no model of this run" : $"the store has the models of rounds {Ranges(kept)}";
         return new Problem(410, Reasons.ModelNotKept,
-            $"The model of round {round} of run {run.RunId} is no longer in the store; {which}. seed-node.models-kept says how many of the last ones stay.", Retryable: false);
+            $"The model of round {round} of run {run.RunId} is no longer in the store; {which}. seed-node.models-kept sets how "
+            + "many recent models are kept.", Retryable: false);
     }
 
-    /// <summary>Numbers in rising order as people write them: 0, 41-50.</summary>
+    /// <summary>Formats ascending numbers as ranges, such as "0, 41-50".</summary>
     internal static string Ranges(IReadOnlyList<int> numbers)
     {
         var parts = new List<string>();

@@ -3,8 +3,7 @@ using FedActors.Learning.Models;
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// Finds a <see cref="LeakWarning"/> for a run from what the store already has, so nothing more leaves a site. Safe for many
-/// threads.
+/// Finds a <see cref="LeakWarning"/> for a run using only data in the store, so sites disclose nothing more. Thread-safe.
 /// </summary>
 internal sealed class LeakWatch(ILogger log)
 {
@@ -13,8 +12,8 @@ internal sealed class LeakWatch(ILogger log)
     private (Sha256Digest Record, ModelMetrics? Metrics, int? Round, LeakWarning? Warning) _last;
 
     /// <param name="last">The run's last committed round.</param>
-    /// <param name="pooled">The sites' figures on their test rows; null if there are none.</param>
-    /// <param name="round">The round of the model that those figures are of.</param>
+    /// <param name="pooled">The metrics pooled over the sites' test rows, or null if there are none.</param>
+    /// <param name="round">The round of the model that those metrics refer to.</param>
     public LeakWarning? Of(RegisteredRun run, RoundRecord last, ModelMetrics? pooled, int? round, FederationStore store)
     {
         lock (_gate)
@@ -27,7 +26,7 @@ internal sealed class LeakWatch(ILogger log)
             ModelCard card = StoredColumns.OptionsOf(run) is { } options ? FederatedTaskFactory.CardOf(options) : new ModelCard();
             ModelVector? Model() => StoredColumns.Read(store, last.Best?.Model ?? last.NextModel);
 
-            // The training rows count unless there is an AUC or R2 of more than a handful of test rows.
+            // Fall back to the training rows unless there is an AUC or R2 on enough test rows.
             LeakWarning? warning = pooled is null ? null : LeakCheck.Of(pooled, "test", round ?? 0, card, Model);
             warning ??= pooled is { Examples: >= LeakCheck.RowsMin } && (pooled.Auc ?? pooled.R2) is not null
                 ? null : LeakCheck.Of(last, card, Model);

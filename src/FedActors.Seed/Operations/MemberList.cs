@@ -1,9 +1,11 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Every site that has ever joined, with what it does in one run and in which concurrent runs it takes part.</summary>
+/// <summary>
+/// Lists every site that has ever joined, with its state in one run and the concurrent runs that it takes part in.
+/// </summary>
 internal sealed class MemberList(SeedState state, RunCatalog runs, ParticipationBooks participation)
 {
-    /// <param name="run">Null for the present run of the queue.</param>
+    /// <param name="run">The run, or null for the queue's current run.</param>
     /// <param name="cluster">The members of the Akka.NET cluster.</param>
     /// <returns>Null if there is no such run.</returns>
     public IReadOnlyList<MemberRow>? Of(string? run, IEnumerable<ClusterRow> cluster)
@@ -40,7 +42,8 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         SessionHub? hub = (asked ?? lanes[0]).Progress.Sessions;
         Lane? holding = asked?.Progress.HasEnded != false ? null
             : lanes.FirstOrDefault(lane => lane.Progress.Sessions?.IsOnlyLaneOf(client) == true);
-        string doing = asked?.StateOf(client) ?? (holding is not null ? $"busy: in run {holding.Progress.RunId}, and in one run at a time"
+        string doing = asked?.StateOf(client) ?? (holding is not null ? $"busy: in run {holding.Progress.RunId}, and limited to "
+            + "one run at a time"
             : anySession is not null || clusterStatus == "up" ? "connected" : "away");
         long? examples = session?.Examples is { } told and not UpdateNote.ExamplesOpen ? told
             : part?.Examples > 0 ? part?.Examples : null;
@@ -60,7 +63,7 @@ internal sealed class MemberList(SeedState state, RunCatalog runs, Participation
         };
     }
 
-    /// <summary>A run that is led, with its sessions at one moment.</summary>
+    /// <summary>An active run with a snapshot of its sessions.</summary>
     private sealed record Lane(RunProgress Progress, Dictionary<ClientId, SessionRow> Sessions)
     {
         /// <summary>Null if the site has no session in this run.</summary>

@@ -1,12 +1,15 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>The configuration that the page offers for the next run.</summary>
+/// <summary>Builds the configuration that the dashboard offers for the next run.</summary>
 internal static class NextRun
 {
-    // A name has 200 characters at most, its number included.
+    // A run name has at most 200 characters, including the numeric suffix.
     private const int StemMax = 188;
 
-    /// <summary>The present run under a free name, without the settings that seeds write or take from their own file.</summary>
+    /// <summary>
+    /// Returns the current run's settings under an unused name, without those that seed nodes generate or take from their own
+    /// file.
+    /// </summary>
     public static string Settings(FederationOptions present, IReadOnlySet<string> taken) => ChangedSettings.AsText(present with
     {
         Name = NameAfter(present.Name, taken),
@@ -16,7 +19,7 @@ internal static class NextRun
         Export = new ExportOptions(),
     });
 
-    /// <summary>trial-2 follows trial, and trial-3 follows trial-2.</summary>
+    /// <summary>Returns the next unused name: trial-2 follows trial, and trial-3 follows trial-2.</summary>
     public static string NameAfter(string name, IReadOnlySet<string> taken)
     {
         int dash = name.LastIndexOf('-');

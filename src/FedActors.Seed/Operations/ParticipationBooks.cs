@@ -1,16 +1,16 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Who took part in each run, unless its sampling is secret. Safe for many threads.</summary>
+/// <summary>Tracks which sites took part in each run, unless its sampling is secret. Thread-safe.</summary>
 internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, ParticipationBook> _ofLedRuns = [];
 
-    /// <summary>Whether operators may know who was asked in that run.</summary>
+    /// <summary>Whether operators may see which sites were selected in the run.</summary>
     public bool IsOpen(string run) =>
         state.Find(run) is { } led ? led.OpenlySampledRun == run : runs.Journal().Last(run)?.Privacy is null;
 
-    /// <summary>Reads a run's book, which does not change meanwhile; it is empty if sampling is secret.</summary>
+    /// <summary>Reads a run's participation while it cannot change. The book is empty if sampling is secret.</summary>
     public TResult Read<TResult>(string run, Func<ParticipationBook, TResult> read)
     {
         IRoundJournal journal = runs.Journal();
@@ -26,7 +26,7 @@ internal sealed class ParticipationBooks(SeedState state, RunCatalog runs)
                 _ofLedRuns.Remove(gone);
             }
 
-            // The first look reads the whole journal, every later one what was committed since.
+            // The first call reads the whole journal; later calls read only new records.
             ParticipationBook book = _ofLedRuns[run] = _ofLedRuns.GetValueOrDefault(run) ?? new ParticipationBook();
             book.CatchUp(journal, run);
             return read(book);

@@ -1,14 +1,15 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Refusals that several requests of operators share.</summary>
+/// <summary>Error responses shared by several operator requests.</summary>
 internal static class Problems
 {
     public static Problem BadSettings(string detail) =>
         new(Reasons.StatusOf(Reasons.BadSettings), Reasons.BadSettings, detail, Retryable: false);
 
-    /// <summary>For a request that only the leader can answer; null if this seed leads.</summary>
+    /// <summary>Returns the error for a leader-only request, or null if this seed node is the leader.</summary>
     public static Problem? NotLeading(SeedState state) => state.IsLeading ? null : new Problem(
         Reasons.StatusOf(Reasons.NotLeader), Reasons.NotLeader,
-        "Only the leading seed takes this request, and this seed does not lead. `fedactors status` names the leader; if there is none, try again.",
+        "Only the leader accepts this request, and this seed node is not the leader. `fedactors status` shows the leader; if "
+        + "there is none, try again.",
         Retryable: true);
 }

@@ -1,30 +1,26 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>All runs that the store has, each with what this seed knows of its state.</summary>
+/// <summary>Lists the runs in the store, with their state as far as this seed node knows it.</summary>
 internal sealed class RunCatalog(SeedState state, StoreConnection connection, string seed)
 {
-    /// <summary>
-    /// The run of this seed's own file, which the store does not have until the sites have agreed on their columns.
-    /// </summary>
+    /// <summary>The run in this seed node's own file. It is stored only after the sites have agreed on their columns.</summary>
     public FederationOptions? OwnRun { get; set; }
 
     /// <exception cref="IOException">The store has not been reached yet.</exception>
     public FederationStore Store => connection.Store;
 
-    /// <summary>Committed rounds. Reading needs no lease: whose journal it is matters for appends only.</summary>
+    /// <summary>Opens the journal for reading. No lease is needed, because the owner matters only for appends.</summary>
     public IRoundJournal Journal() => Store.OpenJournal(new SeedIncarnation(seed, Guid.Empty));
 
     public RegisteredRun? Find(string run) => Store.Runs.Find(run);
 
-    /// <summary>
-    /// Whether a name is that of a step that adds up columns or scores, and not of a run that somebody has started.
-    /// </summary>
+    /// <summary>Whether the name belongs to an internal sub-run that sums columns or scores.</summary>
     public static bool IsOfTotals(string run) => SubRuns.IsSubRun(run);
 
-    /// <summary>How a run has ended; null if it is not known to have ended.</summary>
+    /// <summary>Returns how a run ended, or null if it is not known to have ended.</summary>
     public RunEnd? EndOf(string run) => state.Find(run) is { } led ? led.EndOf(run) : Store.ConcurrentRuns.EndOf(run);
 
-    /// <summary>The started runs that wait for their turn, the next one first.</summary>
+    /// <summary>Returns the queued runs, next one first.</summary>
     public IReadOnlyList<string> Queued() =>
         [.. StartedRuns.After(Store, state.Queue.RunId).Where(run => !run.HasBegun).Select(run => run.RunId)];
 
@@ -53,7 +49,8 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
     }
 
     /// <summary>
-    /// The status of any run at the leader: from memory if it is led, else from the store. Null if there is no such run.
+    /// Returns a run's status on the leader, from memory if it is active and otherwise from the store. Null if there is no such
+    /// run.
     /// </summary>
     public RunStatus? StatusOf(string run)
     {
@@ -74,7 +71,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         RunNotice? notice = end is null ? null : new RunNotice.Ended(end, IsStarted: true, IsStudy: study is not null);
         bool isQueued = Queued().Contains(run);
 
-        // Looked up again, because the run may have left the queue and begun since the first look.
+        // Look the run up again, because it may have left the queue and begun since the first lookup.
         (string phase, string? detail) = isActive || (led ?? state.Find(run)) is not null ? ("waiting", null)
             : isQueued ? ("waiting", $"it is queued behind run {state.Queue.RunId}")
             : ("ended", notice?.Cause);
@@ -92,8 +89,10 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
         };
     }
 
-    /// <summary>A run's settings under a name that is free, for an operator to edit; empty if they are not known.</summary>
-    /// <param name="run">Null for the present run of the queue.</param>
+    /// <summary>
+    /// Returns a run's settings under an unused name for an operator to edit, or an empty string if they are unknown.
+    /// </summary>
+    /// <param name="run">The run, or null for the queue's current run.</param>
     public string NextSettings(string? run = null) => OptionsOf(run ?? state.Queue.RunId) is { } options
         ? NextRun.Settings(options, Store.Runs.All().Select(known => known.RunId).ToHashSet()) : "";
 
@@ -102,7 +101,7 @@ internal sealed class RunCatalog(SeedState state, StoreConnection connection, st
 
     private static string WishOf(RunWish wish) => wish.ToString().ToLowerInvariant();
 
-    /// <summary>Null if there is no such run.</summary>
+    /// <summary>Returns a run's options, or null if there is no such run.</summary>
     public FederationOptions? OptionsOf(string run) => OwnRun?.Name == run ? OwnRun
         : Find(run) is { } known ? StartedRuns.Read(known.Settings, $"settings of run {run}", Store.Blobs) : null;
 }

@@ -1,14 +1,15 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// What operators do to runs: start, pause, resume, stop, and change a quorum. It writes to the store, which the leader reads.
+/// Handles operators' commands: start, pause, resume, stop and change the quorum. It writes to the store, from which the leader
+/// reads them.
 /// </summary>
-/// <param name="parent">The address of the parent federation if this one is a region; else null.</param>
-/// <param name="changed">Called after each change, so that a leader in this process need not wait for its next look.</param>
+/// <param name="parent">The address of the parent federation if this one is a region; otherwise null.</param>
+/// <param name="changed">Called after each change, so that a leader in this process need not wait for its next poll.</param>
 internal sealed class RunControl(
     SeedState state, RunCatalog runs, RunStarter starter, string? parent, Action changed, ILogger log)
 {
-    /// <summary>Where wishes are written; the store's runs unless given.</summary>
+    /// <summary>The registry to which desired states are written; the store's by default.</summary>
     public IRunRegistry? Registry { get; init; }
 
     /// <inheritdoc cref="RunStarter.Start"/>
@@ -17,11 +18,11 @@ internal sealed class RunControl(
         if (parent is not null)
         {
             problem = Problems.BadSettings(
-                $"This federation is a region of another one, and trains what is led there: start the run at {parent}.");
+                $"This federation is a region and takes part only in its parent's runs: start the run at {parent}.");
             return null;
         }
 
-        // Runs are led in the order in which the store has them.
+        // Register the seed node's own run first, because runs are led in store order.
         FindOrRegister(runs.OwnRun?.Name);
         RunRow? started = starter.Start(settings, by, isConcurrent, out problem);
         if (started is not null)
@@ -44,7 +45,7 @@ internal sealed class RunControl(
         {
             string settings = new StudyStart(state, runs).Without(known, without);
 
-            // The present run is stopped only once the new one is accepted.
+            // Stop the current run only after the new one is accepted.
             bool isConcurrent = runs.Store.ConcurrentRuns.All().Contains(run);
             RunRow? started = Start(settings, by, isConcurrent, out problem);
             if (started is not null && !(runs.Journal().Last(run) is { } last && QueryBlob.IsResult(last)))
@@ -72,7 +73,7 @@ internal sealed class RunControl(
 
         FederationOptions options = FederationReader.ReadText(known.Settings, $"settings of run {run}");
         string? error = parent is not null && change.UploadsMin is not null
-            ? "The quorum of a region protects its sites from the run above, and cannot change during a run."
+            ? "A region's quorum protects its sites from the parent run and cannot change during a run."
             : options.Study is not null ? new StudyStart(state, runs).QuorumRefusal(known, options, change)
             : FewerSites.Refusal(options.Run, runs.Store.Quorums.Of(run), change);
         problem = Refusal(known, RunWish.Run)
@@ -83,7 +84,7 @@ internal sealed class RunControl(
         }
 
         runs.Store.Quorums.Change(run, change);
-        log.Event(LogLevel.Information, "wish", $"{by} wants run {run} to continue with {change}", ("run", run),
+        log.Event(LogLevel.Information, "wish", $"{by} asked run {run} to continue with {change}", ("run", run),
             ("wish", $"{change}"), ("by", by));
         return SetWish(run, RunWish.Run, by, out problem);
     }
@@ -101,7 +102,8 @@ internal sealed class RunControl(
         {
             problem = new Problem(
                 409, Reasons.BadSettings,
-                $"This federation is a region of another one, which says when the run is over: stop it at {parent}, or pause it here to take no part.",
+                $"This federation is a region, so its parent decides when the run ends: stop it at {parent}, or pause it here "
+                + "to stop taking part.",
                 Retryable: false);
             return true;
         }
@@ -112,14 +114,14 @@ internal sealed class RunControl(
             return true;
         }
 
-        // Somebody else may stop it in between: the store keeps that wish, and this one is void.
+        // Another operator may stop the run concurrently. The store keeps the stop and ignores this change.
         (Registry ?? runs.Store.Runs).SetWish(run, wish);
         known = runs.Find(run)!;
         problem = Refusal(known, wish) ?? (Restarts(known, wish) ? starter.Restart(run) : null);
         if (problem is null)
         {
             log.Event(
-                LogLevel.Information, "wish", $"{by} wants run {run} to {wish.ToString().ToLowerInvariant()}",
+                LogLevel.Information, "wish", $"{by} asked run {run} to {wish.ToString().ToLowerInvariant()}",
                 ("run", run), ("wish", wish.ToString()), ("by", by));
             changed();
         }
@@ -128,15 +130,16 @@ internal sealed class RunControl(
     }
 
     /// <summary>
-    /// A failed run of the queue continues when the leader restarts. That would disturb other runs, so a concurrent one is
-    /// resumed.
+    /// Whether the request restarts a failed concurrent run. A failed queued run resumes when the leader restarts, but a
+    /// restart would disturb other runs.
     /// </summary>
     private bool Restarts(RegisteredRun run, RunWish wish) =>
         wish == RunWish.Run && run.Wish != RunWish.Stop
             && runs.Store.ConcurrentRuns.EndOf(run.RunId)?.Reason == RunEndReason.Failed;
 
     /// <summary>
-    /// Why a wish cannot take effect, and what does; null if it can. To stop a run that has ended is no mistake.
+    /// Returns an error with advice if the desired state cannot take effect, otherwise null. Stopping an ended run is not an
+    /// error.
     /// </summary>
     private Problem? Refusal(RegisteredRun run, RunWish wish)
     {
@@ -154,15 +157,16 @@ internal sealed class RunControl(
         string how = advice is null && (end is null || (run.Wish == RunWish.Stop && end.Reason != RunEndReason.Stopped))
             ? "it was stopped by an operator" : end!.Detail.TrimEnd('.');
         string refusal = advice is null
-            ? $"Run {run.RunId} is over: {how}. That is not taken back; give the run's configuration another name to start another run."
+            ? $"Run {run.RunId} is over: {how}. It cannot be resumed; to start another run, change the name in the run file."
             : $"Run {run.RunId} {(hasFailed ? "has failed" : "is over")}: {how}. {advice}";
         string others = isOfQueue && runs.Store.ConcurrentRuns.Active() is [_, ..] active
-            ? $" Under way: {string.Join(", ", active)}; name one with --run." : "";
+            ? $" Active runs: {string.Join(", ", active)}; select one with --run." : "";
         return new Problem(409, Reasons.RunEnded, refusal + others, Retryable: false);
     }
 
     /// <summary>
-    /// The run of this seed's own file is not in the store while it waits for its sites; an operator's request puts it there.
+    /// Finds a run. The run in this seed node's own file is not stored while it waits for sites, so this registers it if
+    /// necessary.
     /// </summary>
     private RegisteredRun? FindOrRegister(string? run) => run is null ? null : runs.Find(run)
         ?? (parent is null && runs.OwnRun is { } own && own.Name == run

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Finds the committed models of runs for whoever fetches one.</summary>
+/// <summary>Looks up a run's committed models for download.</summary>
 internal sealed class RunModels(RunCatalog runs)
 {
     /// <inheritdoc cref="ISeedView.Model"/>
@@ -9,7 +9,7 @@ internal sealed class RunModels(RunCatalog runs)
         : site is not { } client ? place
         : place with { LastCounted = ParticipationBook.LastCountedOf(runs.Journal(), run, client).Value };
 
-    /// <summary>Whether a blob is the result of adding up columns or scores, before the disclosure threshold.</summary>
+    /// <summary>Whether a blob holds column or score totals to which the disclosure threshold has not been applied.</summary>
     public bool HoldsRawTotals(Sha256Digest blob)
     {
         IRoundJournal journal = runs.Journal();
@@ -29,7 +29,8 @@ internal sealed class RunModels(RunCatalog runs)
         {
             problem = new Problem(
                 409, Reasons.BadSettings,
-                $"Run {run} holds raw totals, which may have small cells. `fedactors data statistics` and `fedactors centres` show what may be published.",
+                $"Run {run} holds raw totals, which may have small cells. `fedactors data statistics` and `fedactors centres` "
+                + "show the publishable values.",
                 Retryable: false);
             return null;
         }
@@ -37,7 +38,8 @@ internal sealed class RunModels(RunCatalog runs)
         if (StoredColumns.OptionsOf(known)?.Study is not null)
         {
             problem = new Problem(409, Reasons.NoResult,
-                $"Run {run} computes analyses, whose rounds make no models. `fedactors results --to DIR` writes the fitted models.",
+                $"Run {run} computes analyses, so its rounds produce no models. `fedactors results --to DIR` writes the fitted "
+                + "models.",
                 Retryable: false);
             return null;
         }

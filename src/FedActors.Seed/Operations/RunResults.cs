@@ -3,10 +3,10 @@ using FedActors.Learning.Models;
 
 namespace FedActors.Seed.Operations;
 
-/// <summary>What has come of runs: their rounds, their columns, and how the sites evaluate their models.</summary>
+/// <summary>The results of runs: their rounds, their columns, and the sites' evaluations of their models.</summary>
 internal sealed class RunResults(SeedState state, RunCatalog runs, ParticipationBooks participation, ILogger log)
 {
-    // Sites that evaluate a run's last model mostly do so within this time of each other.
+    // Sites usually evaluate a run's last model within this time of each other.
     private static readonly TimeSpan OthersMax = TimeSpan.FromSeconds(1);
 
     private readonly LeakWatch _leaks = new(log);
@@ -32,7 +32,10 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             : NamedOf(record, Reports(run)) is { } named && named.Round == record.Round.Value ? named : null;
     }
 
-    /// <summary>The scripts' test metrics of the exported model, or until sites have evaluated it, the latest ones.</summary>
+    /// <summary>
+    /// Returns the scripts' test metrics for the exported model, or the latest metrics if sites have not evaluated that model
+    /// yet.
+    /// </summary>
     private PooledMetrics? NamedOf(RoundRecord? last, IEnumerable<(ClientId Client, CentreReport Report)> reports)
     {
         if (last is null)
@@ -91,7 +94,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         });
     }
 
-    /// <summary>The last word of each site on a run's models.</summary>
+    /// <summary>Returns each site's latest evaluation of the run's models.</summary>
     public IReadOnlyList<(ClientId Client, CentreReport Report)> Reports(string run) => runs.Store.Reports.Of(run);
 
     public JsonDocument? Schema(string run) =>
@@ -110,7 +113,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
             return false;
         }
 
-        // A later report takes the place of an earlier one: one of a round to come would stand for good.
+        // Reject future rounds: a report replaces only those of earlier rounds, so this one could never be replaced.
         RoundRecord? last = runs.Journal().Last(run);
         int committed = last?.Round.Value ?? 0;
         if (report.Round > committed)
@@ -138,7 +141,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         return true;
     }
 
-    /// <summary>Logs now how good the last model of a run is, because all sites have evaluated it.</summary>
+    /// <summary>Logs the quality of a run's last model now. Called when all sites have evaluated it.</summary>
     public void SayJudged(string run)
     {
         if (state.Find(run) is { } led && _judged.TryGetValue(led, out JudgedModels? judged))
@@ -147,7 +150,7 @@ internal sealed class RunResults(SeedState state, RunCatalog runs, Participation
         }
     }
 
-    /// <summary>Logs a warning if the model of a run that has ended is nearly perfect.</summary>
+    /// <summary>Logs a warning if a finished run's model is nearly perfect.</summary>
     public void WarnOfLeak(string run)
     {
         if (Centres(run)?.Leak is { } leak)

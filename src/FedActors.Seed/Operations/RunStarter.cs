@@ -1,14 +1,14 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Registers the runs that operators start, in the queue or beside it, within the limit of runs under way.</summary>
-/// <param name="runsMax">The most runs under way: the concurrent ones, and the queue while it has a run.</param>
+/// <summary>Registers the queued and concurrent runs that operators start, within the limit on active runs.</summary>
+/// <param name="runsMax">The maximum number of active runs. Each concurrent run counts as one, and so does a busy queue.</param>
 internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, ILogger log)
 {
-    // Starts in the queue and beside it compete for the last place. The store orders only the concurrent ones.
+    // Queued and concurrent starts compete for the last free slot, and the store serialises only the concurrent ones.
     private readonly Lock _gate = new();
 
-    /// <summary>Registers a run; null if it is refused.</summary>
-    /// <param name="isConcurrent">Whether it begins now, beside the others; else it is queued.</param>
+    /// <summary>Registers a run, or returns null if it is rejected.</summary>
+    /// <param name="isConcurrent">True to start the run now alongside the others; false to queue it.</param>
     public RunRow? Start(string settings, string by, bool isConcurrent, out Problem? problem)
     {
         RegisteredRun run;
@@ -32,7 +32,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
             return null;
         }
 
-        string when = isConcurrent ? "it is led now, beside the others" : "it is led when those before it have ended";
+        string when = isConcurrent ? "it runs now, concurrently with the others" : "it begins when the runs ahead of it have ended";
         log.Event(LogLevel.Information, "run-started", $"{by} has started run {run.RunId}; {when}", ("run", run.RunId),
             ("by", by));
         return RunCatalog.RowOf(runs.Find(run.RunId)!, committed: 0) with
@@ -41,8 +41,8 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         };
     }
 
-    /// <summary>Has a concurrent run that has failed led again.</summary>
-    /// <returns>Why it is refused; null if it is not.</returns>
+    /// <summary>Restarts a failed concurrent run.</summary>
+    /// <returns>The reason for rejection, or null on success.</returns>
     public Problem? Restart(string run)
     {
         lock (_gate)
@@ -51,7 +51,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         }
     }
 
-    /// <summary>Keeps the weights that a run is to start from.</summary>
+    /// <summary>Stores the initial weights for a run.</summary>
     public Problem? Keep(Sha256Digest digest, Stream file, string by)
     {
         try
@@ -67,11 +67,12 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         }
     }
 
-    // Only the leader knows whether the queue has a run, and a leader of an earlier release would queue this one.
+    // Starts a concurrent run. Leader only: no other seed node knows whether the queue is busy, and a leader of an earlier
+    // release would queue the run.
     private Problem? StartBeside(RegisteredRun run) =>
         Problems.NotLeading(state) ?? ProblemOf(runs.Store.ConcurrentRuns.Start(run, ConcurrentMax()), run.RunId);
 
-    // A run that joins an idle queue begins at once, so it needs a place too.
+    // Queues a run. In an idle queue it begins at once, so it also needs a free slot.
     private Problem? Enqueue(RegisteredRun run) => ProblemOf(
         runs.Store.ConcurrentRuns.Active().Count >= runsMax && !IsQueueBusy() ? StartOutcome.TooMany
         : runs.Store.Runs.TryAdd(run) ? StartOutcome.Started
@@ -85,7 +86,7 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
     private Problem? ProblemOf(StartOutcome outcome, string run) => outcome switch
     {
         StartOutcome.NameTaken =>
-            Problems.BadSettings($"the run: there is a run named {run} already; give this one another name."),
+            Problems.BadSettings($"the run: there is already a run named {run}; give this one another name."),
         StartOutcome.TooMany => TooMany(run),
         _ => null,
     };
@@ -96,9 +97,9 @@ internal sealed class RunStarter(SeedState state, RunCatalog runs, int runsMax, 
         string[] underWay = [.. isQueueBusy ? [state.Queue.RunId] : (string[])[], .. runs.Store.ConcurrentRuns.Active()];
         return new Problem(
             409, Reasons.TooManyRuns,
-            $"Run {run} is not started: the limit of runs under way is {runsMax} (seed-node.limits.runs-max), and it is reached by "
+            $"Run {run} was not started: the limit of {runsMax} active runs (seed-node.limits.runs-max) is reached by "
             + $"{string.Join(", ", underWay)}. Wait until one has ended, stop one with `fedactors stop --run NAME`, "
-            + $"{(isQueueBusy ? "queue this one by leaving out --now, " : "")}or raise the limit on every seed.",
+            + $"{(isQueueBusy ? "queue this one by leaving out --now, " : "")}or raise the limit on every seed node.",
             Retryable: false);
     }
 }

@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Operations;
 
 /// <summary>
-/// What operators see of this seed and ask of it. It reports the seed's own status, and hands each other job to its class.
+/// The operators' interface to this seed node. It reports the seed node's status and delegates all other requests.
 /// </summary>
 internal sealed class SeedView : ISeedView, IRunResults
 {
@@ -34,15 +34,15 @@ internal sealed class SeedView : ISeedView, IRunResults
 
     public StudyResults Studies { get; }
 
-    /// <summary>Gives <see cref="RunsChanged"/> while this seed leads.</summary>
+    /// <summary>Supplies <see cref="RunsChanged"/> while this seed node is the leader.</summary>
     public Func<Task?>? TermChanged { get; set; }
 
     public Task RunsChanged => TermChanged?.Invoke() ?? new TaskCompletionSource().Task;
 
-    /// <summary>The most runs under way.</summary>
+    /// <summary>The maximum number of active runs.</summary>
     public int RunsMax { get; init; } = new ServerLimits().RunsMax;
 
-    /// <summary>The seeds that stand by.</summary>
+    /// <summary>Returns the names of the standbys.</summary>
     public Func<IReadOnlyList<string>>? Watchers { get; set; }
 
     /// <summary>The members of the Akka.NET cluster; null if no node is a member.</summary>
@@ -51,7 +51,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <summary>The parent run, if this federation is a region; else null.</summary>
     public RunAbove? Above { get; init; }
 
-    /// <summary>The last lines of the log; null if nobody keeps them.</summary>
+    /// <summary>The most recent log lines, or null if they are not kept.</summary>
     public RecentNews? News { get; init; }
 
     /// <inheritdoc cref="RunControl.Registry"/>
@@ -60,7 +60,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     /// <inheritdoc cref="RunCatalog.OwnRun"/>
     public FederationOptions? OwnRun { get => Catalog.OwnRun; set => Catalog.OwnRun = value; }
 
-    /// <summary>Called when an operator has started a run or wants something else of one.</summary>
+    /// <summary>Called when an operator has started a run or changed a run's desired state.</summary>
     public Action? WishMade { get; set; }
 
     private RunControl Control =>
@@ -70,7 +70,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     {
         IReadOnlyList<ClusterRow>? cluster = Cluster?.Invoke();
 
-        // Between runs only members of the cluster are connected.
+        // Between runs, only cluster members are connected.
         int connected = cluster?.Count(member => member is { Role: MemberName.CentreRole, Status: "up" }) ?? 0;
         SeedStatus status =
             State.Status(_kit.Identity.Name, HostSoftware.Name, _startedAt, connected, _store.Kind, OtherAlarms());
@@ -81,7 +81,7 @@ internal sealed class SeedView : ISeedView, IRunResults
     public RunStatus? Status(string run, out Problem? problem) =>
         (problem = Problems.NotLeading(State)) is null ? Catalog.StatusOf(run) : null;
 
-    /// <summary>What an operator should look at.</summary>
+    /// <summary>Returns the conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms() => [.. State.Alarms, .. OtherAlarms()];
 
     public string? CertificateFlaw() => _kit.Validate(_time.GetUtcNow());

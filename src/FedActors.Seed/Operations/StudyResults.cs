@@ -3,12 +3,12 @@ using FedActors.Reports.Results;
 
 namespace FedActors.Seed.Operations;
 
-/// <summary>Reads the results of runs of analyses from the store, so that every seed can give them at any time.</summary>
+/// <summary>Reads the results of analysis runs from the store, so that any seed node can serve them.</summary>
 internal sealed class StudyResults(SeedState state, RunCatalog runs, string federation)
 {
     private readonly DateTimeOffset _startedAt = TimeProvider.System.GetUtcNow();
 
-    /// <summary>Null if the run has no result.</summary>
+    /// <summary>Returns a run's result, or null if it has none.</summary>
     public StoredStudy? Find(string run)
     {
         RegisteredRun? scores = SubRuns.OfHeldOutRows(runs.Store.Runs.All(), run).FirstOrDefault();
@@ -37,14 +37,15 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             return null;
         }
 
-        // Whoever has edited the seed's file must not take the earlier result for that of the new settings.
+        // If the seed node's file was edited, do not present the earlier result as that of the new settings.
         if (runs.OwnRun is { Study: not null } own && own.Name == run && BegunRun.Conflict(runs.Store, own) is { } conflict)
         {
             problem = Problems.BadSettings($"Run {run}: {conflict}");
             return null;
         }
 
-        // Read first: a run that had ended by then has its result in the store. Only a leader that has opened the queue knows.
+        // Read the status first: if the run had ended by then, its result is in the store. Only a leader that has opened the
+        // queue knows the status.
         RunStatus? status = state.Queue.Status() is null ? null : runs.StatusOf(run);
         if (Find(run) is { } found)
         {
@@ -64,7 +65,10 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             .Any(record => record.ServerVectors == blob || (record.NextModel == blob && !QueryBlob.IsResult(record)));
     }
 
-    /// <summary>The seed's own run is stored only when it begins. Until then it is newer than what earlier processes left.</summary>
+    /// <summary>
+    /// Returns the newest run with results. The seed node's own run is stored only when it begins; until then it counts as
+    /// newer than the runs of earlier processes.
+    /// </summary>
     private string? Newest()
     {
         static bool HasResults(FederationOptions? run) => run is { Study: not null } or { Validation: not null };
@@ -82,11 +86,11 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
             warnings.Add($"{StudyNumbers.Capitalised(notice)}.");
         }
 
-        // A finished run can be given more rounds, but its folds are not trained again.
+        // A finished run can be extended by more rounds, but its folds are not retrained.
         if (runs.Journal().Last(run)?.Round.Value is { } rounds && rounds > folds?.Run.RoundsMax)
         {
             warnings.Add($"The folds were trained for at most {folds.Run.RoundsMax} rounds and the model for {rounds}, so these "
-                + "scores are those of a shorter training. Start the run under a new name to validate the longer one.");
+                + "scores describe a shorter training. Start the run under a new name to validate the longer one.");
         }
 
         AnalysisResult Warned(AnalysisResult one) => one with { Warnings = [.. warnings, .. one.Warnings ?? []] };
@@ -97,20 +101,20 @@ internal sealed class StudyResults(SeedState state, RunCatalog runs, string fede
     {
         if (run is { Study: null, Validation: null })
         {
-            return Problems.BadSettings($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches the "
-                + "model, and `fedactors centres` shows how good it is.");
+            return Problems.BadSettings($"Run {run.Name} trains a model and has no analyses. `fedactors model export` fetches "
+                + "the model, and `fedactors centres` shows its metrics.");
         }
 
         string advice = status is { Next: { } next } ? $". What to do: {next}" : "";
         string? detail = status?.Detail?.TrimEnd('.');
         string? end = run.Study is null && runs.Journal().Last(run.Name) is not null
-            ? "its folds were not scored, and the event \"validation\" in the leading seed's log says why"
+            ? "its folds were not scored; see the event \"validation\" in the leader's log"
             : runs.Store.Failures.Of(run.Name) is { } failure ? $"it has failed: {failure.TrimEnd('.')}"
-            : status is { Phase: "ended" } ? detail ?? "it has ended early, and the leading seed's log says why"
+            : status is { Phase: "ended" } ? detail ?? "it ended early; see the leader's log for the reason"
             : runs.Find(run.Name)?.Wish == RunWish.Stop ? StoredEnds.StoppedDetail : null;
         return end is not null ? new Problem(410, Reasons.RunEnded, $"Run {run.Name} has no result: {end}{advice}.", Retryable: false)
             : new Problem(409, Reasons.NoResult,
-                $"Run {run.Name} has no result yet: {detail ?? "it is under way"}{advice}.", Retryable: false);
+                $"Run {run.Name} has no result yet: {detail ?? "it is still running"}{advice}.", Retryable: false);
     }
 
     private StudyFacts FactsOf(RegisteredRun known, RoundRecord last, byte[] result)

@@ -1,10 +1,12 @@
 namespace FedActors.Seed.Operations;
 
-/// <summary>Decides which sites a run of analyses has when an operator starts it, or starts it again.</summary>
+/// <summary>Determines the sites of an analysis run when an operator starts or restarts it.</summary>
 internal sealed class StudyStart(SeedState state, RunCatalog runs)
 {
-    /// <summary>The run with this seed's methods. If it says neither which sites it needs nor how many, it gets all known ones.</summary>
-    /// <exception cref="MalformedInputException">It cannot be led.</exception>
+    /// <summary>
+    /// Adds this seed node's methods to the run. A run that specifies neither its sites nor their number gets all known sites.
+    /// </summary>
+    /// <exception cref="MalformedInputException">The run is invalid.</exception>
     public FederationOptions Complete(FederationOptions run)
     {
         run = run with { Methods = runs.OwnRun?.Methods ?? run.Methods };
@@ -13,8 +15,9 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         {
             string[] known = KnownSites();
             run = known.Length > 1 ? run with { Run = run.Run with { Sites = known } } : throw new MalformedInputException(
-                "run.sites", $"the run does not say which sites take part, and this seed knows {(known is [var one] ? $"only {one}" : "none")}. "
-                    + "Name them, as in run.sites = [north, south, west], or set run.members-min to their number.");
+                "run.sites", "the run does not say which sites take part, and this seed node knows "
+                    + $"{(known is [var one] ? $"only {one}" : "none")}. Name them, as in run.sites = [north, south, west], or "
+                    + "set run.members-min to their number.");
         }
 
         return run.Run is { Encryption: not null, Sites.Count: > 0 and < SecAggSetting.CohortMin } ? throw new MalformedInputException(
@@ -22,16 +25,18 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
                 + $"{string.Join(", ", run.Run.Sites)}. Add a site, or start a run with aggregation.encryption = none.") : run;
     }
 
-    /// <summary>The settings of a new run that computes the same without those sites.</summary>
-    /// <exception cref="MalformedInputException">There can be no such run.</exception>
+    /// <summary>Returns the settings of a new run that computes the same analyses without the given sites.</summary>
+    /// <exception cref="MalformedInputException">The run cannot be restarted without these sites.</exception>
     public string Without(RegisteredRun known, IReadOnlyList<string> without)
     {
         FederationOptions run = StartedRuns.Read(known.Settings, $"settings of run {known.RunId}", runs.Store.Blobs);
         IReadOnlyList<string> sites = FixedCohort.Find(runs.Store, known.RunId, known.Configuration)?.Study.Sites ?? run.Run.Sites;
         string[] left = [.. sites.Except(without)];
-        string? error = run.Study is null ? "it trains a model, and continues without a site by `fedactors resume --members-min N`."
+        string? error = run.Study is null ? "it trains a model; to continue without a site, use `fedactors resume "
+            + "--members-min N`."
             : sites.Count == 0 ? "its sites are not fixed yet. `fedactors resume --members-min N` lets it begin with N sites."
-            : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is none of its sites, which are {string.Join(", ", sites)}."
+            : without.Except(sites).FirstOrDefault() is { } other ? $"{other} is not one of its sites, which are "
+                + $"{string.Join(", ", sites)}."
             : left.Length == 0 ? "no site would be left." : null;
         if (error is not null)
         {
@@ -45,18 +50,21 @@ internal sealed class StudyStart(SeedState state, RunCatalog runs)
         });
     }
 
-    /// <summary>Why a quorum has no effect on this run, as a sentence; null if it has.</summary>
+    /// <summary>Returns the reason why the quorum change cannot apply to this run, or null if it can.</summary>
     public string? QuorumRefusal(RegisteredRun known, FederationOptions run, QuorumChange change) =>
         run.Run.Sites.Count > 0 || FixedCohort.Find(runs.Store, known.RunId, known.Configuration) is not null
             ? $"Run {known.RunId} computes analyses over fixed sites, each of which answers every query. "
                 + "`fedactors resume --without SITE` starts it again without one."
         : change.UploadsMin is not null ? "Every site answers every query of an analysis, so --uploads-min has no effect. Use --members-min."
-        : change.MembersMin < run.Run.UploadsMin ? $"The run's file promises sums of {run.Run.UploadsMin} or more sites (run.uploads-min)."
+        : change.MembersMin < run.Run.UploadsMin ? $"The run file guarantees sums over at least {run.Run.UploadsMin} sites "
+            + "(run.uploads-min)."
         : run.Run.Encryption is not null && change.MembersMin < SecAggSetting.CohortMin
             ? $"Masks (aggregation.encryption) hide an answer only among {SecAggSetting.CohortMin} or more sites."
         : null;
 
-    /// <summary>A site that is away at this moment is still meant, so those that have ever joined count too.</summary>
+    /// <summary>
+    /// Returns the connected sites and those that have ever joined, so that a temporarily disconnected site is included.
+    /// </summary>
     private string[] KnownSites() =>
     [
         .. state.Runs.SelectMany(run => run.Sessions?.ConnectedSites ?? []).Union(runs.Store.Sites.All().Select(site => site.Site.Name))

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>An alarm as the page shows it; what is between backticks is a command.</summary>
+/// <summary>An alarm as the dashboard shows it. Text between backticks is a command.</summary>
 internal sealed record PageAlarm(string Cause, string Concerns, string Next)
 {
     public static PageAlarm Of(Alarm alarm) => new(alarm.Cause, alarm.Concerns, alarm.Next);

@@ -3,29 +3,32 @@ using System.Text;
 namespace FedActors.Seed.Page;
 
 /// <summary>
-/// Has all open pages ask at the same moments, by the seed's clock. They then share one look at the store and one answer, and wake the seed once. Safe for many threads.
+/// Synchronises the polling of all open dashboards to the seed node's clock, so that they share one store read and one
+/// response. Thread-safe.
 /// </summary>
 internal sealed class PageBeat
 {
-    // A page whose timer is a little early does not ask twice for one beat.
+    // The minimum wait keeps a dashboard whose timer fires early from polling twice in one interval.
     private const int EveryMillis = 2000, WaitMillisMin = 500;
 
-    // A request costs the seed the same however little is new: so many pages ask on every second beat only.
+    // Every request has a fixed cost, so with this many dashboards open the interval doubles.
     private const int CrowdMin = 50, CrowdEveryMillis = 2 * EveryMillis;
 
     private readonly Lock _gate = new();
     private long _span;
     private int _asked, _askedBefore;
 
-    /// <summary>A shared answer with <c>askInMillis</c>, the time from now to the next beat, as its first field.</summary>
-    /// <param name="answer">A JSON object that is not empty.</param>
+    /// <summary>Prepends the field <c>askInMillis</c>, the time until the next poll, to a shared response.</summary>
+    /// <param name="answer">A non-empty JSON object.</param>
     public byte[] AddTo(ReadOnlySpan<byte> answer, DateTimeOffset now)
     {
         long millis = now.ToUnixTimeMilliseconds() + WaitMillisMin, every = IsCrowded(millis / CrowdEveryMillis) ? CrowdEveryMillis : EveryMillis;
         return [.. Encoding.ASCII.GetBytes($"{{\"askInMillis\":{WaitMillisMin + every - (millis % every)},"), .. answer[1..]];
     }
 
-    /// <summary>Counts a request, and says whether the span before this one had a crowd's.</summary>
+    /// <summary>
+    /// Counts a request and returns whether the previous interval had at least <see cref="CrowdMin"/> requests.
+    /// </summary>
     private bool IsCrowded(long span)
     {
         lock (_gate)

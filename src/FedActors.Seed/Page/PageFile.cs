@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>The page itself, and the policy by which a browser runs its script and nothing else.</summary>
+/// <summary>The dashboard's HTML and the content security policy that allows only its own script and styles.</summary>
 internal sealed record PageFile(byte[] Html, string Policy)
 {
-    /// <summary>The one that this program brings.</summary>
+    /// <summary>Loads the page from this assembly's resources.</summary>
     public static PageFile Load()
     {
         using Stream stream = typeof(PageFile).Assembly.GetManifestResourceStream("page.html")!;

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>How the page's data is written.</summary>
+/// <summary>JSON serialisation of the dashboard's data.</summary>
 [JsonSourceGenerationOptions(JsonSerializerDefaults.Web, NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals)]
 [JsonSerializable(typeof(PageData))]
 [JsonSerializable(typeof(PageReport))]

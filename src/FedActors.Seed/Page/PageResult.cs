@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>The sites' pooled figure of a run that has ended, by the measure that the page draws.</summary>
-/// <param name="Basis">The model and the rows that it was measured on.</param>
+/// <summary>The final score of an ended run, pooled over the sites, for the metric that the chart shows.</summary>
+/// <param name="Basis">A description of the model and the rows that were evaluated.</param>
 internal sealed record PageResult(double Value, string Basis)
 {
     public static PageResult? Of(CentresSummary? centres, string? measure) => measure is null ? null
@@ -11,7 +11,7 @@ internal sealed record PageResult(double Value, string Basis)
             ? new PageResult(named, $"{MetricText.Model((int)round)}, on the test data of {Figures.Count(centres!.NamedMetricsSites ?? 0, "site")}")
         : null;
 
-    /// <summary>Round and value of a script's metric; null if the sites have pooled none of that name.</summary>
+    /// <summary>Returns the round and value of a script's metric, or null if no metric of that name has been pooled.</summary>
     public static double[]? NamedOf(CentresSummary? centres, string measure) =>
         centres is { NamedMetrics: { } named, NamedMetricsRound: int round and > 0 }
             && named.TryGetValue(NamedMetric.LabelOf(measure), out double value) ? [round, RoundHistory.Shown(value)!.Value] : null;

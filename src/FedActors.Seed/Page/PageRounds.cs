@@ -1,22 +1,22 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>Committed rounds, one entry of each list a round.</summary>
+/// <summary>Committed rounds as parallel lists with one entry per round.</summary>
 internal sealed record PageRounds
 {
     public required IReadOnlyList<int> Numbers { get; init; }
 
-    /// <summary>How long each took.</summary>
+    /// <summary>The duration of each round.</summary>
     public required IReadOnlyList<double> Seconds { get; init; }
 
-    /// <summary>Whether the run above made the round without this region; null where the federation is no region.</summary>
+    /// <summary>Whether the parent run completed the round without this region. Null if the federation is not a region.</summary>
     public IReadOnlyList<bool>? Skipped { get; init; }
 
-    /// <summary>How many sites were asked; null for those who may not know.</summary>
+    /// <summary>The number of selected sites. Operators only.</summary>
     public IReadOnlyList<int>? Asked { get; init; }
 
-    /// <summary>How many updates count; null as above.</summary>
+    /// <summary>The number of counted updates. Operators only.</summary>
     public IReadOnlyList<int>? Counted { get; init; }
 
-    /// <summary>How good the model is by the page's measure, where somebody measured it; null where nobody did in any round.</summary>
+    /// <summary>The value of the chart's metric for each round that measured it. Null if the run has no metric.</summary>
     public IReadOnlyList<double?>? Values { get; init; }
 }

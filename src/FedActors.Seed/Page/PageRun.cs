@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>One entry in the page's list of runs.</summary>
-/// <param name="Detail">What it waits for, or how it has ended, as far as the reader may know.</param>
+/// <summary>One entry in the dashboard's list of runs.</summary>
+/// <param name="Detail">What the run is waiting for or how it ended, as far as the reader may know.</param>
 internal sealed record PageRun(string RunId, string Phase, int Committed, int RoundsMax, string? Detail, bool IsFailing,
     bool IsConcurrent)
 {

@@ -1,12 +1,12 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>A site as the page shows it.</summary>
-/// <param name="State">What it does, as <c>fedactors members</c> says it.</param>
-/// <param name="Since">Since when it is connected, or away.</param>
-/// <param name="Asked">In how many rounds it was asked; null where sampling is secret.</param>
-/// <param name="Counted">How many of its updates were counted; null as above.</param>
-/// <param name="Tasks">Its last tasks: round, seconds, and 0 for counted, 1 for late, 2 for lost, 3 for declined, 4 for refused.</param>
-/// <param name="Judged">How good it found the models by the page's measure: round and value.</param>
+/// <summary>A site as the dashboard shows it.</summary>
+/// <param name="State">The site's state, as printed by <c>fedactors members</c>.</param>
+/// <param name="Since">The time at which the site connected or disconnected.</param>
+/// <param name="Asked">The number of rounds in which the site was selected; null if sampling is secret.</param>
+/// <param name="Counted">The number of its updates that were counted; null if sampling is secret.</param>
+/// <param name="Tasks">Its recent tasks as round, seconds and outcome: 0 counted, 1 late, 2 lost, 3 declined, 4 refused.</param>
+/// <param name="Judged">Its values of the chart's metric, as pairs of round and value.</param>
 internal sealed record PageSite(
     int Client, string Name, string State, DateTimeOffset? Since, long? Examples, int? Asked, int? Counted, IReadOnlyList<double[]> Tasks, IReadOnlyList<double[]> Judged)
 {

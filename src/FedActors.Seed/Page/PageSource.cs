@@ -2,7 +2,7 @@ using System.Runtime.CompilerServices;
 
 namespace FedActors.Seed.Page;
 
-/// <summary>The page, and the data of the run that a reader has chosen on it. Safe for many threads.</summary>
+/// <summary>Serves the dashboard and the data of the run that the reader has selected. Thread-safe.</summary>
 internal sealed class PageSource(SeedView view, SiteKit kit, TimeProvider time) : IPageSource
 {
     private readonly PageFile _file = PageFile.Load();

@@ -1,21 +1,21 @@
 namespace FedActors.Seed.Page;
 
-/// <summary>The committed rounds of a run, in memory, as the page draws them. Used by one thread at a time.</summary>
+/// <summary>An in-memory copy of a run's committed rounds for the dashboard's charts. Not thread-safe.</summary>
 internal sealed class RoundHistory
 {
-    // More points than a wide screen has.
+    // Long runs are downsampled to about the width of a large screen, except for the most recent rounds.
     private const int PointsMax = 900, WholeMin = 100, ReadMax = 1000;
 
     private readonly List<Round> _rounds = [];
     private readonly HashSet<string> _measures = [], _measuresOfSeed = [], _tested = [];
 
-    /// <summary>The run; null before the first.</summary>
+    /// <summary>The run's name; null before the first <see cref="CatchUp"/>.</summary>
     public string? Run { get; private set; }
 
-    /// <summary>The run's best model so far, where it keeps one.</summary>
+    /// <summary>The run's best model so far, if it tracks one.</summary>
     public PageBest? Best { get; private set; }
 
-    /// <summary>Reads what was committed since the last look.</summary>
+    /// <summary>Reads the rounds committed since the last call.</summary>
     public void CatchUp(string run, IRoundJournal journal)
     {
         if (run != Run)
@@ -44,29 +44,37 @@ internal sealed class RoundHistory
         while (read.Count == ReadMax);
     }
 
-    /// <summary>By which measures rounds say how good the model is.</summary>
-    /// <param name="run">Of which run; of another than this one nothing is told.</param>
-    /// <param name="isOfOperator">Whether all may be told; else only what the seed itself has measured.</param>
+    /// <summary>Returns the metrics that the rounds have.</summary>
+    /// <param name="run">The requested run. The result is empty if it is not <see cref="Run"/>.</param>
+    /// <param name="isOfOperator">True for all metrics; false for only those that the seed node measured itself.</param>
     public IEnumerable<string> Measures(string? run, bool isOfOperator) => run != Run ? [] : isOfOperator ? _measures.Concat(_tested) : _measuresOfSeed;
 
-    /// <summary>A script's test metric over all sites: round and value, after the given round. Null if no round has it.</summary>
+    /// <summary>
+    /// Returns a script's pooled test metric after the given round, as pairs of round and value. Null if no round has it.
+    /// </summary>
     public IReadOnlyList<double[]>? Tested(string? run, int after, string name) => run != Run || !_tested.Contains(name) ? null
         : [.. Thinned(after).Where(round => round.Number > 1 && round.Named.ValueOf(name) is not null)
             .Select(round => new[] { round.Number - 1, Shown(round.Named.ValueOf(name))!.Value })];
 
-    /// <summary>Whether the run keeps its best model by that.</summary>
+    /// <summary>Whether the run selects its best model by this metric.</summary>
     public bool IsBestBy(string measure) => Best?.By == measure;
 
-    /// <summary>What the sites say of models by the measure that names the best one: round and value, after the given round.</summary>
+    /// <summary>
+    /// Returns the sites' pooled values of the best-model metric after the given round, as pairs of round and value.
+    /// </summary>
     public IReadOnlyList<double[]> Judged(string? run, int after, string measure) => run != Run ? []
         : [.. Thinned(after).Where(round => !round.IsOfSeed && round.By?.Name() == measure && round.Measure is not null).Select(round => new[] { round.Number - 1, Math.Round(round.Measure!.Value, 4) })];
 
-    /// <summary>Rounds after the given one; of many, the last hundred, and some that stand for the others.</summary>
-    /// <param name="run">Of which run; of another than this one nothing is told.</param>
-    /// <param name="after">The last round that is known already.</param>
-    /// <param name="measure">By what they say how good the model is.</param>
-    /// <param name="isOfOperator">Whether all may be told; else only what the seed itself has measured.</param>
-    /// <param name="isRegion">Whether a record without tasks and updates stands for a round that the run above made alone.</param>
+    /// <summary>
+    /// Returns the rounds after the given one. If there are many, returns the last hundred and a sample of the rest.
+    /// </summary>
+    /// <param name="run">The requested run. The result is empty if it is not <see cref="Run"/>.</param>
+    /// <param name="after">The last round that the dashboard already has.</param>
+    /// <param name="measure">The metric whose values to include.</param>
+    /// <param name="isOfOperator">True for all values; false for only those that the seed node measured itself.</param>
+    /// <param name="isRegion">
+    /// Whether a record without tasks and updates means that the parent run completed the round without this region.
+    /// </param>
     public PageRounds After(string? run, int after, string? measure, bool isOfOperator, bool isRegion)
     {
         Round[] told = run == Run ? Thinned(after) : [];
@@ -87,7 +95,7 @@ internal sealed class RoundHistory
         return [.. Enumerable.Range(first, _rounds.Count - first).Where(i => _rounds.Count - 1 - i is var ago && (ago < WholeMin || ago % step == 0)).Select(i => _rounds[i])];
     }
 
-    /// <summary>In as many digits as a page can show; null for what is no number.</summary>
+    /// <summary>Rounds a value for display, or returns null if it is not finite.</summary>
     public static double? Shown(double? value) => value is not { } known || !double.IsFinite(known) ? null
         : Math.Round(known, Math.Abs(known) < 0.001 ? 12 : 4);
 

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Page;
 
 /// <summary>
-/// What the page shows of one lane's run. However many pages are open, the store is asked at most once a second, and only while somebody looks.
-/// Safe for many threads.
+/// Builds the dashboard's data for one lane's run. The store is read at most once a second regardless of the number of open
+/// dashboards, and not at all if none is open. Thread-safe.
 /// </summary>
 internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, TimeProvider time)
 {
@@ -39,7 +39,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         return answer;
     }
 
-    /// <summary>The last look where it is fresh, or a new one. A store that hangs keeps nobody from the page: it shows what was known, with the alarm that says so.</summary>
+    /// <summary>
+    /// Returns the last snapshot if it is fresh, otherwise a new one. If the store hangs, returns the last known data with an
+    /// alarm.
+    /// </summary>
     private async Task<Look> PresentAsync(CancellationToken cancellation)
     {
         Task<Look> look;
@@ -63,7 +66,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         }
     }
 
-    /// <summary>The seed's status, with the run that is shown in the place of the queue's.</summary>
+    /// <summary>Returns the seed node's status, with the shown run instead of the queue's.</summary>
     private SeedStatus Status() => shown.IsConcurrent ? view.Status() with { Run = shown.Status() } : view.Status();
 
     private Look LookNow()
@@ -81,7 +84,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
             {
                 CatchUp(run.RunId);
 
-                // Quick rounds go on meanwhile: the page is not to list any that it does not count.
+                // Fast rounds commit meanwhile. Read the status again so that the round count covers every listed round.
                 status = Status() is { Run: { } later } now && later.RunId == run.RunId ? now : status;
             }
 
@@ -89,7 +92,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         }
         catch (Exception error) when (error is not OutOfMemoryException)
         {
-            // The leadership finds out what ails the store, and says it among the alarms.
+            // The leadership machine detects the store failure and raises an alarm.
             return new Look(Status(), _last?.Members ?? [], _last?.Result);
         }
     }
@@ -100,7 +103,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         {
             _sites.Begin(run);
 
-            // What sites have said before this seed led, or to another one.
+            // Load the evaluations that sites reported to earlier leaders.
             foreach ((ClientId client, CentreReport report) in view.Results.Reports(run))
             {
                 _sites.Hear(run, client, report);
@@ -113,7 +116,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         }
     }
 
-    /// <summary>What the sites find of the exported model when the run has ended.</summary>
+    /// <summary>Returns the sites' evaluations of the exported model, or null if the run has not ended.</summary>
     private CentresSummary? ResultOf(SeedStatus status)
     {
         if (status.Run is not { Phase: "ended" } run)
@@ -131,7 +134,9 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         return view.Centres(run.RunId);
     }
 
-    /// <summary>Where sites say nothing of their own, they add up at the end how good the exported model is.</summary>
+    /// <summary>
+    /// Returns the exported model's metrics from the final masked sum, for runs in which sites report no individual metrics.
+    /// </summary>
     private (ModelMetrics Metrics, int Round)? SummedOf(Look look) =>
         shown.SitesHidden is not null && look.Result is { Metrics: { } metrics, MetricsRound: { } round } ? (metrics, round) : null;
 
@@ -177,12 +182,15 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
 
         lock (_rounds)
         {
-            // What the run goes by has a point for every round, also of the time before this seed has led.
+            // The best-model metric is in every round's record, including the rounds of earlier leaders.
             return _rounds.IsBestBy(measure) ? _rounds.Judged(run, after.Round, measure) : _sites.Together(run, measure, after.Heard, look.Heard);
         }
     }
 
-    /// <summary>What the run has, and which of it is drawn: what is wanted, else by what the run names its best model, else the plainest.</summary>
+    /// <summary>
+    /// Returns the run's metrics and the one to draw: the requested one, or else the best-model metric, or else the most
+    /// common.
+    /// </summary>
     private (IReadOnlyList<string> All, string? Drawn) MeasuresOf(Look look, string? wanted, ClientId? reader)
     {
         string run = look.Status.Run?.RunId ?? "";
@@ -201,11 +209,14 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
             : ModelMeasures.Parse(name) switch { ModelMeasure.Named => 1, ModelMeasure.Accuracy => 2, ModelMeasure.R2 => 3, _ => 4 };
     }
 
-    /// <summary>All, or of very many those that the run counts on most.</summary>
+    /// <summary>Returns all sites or, if there are very many, those with the most counted updates.</summary>
     private static IEnumerable<MemberRow> Shown(IReadOnlyList<MemberRow> members) =>
         members.Count <= SitesMax ? members : members.OrderByDescending(member => member.Counted ?? 0).ThenBy(member => member.Client).Take(SitesMax);
 
-    /// <summary>Its own site, how far the run is, and what the seed itself has measured: what the sites say of the model may tell of their data, and is not for each other.</summary>
+    /// <summary>
+    /// Builds a site's view: its own row, the run's progress and the seed node's own measurements. Other sites' metrics may
+    /// reveal their data, so they are omitted.
+    /// </summary>
     private PageData ForNode(Look look, PeerIdentity who, (int Round, long Heard) after, string? wanted)
     {
         (IReadOnlyList<string> measures, string? measure) = MeasuresOf(look, wanted, who.Client ?? new ClientId(-1));
@@ -256,7 +267,7 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         };
     }
 
-    /// <summary>Who is at work is told of the moment at which the round's updates were counted.</summary>
+    /// <summary>Returns a site's state at the moment when the round's updates were counted, so that both agree.</summary>
     internal static string StateOf(MemberRow member, OpenRound? round) =>
         round is null || member.State is not ("working" or "idle") ? member.State : round.Working.Contains(new ClientId(member.Client)) ? "working" : "idle";
 
@@ -269,10 +280,10 @@ internal sealed class RunPage(SeedView view, RunProgress shown, SiteKit kit, Tim
         _ => 4,
     };
 
-    /// <summary>What was known at a moment, and the answers made of it.</summary>
+    /// <summary>A snapshot of the run, with the responses built from it.</summary>
     private sealed record Look(SeedStatus Status, IReadOnlyList<MemberRow> Members, CentresSummary? Result)
     {
-        /// <summary>How much was heard of sites by then.</summary>
+        /// <summary>The cursor of the sites' history at the time of the snapshot.</summary>
         public long Heard { get; init; }
 
         public IReadOnlyList<string> Queued { get; init; } = [];

@@ -1,13 +1,16 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>The run that a region has led last, as its store has it. It may have ended above while nobody led here.</summary>
-/// <param name="Rounds">How many are committed here.</param>
+/// <summary>The last run that a region led, as stored. Its parent run may have ended while the region had no leader.</summary>
+/// <param name="Rounds">The number of rounds that the region has committed.</param>
 internal sealed record LastRun(FederationOptions Run, int Rounds)
 {
-    /// <summary>What the region's centres are told of it.</summary>
+    /// <summary>The run's brief for the region's sites.</summary>
     public RunBrief Brief => new(Run.Name, RunStage.Train) { Schema = Run.Data.SchemaInForce, Model = ModelTerms.Of(Run.Model), Rounds = Run.Run.RoundsMax };
 
-    /// <summary>Reads it; null if there is none, if another release has written it, or if it has analyses, which leave a region no model.</summary>
+    /// <summary>
+    /// Reads the last run. Returns null if there is none, if another release wrote it, or if it computes analyses, which leave
+    /// no model in a region.
+    /// </summary>
     public static LastRun? Of(FederationStore store)
     {
         if (store.Runs.All() is not [.., var known] || store.Cohorts.Find(known.RunId, known.Configuration) is not null)

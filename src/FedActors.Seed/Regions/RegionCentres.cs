@@ -1,9 +1,12 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>What a region makes of the run above for its own centres.</summary>
+/// <summary>Adapts the parent run's settings for a region's own sites.</summary>
 internal static class RegionCentres
 {
-    /// <summary>All centres are asked, and the update of one alone does not go up, unless the region's file says otherwise.</summary>
+    /// <summary>
+    /// Returns the region's cohort and quorum. By default every site is selected, and a single site's update is never forwarded
+    /// alone.
+    /// </summary>
     public static RunOptions Asking(SeedOptions options, RunOptions run)
     {
         int cohort = HasCohort(options) ? run.CohortSize : run.Encryption is { } encryption ? MaskedCohort.Widest(run, encryption) : Roster.PopulationMax;
@@ -11,18 +14,26 @@ internal static class RegionCentres
         return run with { CohortSize = cohort, UploadsMin = quorum, MembersMin = Math.Max(run.MembersMin, quorum) };
     }
 
-    /// <summary>A warning where <c>run.cohort</c> leaves some of so many centres out of each round; else null. A region often inherits it with the file of the run above.</summary>
+    /// <summary>
+    /// Returns a warning if <c>run.cohort</c> leaves some sites out of each round, otherwise null. Regions often inherit that
+    /// setting from the parent's run file.
+    /// </summary>
     public static string? LeftOut(SeedOptions options, int centres) => options.Federation.Run is var run && HasCohort(options) && centres > run.CohortSize
-        ? $"the region has {centres} centres, and a round counts only {run.CohortSize} of them, because its file says run.cohort = {run.CohortSize}. "
-            + "To count all, start its seeds with --set seed-node.ask-all-centres=true; the run goes on."
+        ? $"the region has {centres} sites, but a round counts only {run.CohortSize} of them, because its file sets run.cohort "
+            + $"= {run.CohortSize}. To count all, restart its seed nodes with --set seed-node.ask-all-centres=true; the run "
+            + "will resume."
         : null;
 
-    /// <summary>What centres with tables are told. Without a schema each would go by the position of its own columns: they wait until the run above has one.</summary>
+    /// <summary>
+    /// Returns the brief for sites with tables. They wait until the parent run has a schema, because without one each would
+    /// match columns by position.
+    /// </summary>
     public static RunBrief ForCentres(RunBrief brief, FederationOptions own) => brief.Schema is not null || !own.SitesAgreeOnColumns ? brief : brief with
     {
         Stage = RunStage.Wait,
         IsRefused = true,
-        Detail = $"run {brief.Run} has no schema, by which the tables of a region are read: write data.schema into the file of that run, at the seeds above. Centres with tables do not take part until then.",
+        Detail = $"run {brief.Run} has no schema, which a region needs to read its tables: set data.schema in the run file on "
+            + "the parent's seed nodes. Sites with tables do not take part until then.",
     };
 
     private static bool HasCohort(SeedOptions options) => options.SaysCohort && !options.AskAllCentres;

@@ -1,16 +1,16 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>Brings a region the model that the run above has ended with, which is what became of the region's last round.</summary>
-/// <param name="misfit">Told why, where that model has other tensors than the region's.</param>
+/// <summary>Fetches the parent run's final model, which is the result of the region's last round.</summary>
+/// <param name="misfit">Receives the reason if that model's tensors differ from the region's.</param>
 internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport transport, Action<string> misfit, ILogger log, CancellationToken leaving)
 {
     private static readonly TimeSpan Again = TimeSpan.FromSeconds(10);
 
     private int _isBegun;
 
-    /// <summary>Tries until it is there; asked again, it goes on.</summary>
-    /// <param name="link">The way to the seeds above.</param>
-    /// <param name="reason">Why that run is over.</param>
+    /// <summary>Fetches the model, retrying until it succeeds. Later calls have no effect.</summary>
+    /// <param name="link">The link to the parent's seed nodes.</param>
+    /// <param name="reason">The reason why the parent run ended.</param>
     public async Task BringAsync(NodeLink link, string reason)
     {
         if (Interlocked.Exchange(ref _isBegun, 1) != 0)
@@ -39,14 +39,15 @@ internal sealed class RegionEnd(string run, RegionBridge bridge, PeerTransport t
         }
         catch (TransferException error) when (error.IsMalformed && counted is null or { Value: 0 })
         {
-            misfit($"its last model is not one that the region's file describes: {error.Message}");
+            misfit($"its last model does not match the region's file: {error.Message}");
             return true;
         }
         catch (Exception error)
         {
             if (!leaving.IsCancellationRequested)
             {
-                log.Event(LogLevel.Warning, "above-last-model", $"run above: its last model cannot be had yet: {error.Message}", ("reason", error.Message));
+                log.Event(LogLevel.Warning, "above-last-model", "parent run: cannot fetch its last model yet: "
+                    + $"{error.Message}", ("reason", error.Message));
             }
 
             return false;

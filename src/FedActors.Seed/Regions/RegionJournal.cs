@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Regions;
 
-/// <summary>The journal of a region's run, whose first record says from which model of the run above it begins.</summary>
-/// <param name="journal">Where the records go.</param>
-/// <param name="closed">Where the record of a round goes whose sum is handed up.</param>
-/// <param name="begin">Told that model before the first record is stored; it may be told again.</param>
+/// <summary>The journal of a region's run. Its first record determines the parent model that the run starts from.</summary>
+/// <param name="journal">The underlying journal.</param>
+/// <param name="closed">Keeps the record of a round whose sum is being sent to the parent.</param>
+/// <param name="begin">Receives the starting model before the first record is stored. It may be called more than once.</param>
 internal sealed class RegionJournal(IRoundJournal journal, IClosedRounds closed, Action<Sha256Digest> begin) : IRoundJournal, IClosedRounds
 {
     public CommitOutcome Append(RoundRecord record) => journal.Append(Begun(record));

@@ -2,12 +2,16 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Regions;
 
-/// <summary>A region's part in one run above, while this seed leads the region: it is one client there, whose training is a round of the region.</summary>
+/// <summary>
+/// A region's connection to one parent run while this seed node leads the region. The parent sees the region as one site, whose
+/// training is one round of the region.
+/// </summary>
 internal sealed class RegionLink : IAsyncDisposable
 {
     private const int MailboxMax = 4096;
 
-    // A former leader of the region steps down within its lease; two regions with one kit are not to change places all the time.
+    // The delay before rejoining lets a former leader's lease expire, and keeps two regions with the same kit from evicting
+    // each other constantly.
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(1), ComesBackAfter = TimeSpan.FromSeconds(30);
 
     private readonly RunAbove _above;
@@ -55,7 +59,8 @@ internal sealed class RegionLink : IAsyncDisposable
             }.CreateClient(
                 kit.Identity.Client!.Value, examples: 0, run.Clients,
                 new Capabilities(run.ThreadCount, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes, [run.TrainerKind]), isRegion: true);
-            var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask($"the region's part in the run above has broken: {cause.Message}", HostExit.Failed));
+            var limits = new ActorLimits(_work, MailboxMax, cause => stop.Ask("the region's client in the parent run failed: "
+                + $"{cause.Message}", HostExit.Failed));
             RunMailbox<ClientInput> client = above.Tree.StartClient(run.Name, new ClientExecutor(machine, link, bridge, OnEffect, keepReceipt: _receipts.Take), limits);
             bridge.Connect(aggregator, client);
             client.Tell(new ClientInput.Start(null));
@@ -64,7 +69,7 @@ internal sealed class RegionLink : IAsyncDisposable
         Join();
     }
 
-    /// <summary>Nothing is said above: the next leader of the region goes on for it.</summary>
+    /// <summary>Disconnects without leaving the parent run, so that the region's next leader can continue it.</summary>
     public async ValueTask DisposeAsync()
     {
         await _leaving.CancelAsync();
@@ -76,7 +81,8 @@ internal sealed class RegionLink : IAsyncDisposable
         }
         catch (IOException error)
         {
-            _log.Event(LogLevel.Warning, "above-receipt", $"run above: the last receipts are not kept: {error.Message}", ("reason", error.Message));
+            _log.Event(LogLevel.Warning, "above-receipt", "parent run: could not save the last receipts: "
+                + $"{error.Message}", ("reason", error.Message));
         }
 
         _work.Dispose();
@@ -94,7 +100,7 @@ internal sealed class RegionLink : IAsyncDisposable
         await _part.Link.DisposeAsync();
     }
 
-    /// <summary>Takes part anew, as a process that has just started.</summary>
+    /// <summary>Rejoins after a delay, as a new incarnation.</summary>
     private async Task ComeBackAsync()
     {
         await Task.Delay(ComesBackAfter, _leaving.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -110,7 +116,7 @@ internal sealed class RegionLink : IAsyncDisposable
         }
         catch (Exception error)
         {
-            _stop.Ask($"the region cannot take part in the run above again: {error.Message}", HostExit.Failed);
+            _stop.Ask($"the region cannot rejoin the parent run: {error.Message}", HostExit.Failed);
         }
     }
 
@@ -119,7 +125,8 @@ internal sealed class RegionLink : IAsyncDisposable
         _above.Hear(happened);
         if (_words.Of(happened) is { } line)
         {
-            _log.Event(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Information, _ => LogLevel.Debug }, $"above-{line.Event}", $"run above: {line.Text}", line.Fields);
+            _log.Event(line.Weight switch { LinkLine.Matters.Trouble => LogLevel.Warning, LinkLine.Matters.News => LogLevel.Information, _ => LogLevel.Debug }, $"above-{line.Event}",
+                $"parent run: {line.Text}", line.Fields);
         }
 
         if (happened is LinkEvent.Refused { Refusal: { Reason: Reasons.RunEnded or Reasons.ScoresFirst } ended })
@@ -141,16 +148,18 @@ internal sealed class RegionLink : IAsyncDisposable
         else if (refusal.Reason == Reasons.Superseded)
         {
             _log.Event(LogLevel.Warning, "above-superseded",
-                $"run above: another process takes part there for this region. If this seed still leads in {ComesBackAfter.TotalSeconds:0} s, it comes back; if that happens again and again, another region has the same kit.");
+                "parent run: another process has joined it for this region. If this seed node is still the leader in "
+                + $"{ComesBackAfter.TotalSeconds:0} s, it rejoins. If this keeps happening, another region has the same kit.");
             _comingBack = ComeBackAsync();
         }
         else if (refusal.Reason == Reasons.BadTensors)
         {
-            _misfit($"the region's seeds need the file of that run, so that both describe one model ({refusal.Reason}): {refusal.Detail}");
+            _misfit("the region's seed nodes need the parent's run file, so that both describe the same model "
+                + $"({refusal.Reason}): {refusal.Detail}");
         }
         else if (!_leaving.IsCancellationRequested)
         {
-            _stop.Ask($"the run above has refused this region ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
+            _stop.Ask($"the parent run has refused this region ({refusal.Reason}): {refusal.Detail}", HostExit.Refused);
         }
     }
 
@@ -159,13 +168,14 @@ internal sealed class RegionLink : IAsyncDisposable
         if (effect is ClientEffect.TaskEnded ended)
         {
             bool isCounted = ended.Answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate;
-            string outcome = isCounted ? "the region's sum counts" : $"the region's sum does not count: {ended.Detail}";
-            _log.Event(isCounted ? LogLevel.Debug : ended.Answer == UpdateAnswer.RefusedInvalid ? LogLevel.Warning : LogLevel.Information, "above-task", $"run above: round {ended.Key.Round}: {outcome}",
+            string outcome = isCounted ? "the region's sum was counted" : $"the region's sum was not counted: {ended.Detail}";
+            _log.Event(isCounted ? LogLevel.Debug : ended.Answer == UpdateAnswer.RefusedInvalid ? LogLevel.Warning : LogLevel.Information, "above-task",
+                $"parent run: round {ended.Key.Round}: {outcome}",
                 ("round", ended.Key.Round.Value), ("answer", ended.Answer?.ToString()), ("detail", ended.Detail));
         }
         else if (effect is ClientEffect.Report report)
         {
-            _log.Event(LogLevel.Warning, "above-trouble", $"run above: {report.Message}");
+            _log.Event(LogLevel.Warning, "above-trouble", $"parent run: {report.Message}");
         }
     }
 }

@@ -3,13 +3,14 @@ using FedActors.Actors;
 namespace FedActors.Seed.Regions;
 
 /// <summary>
-/// The federation above a region, as its seeds see it: which run is led there, and the way to take part in it. Whichever seed leads the region takes part for it.
+/// A region's view of its parent federation: which run is active there, and how to join it. The region's current leader takes
+/// part on its behalf.
 /// </summary>
 internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, StopRequest stop) : IDisposable
 {
     private static readonly TimeSpan AskAgain = TimeSpan.FromMilliseconds(500);
 
-    // A region has no table of its own: its centres read theirs as the run above says.
+    // A region has no table of its own. Its sites read their tables with the parent run's schema.
     private static readonly byte[] NoTable = "null"u8.ToArray();
 
     private volatile Trouble? _trouble;
@@ -21,13 +22,13 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
 
     private readonly PeerTransport _transport = new(new SiteCredentials(kit), proxy: SeedProxy.Of("environment", Environment.GetEnvironmentVariable));
 
-    /// <summary>The https address of a seed there.</summary>
+    /// <summary>The https address of a parent seed node.</summary>
     public string Address => options.Upstream[0];
 
-    /// <summary>The region's name as a site there.</summary>
+    /// <summary>The region's site name in the parent federation.</summary>
     public string Name => kit.Identity.Name;
 
-    /// <summary>What an operator of the region should look at.</summary>
+    /// <summary>Returns the conditions that need the attention of the region's operator.</summary>
     public IEnumerable<Alarm> Alarms(DateTimeOffset now)
     {
         if (_withoutSchema is { } run)
@@ -51,10 +52,10 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         }
     }
 
-    /// <summary>All seeds there that are known, those of the settings first.</summary>
+    /// <summary>All known parent seed nodes, configured ones first.</summary>
     public IReadOnlyList<string> Seeds => _seeds;
 
-    /// <summary>The session with the run above has news.</summary>
+    /// <summary>Processes an event of the link to the parent run.</summary>
     public void Hear(LinkEvent happened)
     {
         _trouble = happened switch
@@ -70,7 +71,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         }
     }
 
-    /// <summary>The region's own run has news.</summary>
+    /// <summary>Processes an event of the region's own run.</summary>
     public void Hear(RunEvent happened)
     {
         if (!_hasWarnedOfCohort && happened is RunEvent.MemberJoined joined && RegionCentres.LeftOut(options, joined.Members) is { } warning)
@@ -80,16 +81,16 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         }
     }
 
-    /// <summary>The region stays out of that run: <see cref="NextAsync"/> waits for another.</summary>
+    /// <summary>Skips the run: <see cref="NextAsync"/> then waits for another.</summary>
     public void PassOver(string run, string reason)
     {
         (_passedOver, _withoutSchema, _trouble) = (new Alarm.PassedOver(run, reason), null, null);
-        log.Event(LogLevel.Warning, "passed-over", $"run {run} is passed over: {reason}", ("run", run), ("reason", reason));
+        log.Event(LogLevel.Warning, "passed-over", $"skipping run {run}: {reason}", ("run", run), ("reason", reason));
     }
 
-    /// <summary>What the run above wants of the region next, as soon as one is led there.</summary>
-    /// <param name="last">The run that the region has led last: that it is over is news, too. Null where that is known.</param>
-    /// <param name="waits">Told what is waited for, as a clause.</param>
+    /// <summary>Waits for the next parent run that the region has to act on, and returns its brief.</summary>
+    /// <param name="last">The region's last run, whose end is also returned. Null if its end is already known.</param>
+    /// <param name="waits">Receives the reason for waiting, as a clause.</param>
     public async Task<RunBrief> NextAsync(string? last, Action<string> waits, CancellationToken cancellation)
     {
         (int known, byte[]? telling, _asked) = (-1, null, null);
@@ -110,7 +111,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             });
             if (_passedOver is { } passed && brief.Run == passed.Run && !IsOver(brief))
             {
-                waits($"run {brief.Run} is passed over, and the next one has not begun");
+                waits($"run {brief.Run} is skipped, and the next one has not begun");
                 telling = isStudy && brief.Stage != RunStage.Compute ? await DeclineLaterAsync(passed, cancellation) : telling;
                 continue;
             }
@@ -122,12 +123,13 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
                 return brief;
             }
 
-            waits(isLeftOut ? $"run {brief.Run} has begun without this region" : brief.Detail ?? $"{Address} leads no run for it yet");
+            waits(isLeftOut ? $"run {brief.Run} has begun without this region" : brief.Detail ??
+                $"{Address} has no run for it yet");
         }
     }
 
-    /// <summary>Tells the run above something, or waits for a brief that is newer than the known one.</summary>
-    /// <returns>Null, after a pause, if no seed there has answered.</returns>
+    /// <summary>Sends a message to the parent run, or waits for a brief that is newer than the known one.</summary>
+    /// <returns>The brief, or null after a delay if no parent seed node responded.</returns>
     public async Task<RunBrief?> TryAskAsync(byte[]? telling, int known, Action<string>? waits, CancellationToken cancellation)
     {
         try
@@ -139,13 +141,17 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         {
             Problem? problem = (error as ProblemException)?.Problem;
             _asked = problem?.Leader is { } leader ? new SeedClient(_transport, [leader, .. _seeds]) : _asked;
-            waits?.Invoke(problem?.Reason == Reasons.NotFound ? $"the seeds at {Address} are of an earlier release, which has no regions" : error.Message);
+            waits?.Invoke(problem?.Reason == Reasons.NotFound ? $"the seed nodes at {Address} run an earlier release that does "
+                + "not support regions" : error.Message);
             await Task.Delay(AskAgain, cancellation);
             return null;
         }
     }
 
-    /// <summary>A decision is answered at once and has to be repeated, so this pauses first.</summary>
+    /// <summary>
+    /// Returns a decision to decline after a delay. The parent responds to decisions at once and they must be repeated, so the
+    /// delay prevents a busy loop.
+    /// </summary>
     private static async Task<byte[]> DeclineLaterAsync(Alarm.PassedOver passed, CancellationToken cancellation)
     {
         await Task.Delay(AskAgain, cancellation);
@@ -153,8 +159,8 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         return JsonSerializer.SerializeToUtf8Bytes(decision, AgreementJson.Default.SiteDecision);
     }
 
-    /// <summary>Whether the run that the region has led last went on above, and is over.</summary>
-    /// <param name="brief">What is wanted there now.</param>
+    /// <summary>Whether the region's last run continued in the parent and has ended there.</summary>
+    /// <param name="brief">The parent's current brief.</param>
     public async Task<bool> HasEndedAsync(LastRun last, RunBrief brief, CancellationToken cancellation)
     {
         if (brief.Run == last.Run.Name)
@@ -171,7 +177,7 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
             }
             catch (ProblemException error) when (!error.Problem.Retryable)
             {
-                // It is not known there: this federation was no region then.
+                // The parent does not know the run: this federation was not a region at the time.
                 return false;
             }
             catch (Exception error) when (error is ProblemException or NoSeedException or OperationCanceledException && !cancellation.IsCancellationRequested)
@@ -183,19 +189,24 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
 
     private static bool IsOver(RunBrief brief) => brief.Stage is RunStage.Ended or RunStage.Judge or RunStage.AddScores;
 
-    /// <summary>The region's run: its name, model, strategy, compression and how rows are read come from above, the rest from the region's own file.</summary>
-    /// <exception cref="MalformedInputException">The file does not go with that run; the message says what to change.</exception>
+    /// <summary>
+    /// Returns the options of the region's run. The name, model, strategy, compression and schema come from the parent; the
+    /// rest comes from the region's file.
+    /// </summary>
+    /// <exception cref="MalformedInputException">The file is incompatible with the parent run.</exception>
     public FederationOptions OptionsOf(RunBrief brief)
     {
         FederationOptions own = SettingsAbove.Apply(brief.Settings ?? new Dictionary<string, string>(), options.Federation);
         if (own.Study is not null)
         {
-            throw new MalformedInputException("the region's file", "it has analyses, and the run above trains a model. Give the region's seeds the file of that run.");
+            throw new MalformedInputException("the region's file", "it has analyses, but the parent run trains a model. Give "
+                + "the region's seed nodes the parent's run file.");
         }
 
         if (own.Run.Privacy is not null)
         {
-            throw new MalformedInputException("privacy.mechanism", "the run above promises privacy, which a region cannot promise its own centres. Have them take part there themselves.");
+            throw new MalformedInputException("privacy.mechanism", "the parent run uses differential privacy, which a region "
+                + "cannot guarantee to its own sites. Connect the sites to the parent directly.");
         }
 
         _withoutSchema = null;
@@ -214,15 +225,15 @@ internal sealed class RunAbove(SeedOptions options, SiteKit kit, ILogger log, St
         };
     }
 
-    /// <summary>Where the region's client is started; set when the seed's membership exists.</summary>
+    /// <summary>The parent of the region's client actor; set once the seed node's cluster membership exists.</summary>
     public ActorTree Tree { get; set; } = null!;
 
-    /// <summary>Takes part in the run above.</summary>
-    /// <param name="run">The region's run, which has its name.</param>
-    /// <param name="aggregator">Leads the region's run.</param>
-    /// <param name="bridge">Where that and the run above meet.</param>
-    /// <param name="misfit">Told why, where the model above turns out not to be the region's.</param>
-    /// <param name="queries">What the region answers in a run of analyses; null for training.</param>
+    /// <summary>Joins the parent run.</summary>
+    /// <param name="run">The region's run, which has the parent run's name.</param>
+    /// <param name="aggregator">The aggregator of the region's run.</param>
+    /// <param name="bridge">Connects the region's aggregator with its client in the parent run.</param>
+    /// <param name="misfit">Receives the reason if the parent's model does not match the region's.</param>
+    /// <param name="queries">Answers queries in an analysis run; null for training.</param>
     public RegionLink Join(
         FederationOptions run, SeedTask task, IInbox<RunInput> aggregator, RegionBridge bridge, Action<string> misfit, QuerySite? queries = null) =>
         new(this, options, run, task, kit, _transport, aggregator, bridge, misfit, queries, log, stop);

@@ -2,14 +2,15 @@ using System.Text.Json.Nodes;
 
 namespace FedActors.Seed.Regions;
 
-/// <summary>Lays the settings of a run above over those of the region's file.</summary>
+/// <summary>Applies a parent run's settings on top of the region's file.</summary>
 internal static class SettingsAbove
 {
-    // How updates are made and weighed. Encryption, privacy and receipts protect the region's centres, so only its own operators change them.
+    // The inherited settings, which control how updates are computed and weighted. Encryption, privacy and receipts protect the
+    // region's sites, so only its own operators may change them.
     private static readonly string[] Taken = ["strategy.", "compression.", "run.examples-max"];
 
-    /// <param name="above"><see cref="RunBrief.Settings"/>; names that this release does not compare are ignored.</param>
-    /// <exception cref="MalformedInputException">The region may not or cannot take a setting; the message names it.</exception>
+    /// <param name="above"><see cref="RunBrief.Settings"/>. Names that this release does not compare are ignored.</param>
+    /// <exception cref="MalformedInputException">A setting differs that the region may not or cannot inherit.</exception>
     public static FederationOptions Apply(IReadOnlyDictionary<string, string> above, FederationOptions own)
     {
         if (ChangedSettings.InRegion(above.Where(setting => !IsTaken(setting.Key)).ToDictionary(), own) is { } kept)
@@ -32,17 +33,18 @@ internal static class SettingsAbove
                 path[..^1].Aggregate(settings, (section, inner) => section[inner]!)[path[^1]] = JsonNode.Parse(above[name]);
             }
 
-            FederationOptions read = FederationReader.ReadText(settings.ToJsonString(), "both together");
+            FederationOptions read = FederationReader.ReadText(settings.ToJsonString(), "the merged settings");
             return own with { Strategy = read.Strategy, Run = read.Run };
         }
         catch (Exception error) when (error is HoconException or JsonException or ArgumentException)
         {
-            throw Misfit($"{changed}, which does not go with this file ({HostFailure.MessageOf(error).TrimEnd('.')})");
+            throw Misfit($"{changed}, which is incompatible with this file ({HostFailure.MessageOf(error).TrimEnd('.')})");
         }
     }
 
     private static bool IsTaken(string name) => Array.Exists(Taken, start => name.StartsWith(start, StringComparison.Ordinal));
 
     private static MalformedInputException Misfit(string changed) =>
-        new("the region's file", $"the run above is set otherwise: {changed}. Set it here as it is there, or include the file of that run.");
+        new("the region's file", $"the parent run has different settings: {changed}. Use the same values here, or include the "
+            + "parent's run file.");
 }

@@ -1,28 +1,34 @@
 namespace FedActors.Seed.Regions;
 
 /// <summary>
-/// A run of analyses above a region, before its first query: the region describes its sites there and waits for the cohort.
+/// A parent's analysis run before its first query: the region describes its sites to the parent and waits for the cohort.
 /// </summary>
 internal sealed class StudyAbove(RunAbove above, RunDescription description)
 {
     private static readonly TimeSpan TellAgain = TimeSpan.FromMilliseconds(500);
 
-    // The run above may begin without a region that has not found its sites by then, as without a site that has not approved it.
+    // After this time, a region that is not ready declines, so that the parent run can begin without it.
     private static readonly TimeSpan PrepareMax = TimeSpan.FromSeconds(3);
 
     private readonly long _began = TimeProvider.System.GetTimestamp();
 
     public RunDescription Description => description;
 
-    /// <summary>The region's run: name, rows, analyses and masks come from above, the rest from the region's own file.</summary>
-    /// <exception cref="MalformedInputException">The region's file promises its sites more than that run gives.</exception>
+    /// <summary>
+    /// Returns the options of the region's run. The name, rows, analyses and masks come from the parent; the rest comes from
+    /// the region's file.
+    /// </summary>
+    /// <exception cref="MalformedInputException">
+    /// The region's file requires more protection than the parent run provides.
+    /// </exception>
     public FederationOptions OptionsOf(FederationOptions own)
     {
         if (own.Run.Privacy is not null || (own.Run.Encryption is not null && !description.Protection.IsMasked))
         {
             throw new MalformedInputException("the region's file", own.Run.Privacy is not null
-                ? "it sets privacy.mechanism, and analyses have no differential privacy."
-                : "it sets aggregation.encryption, and the analyses above are not masked. Masks there need three sites or regions.");
+                ? "it sets privacy.mechanism, but analyses do not support differential privacy."
+                : "it sets aggregation.encryption, but the parent's analyses are not masked. Masking them requires three sites "
+                    + "or regions.");
         }
 
         RunOptions run = own.Run with
@@ -30,7 +36,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
             RunId = description.Run,
             Encryption = description.Protection.IsMasked ? new SecAggOptions { Kind = SecAggKind.Secagg } : null,
 
-            // Such a list comes with the file of the run above, and names the sites there.
+            // Any site list was inherited from the parent's run file and names the parent's sites.
             Sites = [],
         };
         return own with
@@ -45,11 +51,11 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
         };
     }
 
-    /// <summary>Keeps the run above informed until it has fixed its cohort.</summary>
-    /// <param name="gathering">Completes when the region has its own sites.</param>
-    /// <param name="table">Their description, once there is one.</param>
-    /// <param name="waitsFor">Why there is none yet, as a clause.</param>
-    /// <returns>The sites of the run above; null if it has ended, has changed, or has begun without this region.</returns>
+    /// <summary>Reports the region's readiness to the parent run until the parent has fixed its cohort.</summary>
+    /// <param name="gathering">Completes when the region has fixed its own sites.</param>
+    /// <param name="table">Returns the description of the sites' tables, or null if it is not ready.</param>
+    /// <param name="waitsFor">Returns the reason why the description is not ready, as a clause.</param>
+    /// <returns>The parent run's sites, or null if that run has ended, changed, or begun without this region.</returns>
     public async Task<IReadOnlyList<string>?> AwaitCohortAsync(
         Task gathering, Func<SiteTable?> table, Func<string?> waitsFor, CancellationToken cancellation)
     {
@@ -79,7 +85,7 @@ internal sealed class StudyAbove(RunAbove above, RunDescription description)
     }
 
     /// <summary>
-    /// What the region's client approves. It answers only among the sites that were announced, or one other set.
+    /// Returns the approval for the region's client. It answers queries only among the announced sites, or one other set.
     /// </summary>
     public QuerySite Approved(IReadOnlyList<string> sites) => new(
         description.Protection.IsMasked,

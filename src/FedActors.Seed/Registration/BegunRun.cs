@@ -1,13 +1,17 @@
 namespace FedActors.Seed.Registration;
 
-/// <summary>Lets a seed resume the run of its own file although the file now gives other options than the run began with.</summary>
+/// <summary>
+/// Lets a seed node resume the run in its own file even though the file's options have changed since the run began.
+/// </summary>
 internal static class BegunRun
 {
     /// <summary>
-    /// The options with which the run began, if the file differs from them only in its quorum or in defaults that a release has changed.
-    /// The file's quorum is then stored like an operator's change, so that it also holds for the other seeds.
+    /// Returns the options with which the run began, if the file differs only in its quorum or in defaults that a release has
+    /// changed. The file's quorum is then stored like an operator's change, so that it applies to the other seed nodes too.
     /// </summary>
-    /// <returns>The file's own options in every other case; <see cref="RunInStore.Open"/> corrects or refuses those.</returns>
+    /// <returns>
+    /// In all other cases, the file's options unchanged; <see cref="RunInStore.Open"/> corrects or rejects those.
+    /// </returns>
     public static SeedOptions Resume(SeedOptions options, FederationStore store, ILogger log)
     {
         try
@@ -35,7 +39,7 @@ internal static class BegunRun
 
             if (change.Validate(begun) is { } flaw)
             {
-                log.Event(LogLevel.Error, "quorum", $"the quorum is not changed: {flaw}", ("reason", flaw));
+                log.Event(LogLevel.Error, "quorum", $"the quorum was not changed: {flaw}", ("reason", flaw));
                 return options;
             }
 
@@ -44,19 +48,21 @@ internal static class BegunRun
         }
         catch (Exception error) when (error is IOException or HoconException or MalformedInputException)
         {
-            // Opening the run reports a store that does not answer, and settings that this release cannot read.
+            // An unreachable store or unreadable settings are reported later, when the run is opened.
             return options;
         }
     }
 
-    /// <summary>How the options differ from those with which the run has committed rounds, with the fix; null if they do not.</summary>
+    /// <summary>
+    /// Describes how the options differ from those of the run's committed rounds, with the fix. Null if they do not differ.
+    /// </summary>
     public static string? Conflict(FederationStore store, FederationOptions options) =>
         store.Runs.Find(options.Name) is { } known && known.Configuration != options.Configuration && store.LastEntry(options.Name) is not null
-            ? $"it has begun with other settings than this seed's file has: {ChangedSettings.Between(known, options)}. "
-                + "Restore them, or give the run another name to compute it with these."
+            ? $"it began with settings that differ from this seed node's file: {ChangedSettings.Between(known, options)}. "
+                + "Restore them, or rename the run to compute it with the new settings."
             : null;
 
-    /// <summary>The test split is no part of a run's identity, and a begun run keeps its own.</summary>
+    /// <summary>Keeps the test split of a run that has begun. The split is not part of the run's identity.</summary>
     private static SeedOptions WithSplit(SeedOptions options, FederationStore store)
     {
         string name = options.Federation.Name;

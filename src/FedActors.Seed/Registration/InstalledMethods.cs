@@ -1,9 +1,9 @@
 namespace FedActors.Seed.Registration;
 
-/// <summary>Validates a run's analyses against the methods that this seed has installed.</summary>
+/// <summary>Validates a run's analyses against the methods installed on this seed node.</summary>
 internal static class InstalledMethods
 {
-    /// <exception cref="MalformedInputException">A method is not installed, or refuses its settings.</exception>
+    /// <exception cref="MalformedInputException">A method is not installed, or rejects its settings.</exception>
     public static AnalysisNeeds NeedsOf(FederationOptions run)
     {
         try

@@ -1,9 +1,12 @@
 namespace FedActors.Seed.Registration;
 
-/// <summary>What messages have room for where updates are masked; within one process there is no such bound.</summary>
+/// <summary>The limits that message sizes put on a masked cohort. They do not apply within one process.</summary>
 internal static class MaskedCohort
 {
-    /// <summary>As many centres as can mask their updates together, or half or a quarter of them; at least those that the run asks.</summary>
+    /// <summary>
+    /// Returns the largest cohort that can be masked, found by halving the protocol's maximum. It is at least the run's cohort
+    /// size.
+    /// </summary>
     public static int Widest(RunOptions run, SecAggOptions encryption)
     {
         for (int cohort = WireLimits.MaskedCohortMax; cohort > run.CohortSize; cohort /= 2)
@@ -17,7 +20,9 @@ internal static class MaskedCohort
         return run.CohortSize;
     }
 
-    /// <exception cref="MalformedInputException">Its keys, or the shares of one of its clients, fit no message.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The cohort's keys, or one site's secret shares, do not fit in a message.
+    /// </exception>
     public static void Require(RunOptions run)
     {
         if (run.Encryption is not { } encryption)
@@ -28,8 +33,9 @@ internal static class MaskedCohort
         if (run.SlotsMax > WireLimits.MaskedCohortMax)
         {
             throw new MalformedInputException("run.cohort",
-                $"found a cohort that asks {run.SlotsMax} centres; with aggregation.encryption at most {WireLimits.MaskedCohortMax} can be asked in a cluster, because each of them gets the keys of all. "
-                + "Lower run.cohort or run.over-selection.");
+                $"the cohort selects {run.SlotsMax} sites; with aggregation.encryption a cluster allows at most "
+                + $"{WireLimits.MaskedCohortMax}, because each site receives the keys of all. Lower run.cohort or "
+                + "run.over-selection.");
         }
 
         int degree = encryption.GraphOf(run.SlotsMax).Degree;
@@ -38,8 +44,8 @@ internal static class MaskedCohort
             string fix = encryption.Kind == SecAggKind.Secagg ? "Set aggregation.encryption = secagg-plus, or lower run.cohort."
                 : "Lower aggregation.dropout-rate or aggregation.corruption-rate.";
             throw new MalformedInputException("aggregation.encryption",
-                $"found a cohort of {run.SlotsMax} in which each centre shares its secrets with {degree} others; in a cluster at most {WireLimits.NeighboursMax} are possible, "
-                + $"because their sealed shares travel in one message. {fix}");
+                $"in a cohort of {run.SlotsMax}, each site shares its secrets with {degree} others; a cluster allows at most "
+                + $"{WireLimits.NeighboursMax}, because the encrypted shares are sent in one message. {fix}");
         }
     }
 }

@@ -1,28 +1,30 @@
 namespace FedActors.Seed.Registration;
 
-/// <summary>Runs that operators have started by a command. They wait in the store, so that whichever seed leads finds them.</summary>
+/// <summary>Runs that operators have started by command. They are kept in the store, so that any leader finds them.</summary>
 internal static class StartedRuns
 {
-    /// <summary>Validates the settings of a run that an operator starts, and returns it as the store is to keep it.</summary>
-    /// <exception cref="MalformedInputException">It cannot be led: the message says why, and what to change.</exception>
+    /// <summary>Validates the settings of a run that an operator starts, and returns the run to be stored.</summary>
+    /// <exception cref="MalformedInputException">The settings are invalid.</exception>
     /// <param name="completeStudy">Validates and completes a run of analyses.</param>
     public static RegisteredRun Check(
         IBlobStore blobs, string settings, string by, ILogger? log = null, Func<FederationOptions, FederationOptions>? completeStudy = null)
     {
         FederationOptions options = Read(settings, "the run's configuration", blobs, (root, read) =>
         {
-            // The command sends an effective configuration, which has the settings that are meant for the store.
+            // The command sends an effective configuration, which includes the store's settings.
             IneffectiveSetting[] ineffective = IneffectiveSettings.In(SettingPlace.Start | SettingPlace.Store, root, read);
 
-            // It also has the attackers of every rule, derived from the cohort, which nobody wrote.
+            // It also includes each rule's attacker count, which is derived from the cohort and was not written by the user.
             log?.Warn(ineffective.Where(setting => !setting.Path.EndsWith(".attackers", StringComparison.Ordinal)));
         });
         string? flaw = options.Data.IsOfFiles
-            ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} names files, which the seeds do not have. Nodes have the data: set data.source = declared."
+            ? $"data.source = {options.Data.Source.ToString().ToLowerInvariant()} refers to files, which seed nodes do not "
+                + "have. The data is at the nodes: set data.source = declared."
             : options.Strategy.Assembly is not null
-            ? "strategy.assembly names a file with code, which seeds load only for the run in their own configuration."
+            ? "strategy.assembly refers to a file with code, which seed nodes load only for the run in their own configuration."
             : SubRuns.IsSubRun(options.Name)
-            ? $"the name {options.Name} has the form under which a run's column sums or scores are stored; give this one another name."
+            ? $"the name {options.Name} has a form that is reserved for a run's column sums or scores; give this run another "
+                + "name."
             : null;
         if (flaw is not null)
         {
@@ -31,7 +33,7 @@ internal static class StartedRuns
 
         options = options with { Run = options.Run with { StartedBy = by } };
 
-        // What the settings do not allow is refused now, and not when the run's turn comes.
+        // Reject invalid settings now instead of when the run's turn comes.
         if (options.Study is null)
         {
             ModelSize.Require(options.Run, FederatedTaskFactory.CreateForSeed(options));
@@ -44,20 +46,21 @@ internal static class StartedRuns
         return new RegisteredRun(options.Name, options.Configuration, EffectiveConfiguration.Json(options), default, RunWish.Run, default);
     }
 
-    /// <summary>The started runs behind that one which nobody has stopped, in their order.</summary>
+    /// <summary>Returns the queued runs after the given one, in order, except those that were stopped.</summary>
     public static IEnumerable<RegisteredRun> After(FederationStore store, string after) => Behind(store, after).Where(run => run.Wish != RunWish.Stop);
 
     /// <summary>The options of a started run.</summary>
     /// <exception cref="MalformedInputException">This release cannot read its settings.</exception>
     public static FederationOptions OptionsOf(FederationStore store, string run) =>
-        Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}", "the store does not have it."), $"settings of run {run}", store.Blobs);
+        Read(store.Runs.Find(run)?.Settings ?? throw new MalformedInputException($"run {run}",
+            "it is not in the store."), $"settings of run {run}", store.Blobs);
 
-    /// <summary>Whether an operator has started it, so that no seed's file describes it.</summary>
+    /// <summary>Whether an operator started the run, in which case no seed node's file describes it.</summary>
     public static bool IsStarted(RegisteredRun run) => run.Settings.Contains("\"started-by\":\"", StringComparison.Ordinal);
 
-    /// <summary>The run that its settings in the store describe.</summary>
-    /// <param name="check">Looks at what was read, and may refuse it.</param>
-    /// <exception cref="MalformedInputException">This release cannot read them.</exception>
+    /// <summary>Parses a run's stored settings.</summary>
+    /// <param name="check">Inspects the parsed settings and may throw to reject them.</param>
+    /// <exception cref="MalformedInputException">This release cannot read the settings.</exception>
     public static FederationOptions Read(string settings, string source, IBlobStore blobs, Action<ConfigSection, FederationOptions>? check = null)
     {
         try
@@ -65,7 +68,8 @@ internal static class StartedRuns
             var root = new ConfigSection(HoconDocument.ParseText(settings, source));
             FederationOptions options = !root.HasValue(AnalysisAssembly.Name) ? FederationReader.ReadAlone(root)
                 : throw root.Error(
-                    AnalysisAssembly.Name, "it names a file with code, which a seed loads only from its own file.");
+                    AnalysisAssembly.Name, "it refers to a file with code, which a seed node loads only from its own "
+                        + "configuration.");
             check?.Invoke(root, options);
             return options with { Model = options.Model with { From = options.Model.From?.In(blobs.Find) } };
         }
@@ -75,10 +79,10 @@ internal static class StartedRuns
         }
     }
 
-    /// <summary>The runs of the queue behind that one.</summary>
+    /// <summary>Returns the queued runs after the given one.</summary>
     public static IEnumerable<RegisteredRun> Behind(FederationStore store, string after)
     {
-        // In this order: a concurrent run that is started in between is in neither list, or only in the second.
+        // The order of the reads matters: a concurrent run that starts between them is then in the second list only.
         IReadOnlyList<RegisteredRun> all = store.Runs.All();
         IReadOnlySet<string> concurrent = store.ConcurrentRuns.All();
         return all.Skip(all.Index().FirstOrDefault(run => run.Item.RunId == after, (-1, null!)).Index + 1)

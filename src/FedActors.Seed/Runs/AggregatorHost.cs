@@ -2,10 +2,10 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Runs;
 
-/// <summary>One aggregator in this seed: its actor, its threads, and the way it ends.</summary>
+/// <summary>Hosts one aggregator: its actor, its threads and its shutdown.</summary>
 internal sealed class AggregatorHost
 {
-    // A seed with 11,000 nodes hears each of them within a heartbeat; more than this waiting means that the actor does not keep up.
+    // Room for a heartbeat from each of 11,000 nodes, many times over. A longer backlog means that the actor cannot keep up.
     private const int MailboxCapacity = 1 << 17;
     private static readonly TimeSpan EndMax = TimeSpan.FromSeconds(30);
 
@@ -19,7 +19,7 @@ internal sealed class AggregatorHost
     private RunWish _wish;
     private bool _isClosed;
 
-    /// <summary>Starts it; quick, for what asks the store runs on the work pool.</summary>
+    /// <summary>Starts the aggregator. This returns quickly, because store operations run on the work pool.</summary>
     public AggregatorHost(AggregatorHostOptions options, Epoch epoch)
     {
         (_options, _epoch) = (options, new LeaderEpoch(epoch));
@@ -37,13 +37,15 @@ internal sealed class AggregatorHost
 
     public IInbox<RunInput> Actor => _actor;
 
-    /// <summary>Checks receipts where offers come in; null where the run keeps none.</summary>
+    /// <summary>Validates the receipts of incoming offers; null if the run keeps no receipts.</summary>
     public OfferedReceipts? Receipts { get; }
 
-    /// <summary>How its rounds have ended, or why it has crashed. Never completes once it has stepped down.</summary>
+    /// <summary>
+    /// The outcome of the rounds, or the exception that crashed the aggregator. It never completes after a step-down.
+    /// </summary>
     public Task<RunEnd> Result => _result.Task;
 
-    /// <summary>Completes when it has stepped down and asks nothing of the store any more.</summary>
+    /// <summary>Completes when the aggregator has stepped down and has no pending store operations.</summary>
     public Task Ended { get; private set; } = Task.CompletedTask;
 
     public void LookForWish()
@@ -62,7 +64,10 @@ internal sealed class AggregatorHost
         }
     }
 
-    /// <summary>It decides nothing from now on, and nobody hears it any more. Work in hand ends by itself; the store refuses what it still tries.</summary>
+    /// <summary>
+    /// Stops the aggregator from deciding or sending anything. Work in progress finishes on its own, and the store rejects its
+    /// writes.
+    /// </summary>
     public void StepDown(string reason)
     {
         _epoch.End();
@@ -85,7 +90,8 @@ internal sealed class AggregatorHost
     {
         await _actor.StopAsync(EndMax);
 
-        // The actor is gone, but a record or a model of it may still be on its way to the store; what waits behind that is not begun any more.
+        // The actor has stopped, but a record or model may still be being written. Wait for that; work queued behind it is not
+        // started.
         var last = new LastWork();
         _work.Queue(last);
         await last.Done;
@@ -109,7 +115,8 @@ internal sealed class AggregatorHost
         {
             Lead = () =>
             {
-                // First of all: a seed of another configuration writes nothing, and models are sorted out only once the run is known.
+                // Open the run first: a seed node with a different configuration must write nothing, and models may be pruned
+                // only once the run is known.
                 _wish = Open(run);
                 return Epoch;
             },
@@ -186,7 +193,7 @@ internal sealed class AggregatorHost
 
 internal sealed record AggregatorHostOptions
 {
-    /// <summary>The run's name, also while its columns or scores are added up under other names.</summary>
+    /// <summary>The run's name, even while sub-runs with other names sum its columns or scores.</summary>
     public required string Run { get; init; }
 
     public required FederationOptions Federation { get; init; }
@@ -203,48 +210,52 @@ internal sealed record AggregatorHostOptions
 
     public required IUpdateStore UpdateStore { get; init; }
 
-    /// <summary>Where a robust rule keeps updates that memory has no room for.</summary>
+    /// <summary>The directory in which a robust rule spills updates that do not fit in memory.</summary>
     public required string StackDirectory { get; init; }
 
     public required IClientLinks Links { get; init; }
 
-    /// <summary>Where a region meets the run above; null where there is none.</summary>
+    /// <summary>A region's bridge to its parent run; null if this federation is not a region.</summary>
     public RegionBridge? Above { get; init; }
 
-    /// <summary>Chooses the queries of a computation; null for training, and in a region.</summary>
+    /// <summary>Chooses the queries of a computation; null for training and in a region.</summary>
     public IQuerySource? Queries { get; init; }
 
     /// <summary>The sites of a computation; null for training.</summary>
     public QueryOptions? Cohort { get; init; }
 
-    /// <summary>How a region asks its sites, which differs from the run's settings.</summary>
+    /// <summary>Adjusts the cohort and quorum with which a region selects its sites.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 
-    /// <summary>Reads from the store how operators have changed the quorum of a run.</summary>
+    /// <summary>Reads the operators' change to the run's quorum from the store.</summary>
     public Func<QuorumChange> Quorum { get; init; } = () => QuorumChange.None;
 
-    /// <summary>Opens a book of the sites in a cohort that masks its updates.</summary>
+    /// <summary>Opens the directory of site certificates for a masked cohort.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
 
-    /// <summary>By which receipts are countersigned; null where the kit cannot sign.</summary>
+    /// <summary>The identity that countersigns receipts; null if the kit cannot sign.</summary>
     public ISiteTrust? Identity { get; init; }
 
-    /// <summary>Told of each model that nodes may be asked to train next, on the work pool; it is not to be kept.</summary>
+    /// <summary>
+    /// Called on the work pool with each model that nodes may be asked to train next. The callee must not keep the model.
+    /// </summary>
     public required Action<Sha256Digest, ModelVector> Chosen { get; init; }
 
-    /// <summary>Told of each step that can be fetched in the place of a model, on the work pool.</summary>
+    /// <summary>Called on the work pool with each delta that nodes can fetch instead of a whole model.</summary>
     public Action<Sha256Digest, Sha256Digest, CodedUpdate>? Stepped { get; init; }
 
     public required Func<Instant> Clock { get; init; }
 
-    /// <summary>Told how the store has the run when a new aggregator begins, from the work pool's thread.</summary>
+    /// <summary>Called on the work pool with the run's stored state when a new aggregator begins.</summary>
     public Action<Epoch, RoundRecord?, RunWish> Opened { get; init; } = (_, _, _) => { };
 
-    /// <summary>Told which settings a run without a committed round had before it took this seed's.</summary>
+    /// <summary>
+    /// Called with the changed settings when a run without committed rounds takes on this seed node's configuration.
+    /// </summary>
     public Action<string> Corrected { get; init; } = _ => { };
 
     public Action<Instant, RunEvent> Observe { get; init; } = (_, _) => { };
 
-    /// <summary>Called with the reason if the store shows that a newer epoch leads.</summary>
+    /// <summary>Called with the reason if the store shows that a newer epoch has a leader.</summary>
     public required Action<Epoch, string> Fenced { get; init; }
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>One epoch of this seed, and whether it is over: set by the leadership's thread, read by the aggregator's.</summary>
+/// <summary>A leadership epoch and whether it has ended. Written by the leadership thread and read by the aggregator's.</summary>
 internal sealed class LeaderEpoch(Epoch epoch)
 {
     private volatile bool _isOver;
@@ -12,7 +12,7 @@ internal sealed class LeaderEpoch(Epoch epoch)
     public void End() => _isOver = true;
 }
 
-/// <summary>The sessions as one aggregator sees them: once it leads no more, nobody hears it.</summary>
+/// <summary>An aggregator's view of the sessions, which drops its messages once its epoch has ended.</summary>
 internal sealed class FencedLinks(IClientLinks sessions, LeaderEpoch epoch) : IClientLinks
 {
     public void Send(ClientId client, Incarnation incarnation, ClientMessage message)
@@ -37,8 +37,8 @@ internal sealed class FencedLinks(IClientLinks sessions, LeaderEpoch epoch) : IC
 }
 
 /// <summary>
-/// The models of the run, opened when first needed: that asks the store and belongs on the work pool, not on the leadership's thread. Whoever
-/// hands models out is told of each before any node is asked to train it.
+/// The run's model store, opened lazily so that the store call happens on the work pool instead of the leadership thread. Each
+/// model is passed to <c>chosen</c> before any node is asked to train it.
 /// </summary>
 internal sealed class FencedModels(Func<IModelStore> open, Action<Sha256Digest, ModelVector> chosen) : IModelStore
 {
@@ -58,7 +58,9 @@ internal sealed class FencedModels(Func<IModelStore> open, Action<Sha256Digest, 
     public ModelVector? Find(Sha256Digest digest) => _models.Value.Find(digest);
 }
 
-/// <summary>The spool as one aggregator sees it: once it leads no more, it can throw away nothing that the next one may need.</summary>
+/// <summary>
+/// An aggregator's view of the spool. Once its epoch has ended, it cannot delete updates that the next aggregator may need.
+/// </summary>
 internal sealed class FencedUpdateStore(IUpdateStore spool, LeaderEpoch epoch) : IUpdateStore
 {
     public IUpdateSource? Find(ClientId client, Sha256Digest digest) => epoch.IsOver ? null : spool.Find(client, digest);

@@ -3,8 +3,8 @@ using System.Text.RegularExpressions;
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// Where nodes meet a run: its sessions with their tasks and spool, the sites' tables, its status and its log. The queue's lane
-/// serves one run after the other. Each concurrent run has a lane of its own.
+/// A run's connection point for nodes: sessions, tasks, spool, the sites' tables, status and log. The queue's lane serves its
+/// runs in sequence. Each concurrent run has its own lane.
 /// </summary>
 internal sealed partial class Lane
 {
@@ -14,7 +14,7 @@ internal sealed partial class Lane
         Tables = new TableRegistry(() => sessions.NotLeading, TimeProvider.System)
         {
             MisfitReport = (node, error) =>
-                log.Event(LogLevel.Warning, "columns", $"{node} has ended: {error}", ("node", node), ("reason", error)),
+                log.Event(LogLevel.Warning, "columns", $"{node} has exited: {error}", ("node", node), ("reason", error)),
         };
         Tables.Decisions.Changed = (node, sentence) =>
             log.Event(LogLevel.Warning, "decision", sentence, ("node", node), ("reason", sentence));
@@ -33,18 +33,18 @@ internal sealed partial class Lane
     /// <summary>The nodes that have a session.</summary>
     public IEnumerable<ClientId> Connected => Sessions.Sessions.Select(session => session.Client);
 
-    /// <summary>A refusal that holds a node back for a moment, in which the lane may get its aggregator.</summary>
+    /// <summary>Returns a retryable refusal for nodes that connect before the lane has an aggregator.</summary>
     public static Refusal NotYet(string reason, int retryMilliseconds = 100) =>
         new(Reasons.NoLeader, $"{reason}; connect again.", Retryable: true, RetryAfterMilliseconds: retryMilliseconds);
 
-    /// <summary>A run is about to begin here. Nodes that ask now wait for it.</summary>
+    /// <summary>Makes connecting nodes wait for a run that is about to begin.</summary>
     public void ExpectRun()
     {
         Tables.ExpectBrief();
-        Sessions.StepDown(NotYet("the seed looks up how far the run is"));
+        Sessions.StepDown(NotYet("the seed node is loading the run's state"));
     }
 
-    /// <summary>Nodes are asked to train this model next. A short one travels with their tasks.</summary>
+    /// <summary>Sets the model that nodes train next. A small model is sent inline with their tasks.</summary>
     public void Choose(Sha256Digest digest, ModelVector model)
     {
         if ((long)model.Dimension * sizeof(float) > EnclosedBody.BytesMax)
@@ -58,7 +58,7 @@ internal sealed partial class Lane
 
     public string NameOf(ClientId client) => Sessions.NameOf(client) ?? $"{client}";
 
-    /// <summary>Replaces the site numbers in a sentence of the run's machines with the names that operators know.</summary>
+    /// <summary>Replaces the client numbers in a state machine's message with site names.</summary>
     public string WithNames(string sentence) => NumberedSite().Replace(
         sentence, match =>
             Sessions.NameOf(new ClientId(int.Parse(match.Groups[1].ValueSpan, CultureInfo.InvariantCulture))) ?? match.Value);

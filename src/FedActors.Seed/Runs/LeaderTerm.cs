@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>One epoch in which this seed leads, and the runs under way in it. Safe for many threads.</summary>
+/// <summary>One epoch of this seed node's leadership and its active runs. Thread-safe.</summary>
 internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -14,28 +14,31 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
 
     public Epoch Epoch => epoch;
 
-    /// <summary>Cancelled when this seed stops leading.</summary>
+    /// <summary>Cancelled when this seed node loses leadership.</summary>
     public CancellationToken Over => _over.Token;
 
-    /// <summary>The runs under way, in the order in which they began.</summary>
+    /// <summary>The active runs, in the order in which they began.</summary>
     public IReadOnlyList<RunScope> Runs => _gate.Read<RunScope[]>(() => [.. _runs]);
 
-    /// <summary>A lock for each set of columns that masked runs add up, by its schema.</summary>
+    /// <summary>A lock for each set of columns that masked runs sum, keyed by schema.</summary>
     public ConcurrentDictionary<string, SemaphoreSlim> MaskedSums { get; } = new(StringComparer.Ordinal);
 
     /// <summary>
-    /// Completes when a run has finished or an operator has asked for something. Take it before reading what may change.
+    /// Completes when a run finishes or an operator sends a command. Read this property before reading the state that may
+    /// change.
     /// </summary>
     public Task Changed => Volatile.Read(ref _changed).Task;
 
-    /// <summary>Waits for that change, or for a second: an operator may have asked at another seed.</summary>
+    /// <summary>
+    /// Waits for the change, or at most a second, because an operator may have sent the command to another seed node.
+    /// </summary>
     public static async Task WaitAsync(Task changed, CancellationToken cancellation)
     {
         await changed.WaitAsync(PollInterval, cancellation).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellation.ThrowIfCancellationRequested();
     }
 
-    /// <summary>Makes a quick change that nodes or operators can see, unless the term is over.</summary>
+    /// <summary>Applies a quick change that is visible to nodes or operators, unless the term is over.</summary>
     /// <exception cref="OperationCanceledException">The term is over.</exception>
     public void WhileLeading(Action change)
     {
@@ -58,15 +61,15 @@ internal sealed class LeaderTerm(SeedServices seed, Epoch epoch)
         Interlocked.Exchange(ref _changed,
             new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).SetResult();
 
-    /// <summary>Gives up the lease, and waits until the term is over.</summary>
-    /// <exception cref="OperationCanceledException">Always, then.</exception>
+    /// <summary>Gives up the lease and waits until the term is over.</summary>
+    /// <exception cref="OperationCanceledException">Always, once the term is over.</exception>
     public Task ResignAsync(string reason)
     {
         seed.Resign(epoch, reason);
         return Task.Delay(Timeout.InfiniteTimeSpan, Over);
     }
 
-    /// <summary>From now on no run decides or sends anything. Their steps end on other threads.</summary>
+    /// <summary>Ends the term: no run decides or sends anything afterwards. Their steps finish on other threads.</summary>
     public void End(string reason)
     {
         lock (_gate)

@@ -1,17 +1,19 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>A run that is to be led.</summary>
+/// <summary>A run that the leader is about to lead.</summary>
 internal sealed record PlannedRun(FederationOptions Options)
 {
-    /// <summary>Its model and strategy, if they have been made already.</summary>
+    /// <summary>The run's model and strategy, if they have already been created.</summary>
     public SeedTask? Task { get; init; }
 
-    /// <summary>How it has ended, if the store shows that; it is not trained or offered to sites again then.</summary>
+    /// <summary>
+    /// The run's end, if the store shows that it has ended. Such a run is not trained or offered to sites again.
+    /// </summary>
     public RunEnd? End { get; init; }
 
-    /// <summary>Whether a leader has opened it before.</summary>
+    /// <summary>Whether a leader has opened the run before.</summary>
     public bool HasBegun { get; init; }
 
-    /// <summary>Gives the quorum and cohort with which sites are asked. Only a region changes them.</summary>
+    /// <summary>Adjusts the quorum and cohort. Only a region changes them.</summary>
     public Func<RunOptions, RunOptions> Asking { get; init; } = run => run;
 }

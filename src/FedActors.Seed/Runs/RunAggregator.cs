@@ -1,15 +1,15 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>The present aggregator of a run. Each step with rounds starts one, which replaces the one before.</summary>
+/// <summary>A run's current aggregator. Each step that has rounds starts a new one, replacing the previous one.</summary>
 internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
 {
     private readonly Lock _gate = new();
     private AggregatorHost? _host;
 
-    // What the aggregators that have stepped down still ask of the store.
+    // The pending store operations of aggregators that have stepped down.
     private Task _work = Task.CompletedTask;
 
-    /// <summary>What an aggregator of this lane works with. A step adds what it wants to observe.</summary>
+    /// <summary>Returns the base options for an aggregator in this lane. Steps add their own observers.</summary>
     public AggregatorHostOptions OptionsFor(FederationOptions rounds, SeedTask task) => new()
     {
         Run = run,
@@ -30,8 +30,8 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         Fenced = term.Seed.Resign,
     };
 
-    /// <summary>The same for a computation. Its first query takes the place of a first model.</summary>
-    /// <param name="source">Null in a region, whose queries come from above.</param>
+    /// <summary>Returns the base options for a computation, whose first query serves as the initial model.</summary>
+    /// <param name="source">Null in a region, whose queries come from the parent.</param>
     public AggregatorHostOptions OptionsFor(FederationOptions rounds, IQuerySource? source, QueryOptions cohort)
     {
         ModelVector first = QueryBlob.Pack(source?.Ask(source.Start())!.Body);
@@ -41,8 +41,8 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         };
     }
 
-    /// <summary>Starts an aggregator and lets nodes in.</summary>
-    /// <param name="refuse">Why a node must wait, or null if it may join. Without it all may.</param>
+    /// <summary>Starts an aggregator and admits nodes.</summary>
+    /// <param name="refuse">Returns why a node must wait, or null if it may join. If omitted, all nodes may join.</param>
     public AggregatorHost Start(AggregatorHostOptions options, Func<PeerIdentity, Refusal?>? refuse = null)
     {
         AggregatorHost? started = null;
@@ -57,11 +57,11 @@ internal sealed class RunAggregator(LeaderTerm term, Lane lane, string run)
         return started!;
     }
 
-    /// <summary>An operator may want something else of the run now.</summary>
+    /// <summary>Checks now whether an operator has changed the run's desired state.</summary>
     public void LookForWish() => _gate.Read(() => _host)?.LookForWish();
 
-    /// <summary>The aggregator is silent from now on.</summary>
-    /// <returns>Completes when it asks nothing more of the store.</returns>
+    /// <summary>Stops the aggregator from sending anything further.</summary>
+    /// <returns>A task that completes when it has no pending store operations.</returns>
     public Task StopAsync(string reason)
     {
         lock (_gate)

@@ -1,24 +1,31 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>The run as all seeds share it: its configuration, which this seed must have too, and what operators want of it.</summary>
-/// <param name="openModels">Opens the run's models in the store, with what the registry knows of it by then.</param>
-/// <param name="hasRounds">Whether a round of the run is committed.</param>
-/// <param name="keepWhole">Stores the whole first model, where only a part of it is trained.</param>
+/// <summary>
+/// A run's shared state in the store: its configuration, which this seed node's must match, and its desired state.
+/// </summary>
+/// <param name="openModels">Opens the run's model store, using the registry's state at the time of the call.</param>
+/// <param name="hasRounds">Whether the run has a committed round.</param>
+/// <param name="keepWhole">Stores the whole initial model if only part of it is trained.</param>
 internal sealed class RunInStore(
     IRunRegistry registry, FederationOptions options, SeedTask task, Func<IModelStore> openModels, SeedIncarnation self, Epoch epoch, Func<bool> hasRounds,
     Func<TensorFile, Sha256Digest>? keepWhole = null)
 {
     private (Sha256Digest Digest, ModelVector Model)? _drawn;
 
-    /// <summary>How the run was corrected when it was opened: which settings it had, and has now; null where it was not.</summary>
+    /// <summary>The old and new values of the settings that <see cref="Open"/> corrected, or null if it corrected none.</summary>
     public string? Correction { get; private set; }
 
-    /// <summary>Notes the run if it is new, and corrects it where no round is committed yet: whoever made a mistake restarts its seeds with other settings.</summary>
-    /// <returns>What operators want of it.</returns>
-    /// <exception cref="MalformedInputException">It has rounds that were made with another configuration than this seed's.</exception>
+    /// <summary>
+    /// Registers the run if it is new. If no round is committed yet, it replaces the stored configuration, so that a mistake
+    /// can be fixed by restarting the seed nodes.
+    /// </summary>
+    /// <returns>The run's desired state.</returns>
+    /// <exception cref="MalformedInputException">
+    /// The run has rounds that were committed with a different configuration.
+    /// </exception>
     public RunWish Open()
     {
-        // The first model may be large: it is drawn only for a run that is new.
+        // The initial model may be large, so it is generated only for a new run.
         RegisteredRun known = Find() ?? registry.Open(Describe());
         if ((known.Configuration != options.Configuration || !known.HasBegun || !ReadsTablesAlike(known)) && !hasRounds())
         {
@@ -28,21 +35,25 @@ internal sealed class RunInStore(
 
         return known.Configuration == options.Configuration ? known.Wish : throw new MalformedInputException(
             $"run {options.Run.RunId}",
-            $"this seed does not lead, because the run has begun with other settings: {ChangedSettings.Between(known, options)}. "
-            + "To go on with it, set them here as it has them; to begin anew with these, give the run another name.");
+            "this seed node cannot lead, because the run has begun with other settings: "
+            + $"{ChangedSettings.Between(known, options)}. To resume it, restore those settings; to start again with the new "
+            + "ones, give the run another name.");
     }
 
     /// <summary>
-    /// The model the run begins with: the one that its first leader has stored. Drawn here again it need not be the same bit for bit, for
-    /// another machine may round otherwise.
+    /// Returns the initial model that the run's first leader stored. A regenerated model might not be bit-identical, because
+    /// another machine may round differently.
     /// </summary>
-    /// <exception cref="MalformedInputException">It is not in the store, and another one is drawn here.</exception>
+    /// <exception cref="MalformedInputException">
+    /// The model is not in the store, and regenerating it gives a different one.
+    /// </exception>
     public ModelVector InitialModel(IModelStore models)
     {
-        Sha256Digest digest = Find()?.InitialModel ?? throw new InvariantBrokenException($"Run {options.Run.RunId} is led and not noted.");
+        Sha256Digest digest = Find()?.InitialModel ?? throw new InvariantBrokenException($"Run {options.Run.RunId} is being led "
+            + "but is not registered.");
         if (_drawn is { } own && own.Digest == digest)
         {
-            // Whoever has just stored it need not read it, which would take as much memory again.
+            // Reuse the model that was just stored; reading it back would double the memory use.
             _drawn = null;
             return own.Model;
         }
@@ -56,11 +67,11 @@ internal sealed class RunInStore(
         Sha256Digest found = ModelFile.Digest(drawn);
         return found == digest ? drawn : throw new MalformedInputException(
             $"run {options.Run.RunId}",
-            $"it began with the model {digest.Short}, which is not in the store any more, and this seed draws {found.Short}. "
-            + "Restore the store's models, or start the run under another name.");
+            $"it began with the model {digest.Short}, which is no longer in the store, and this seed node generates "
+            + $"{found.Short}. Restore the store's models, or start the run under another name.");
     }
 
-    /// <summary>The run above has given another first model than the one that is drawn here.</summary>
+    /// <summary>Records the parent run's initial model if it differs from the one generated here.</summary>
     public void BeginWith(Sha256Digest model)
     {
         if (Find() is { } known && known.InitialModel != model)
@@ -69,14 +80,20 @@ internal sealed class RunInStore(
         }
     }
 
-    /// <summary>Before the first round sites may agree anew, because one of them has mended its table.</summary>
+    /// <summary>
+    /// Whether the stored schema equals the agreed one. Before the first round, sites may agree on a new schema after one of
+    /// them has fixed its table.
+    /// </summary>
     private bool ReadsTablesAlike(RegisteredRun known) => options.Data.AgreedSchema is not { } agreed
         || (StoredColumns.SchemaOf(known).Schema is { } stored && SchemaJson.Write(stored) == SchemaJson.Write(agreed));
 
-    /// <summary>What operators want of it now; null where the store does not know it.</summary>
+    /// <summary>Returns the run's desired state, or null if the run is not in the store.</summary>
     public RunWish? Wish() => Find()?.Wish;
 
-    /// <summary>The model is stored before the run names it, so that a seed that dies in between leaves a run that is still new.</summary>
+    /// <summary>
+    /// Stores the initial model and describes the run. The model is stored first, so that a crash in between leaves the run
+    /// unregistered.
+    /// </summary>
     private RegisteredRun Describe()
     {
         ModelVector drawn = task.InitialModel();
@@ -90,8 +107,8 @@ internal sealed class RunInStore(
 }
 
 /// <summary>
-/// Looks in the store what operators want of the run and tells the aggregator what has changed: each second, because the wish may have been
-/// made at another seed, and at once when it was made here.
+/// Polls the store for the run's desired state and quorum, and forwards changes to the aggregator. It polls every second,
+/// because the change may come through another seed node, and immediately after a local change.
 /// </summary>
 internal sealed class WishWatch : IDisposable
 {
@@ -114,7 +131,7 @@ internal sealed class WishWatch : IDisposable
         _thread.Start();
     }
 
-    /// <summary>Completes once it asks the store no more.</summary>
+    /// <summary>Completes when the polling thread has exited.</summary>
     public Task Ended => _ended.Task;
 
     public void Look() => _stirred.Set();
@@ -159,8 +176,8 @@ internal sealed class WishWatch : IDisposable
         }
         catch (Exception)
         {
-            // Whatever it is, an exception of this thread would end the process. The lease tells about a store that does not answer; the next
-            // look finds out what is wanted.
+            // An unhandled exception on this thread would end the process. The lease reports an unresponsive store, and the
+            // next poll retries.
             return null;
         }
     }

@@ -1,11 +1,13 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>How many sites a run waits for, with operators' changes and without sites that refuse it by policy.</summary>
+/// <summary>
+/// The number of sites that a run waits for, including operators' changes and excluding sites whose policy refuses the run.
+/// </summary>
 internal sealed class RunQuorum(RunScope run)
 {
     private volatile bool _hasSeenRefusals;
 
-    /// <summary>Reads the operators' change from the store. A new one is logged, and described to the sites.</summary>
+    /// <summary>Reads the operators' quorum change from the store. A new change is logged and announced to the sites.</summary>
     public QuorumChange Refresh()
     {
         RunOptions own = run.Options.Run;
@@ -17,7 +19,7 @@ internal sealed class RunQuorum(RunScope run)
         {
             var first = new QuorumChange(own.MembersMin, own.UploadsMin);
             run.Log.Event(LogLevel.Warning, "quorum",
-                $"run {own.RunId} continues with {change}, as an operator has set; it began with {first}",
+                $"run {own.RunId} continues with {change}, as set by an operator; it began with {first}",
                 ("run", own.RunId), ("membersMin", change.MembersMin), ("uploadsMin", change.UploadsMin));
             if (change.UploadsMin is not null)
             {
@@ -29,7 +31,8 @@ internal sealed class RunQuorum(RunScope run)
     }
 
     /// <summary>
-    /// The same for the aggregator, to which a site that refuses the run is present although it has no session.
+    /// Returns the quorum for the aggregator. Sites that refuse the run have no session, so they are subtracted from the
+    /// minimum.
     /// </summary>
     public QuorumChange ForAggregator()
     {

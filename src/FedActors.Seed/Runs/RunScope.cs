@@ -1,19 +1,19 @@
 namespace FedActors.Seed.Runs;
 
 /// <summary>
-/// One run under way at the leading seed. It executes the run's steps and gives them what belongs to this run alone: its lane,
-/// its aggregator, and what earlier steps have found.
+/// An active run on the leader. It executes the run's steps and holds their shared state: the lane, the aggregator and the
+/// results of earlier steps.
 /// </summary>
 internal sealed class RunScope
 {
-    // Nodes that stay for the next run ask for it this often; those with tables hear of it at once.
+    // The interval at which idle nodes poll for the next run. Nodes with tables are notified immediately.
     private const int NextRunMilliseconds = 5000;
 
     private static readonly TimeSpan EvaluationMax = TimeSpan.FromSeconds(3), EvaluationPoll = TimeSpan.FromMilliseconds(50);
 
     private ClientId[] _evaluating = [];
 
-    /// <summary>Makes the run the lane's present one, and lines it up for its privacy population.</summary>
+    /// <summary>Makes the run the lane's current run and queues it for its privacy population.</summary>
     public RunScope(LeaderTerm term, Lane lane, PlannedRun plan)
     {
         (Term, Lane, Plan, Options) = (term, lane, plan, plan.Options);
@@ -45,24 +45,24 @@ internal sealed class RunScope
 
     public ILogger Log => Lane.Log;
 
-    /// <summary>What the sites have agreed on; null if the run needs no agreement.</summary>
+    /// <summary>The columns that the sites agreed on; null if the run needs no agreement.</summary>
     public AgreedColumns? Columns { get; set; }
 
-    /// <summary>The sites of a run of analyses; null until they are fixed.</summary>
+    /// <summary>The sites of an analysis run; null until they are fixed.</summary>
     public FixedCohort? Cohort { get; set; }
 
-    /// <summary>Whether an aggregator trains the run. It then follows the operators' requests itself.</summary>
+    /// <summary>Whether an aggregator is training the run. If so, the aggregator handles operators' commands.</summary>
     public bool IsTraining { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
 
-    /// <summary>How training has ended; null before.</summary>
+    /// <summary>How training ended; null until then.</summary>
     public RunEnd? End { get => Volatile.Read(ref field); private set => Volatile.Write(ref field, value); }
 
-    /// <summary>The run of the same privacy population that this one waits for; null if it need not wait.</summary>
+    /// <summary>The run of the same privacy population that must finish first, or null if there is none.</summary>
     public RunOptions? TurnHolder => PrivacyTurns.WaitsFor(Options.Run, Term.Runs.Select(run => run.Options.Run));
 
-    /// <summary>Executes the steps in their order, and tells the sites that the run has ended.</summary>
-    /// <exception cref="OperationCanceledException">This seed has stopped leading.</exception>
-    /// <exception cref="RunAbandonedException">A step has left the run without ending it.</exception>
+    /// <summary>Executes the steps in order, then notifies the sites that the run has ended.</summary>
+    /// <exception cref="OperationCanceledException">This seed node lost leadership.</exception>
+    /// <exception cref="RunAbandonedException">A step left the run without ending it.</exception>
     public async Task<RunEnd> RunAsync(IReadOnlyList<IRunStep> steps)
     {
         try
@@ -74,13 +74,14 @@ internal sealed class RunScope
         }
         finally
         {
-            // The next run of the privacy population must find all of this one's charges in the ledger.
+            // Wait for pending writes: the next run of the privacy population must find all of this run's charges in the
+            // ledger.
             await Aggregator.StopAsync("its run has ended");
             Term.Remove(this);
         }
     }
 
-    /// <summary>Makes these the options that status and exporters show.</summary>
+    /// <summary>Sets the options that the status and the exporters show.</summary>
     public void Present(FederationOptions options) => Term.WhileLeading(() =>
     {
         Options = options;
@@ -94,12 +95,12 @@ internal sealed class RunScope
         });
     });
 
-    /// <summary>Shows operators the run as the store has it.</summary>
+    /// <summary>Shows the run's stored state in the status.</summary>
     public void ShowStored(RoundRecord? last, RunWish desired) =>
         Lane.Progress.Resume(Term.Epoch, last, desired, last is null ? StoredEnds.BudgetOf(Store, Options.Run)?.Epsilon : null);
 
-    /// <summary>Tells the sites what the run asks and promises, so that they can decide on it.</summary>
-    /// <remarks>What a run of analyses promises depends on its sites, so its first step describes it.</remarks>
+    /// <summary>Sends the run's description to the sites, so that they can decide whether to take part.</summary>
+    /// <remarks>The description of an analysis run depends on its sites, so its first step sends it instead.</remarks>
     public void DescribeToSites(FederationOptions options)
     {
         if (options.Study is null)
@@ -108,18 +109,18 @@ internal sealed class RunScope
         }
     }
 
-    /// <summary>Tells the nodes what the run wants of them now.</summary>
+    /// <summary>Publishes a new brief to the nodes.</summary>
     public void Brief(RunBrief brief) => Term.WhileLeading(() => Lane.Tables.Tell(brief));
 
-    /// <summary>Ends the lane's sessions, and refuses new ones until an aggregator starts.</summary>
-    /// <param name="next">What new sessions are told, if that differs.</param>
+    /// <summary>Closes the lane's sessions and refuses new ones until an aggregator starts.</summary>
+    /// <param name="next">The refusal for new sessions, if it differs.</param>
     public void CloseSessions(Refusal refusal, Refusal? next = null) =>
         Term.WhileLeading(() => Lane.Sessions.StepDown(refusal, next ?? refusal));
 
-    /// <summary>Shows operators what the run waits for.</summary>
+    /// <summary>Shows in the status what the run is waiting for.</summary>
     public void Wait(RunNotice notice) => Term.WhileLeading(() => Lane.Progress.Wait(notice));
 
-    /// <summary>Reports how training has ended. Later steps may still evaluate the model.</summary>
+    /// <summary>Reports the end of training. Later steps may still evaluate the model.</summary>
     public void ReportEnd(RunEnd end) => Term.WhileLeading(() =>
     {
         bool isFailed = end.Reason == RunEndReason.Failed;
@@ -138,9 +139,7 @@ internal sealed class RunScope
         Term.NotifyChanged();
     });
 
-    /// <summary>
-    /// Sites evaluate the last model after the run has ended. A process that is about to exit waits a moment for them.
-    /// </summary>
+    /// <summary>Waits briefly for the sites to evaluate the last model, before the process exits.</summary>
     public async Task WaitForEvaluationsAsync()
     {
         long began = TimeProvider.System.GetTimestamp();
@@ -153,7 +152,7 @@ internal sealed class RunScope
         Term.Seed.Results.SayJudged(Name);
     }
 
-    /// <summary>The term is over.</summary>
+    /// <summary>Stops the run's activity because the leadership term is over.</summary>
     public void StepDown(string reason)
     {
         _ = Aggregator.StopAsync(reason);
@@ -174,7 +173,7 @@ internal sealed class RunScope
         }
         catch (StoreException error)
         {
-            Log.Event(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {Term.Epoch} has ended: {error.Message}",
+            Log.Event(LogLevel.Error, "aggregator-failed", $"the aggregator of epoch {Term.Epoch} failed: {error.Message}",
                 ("epoch", Term.Epoch.Value), ("reason", error.Message));
             await Term.ResignAsync(error.Message);
         }
@@ -192,7 +191,7 @@ internal sealed class RunScope
     }
 
     /// <summary>
-    /// While no aggregator trains, nothing else notices that an operator has stopped the run or changed its quorum.
+    /// Polls for a stop or a quorum change while no aggregator is training, because nothing else would notice them.
     /// </summary>
     private async Task WatchOperatorsAsync(CancellationTokenSource stopped)
     {
@@ -209,7 +208,7 @@ internal sealed class RunScope
             }
             catch (IOException)
             {
-                // The lease reports a store that does not answer.
+                // The lease reports an unresponsive store.
             }
 
             await LeaderTerm.WaitAsync(changed, stopped.Token);
@@ -226,8 +225,8 @@ internal sealed class RunScope
     }
 
     /// <summary>
-    /// A queued run of analyses is not tried again by the next leader: it would hold up the queue until all its sites are back,
-    /// and then fail again.
+    /// Records the failure of a queued analysis run, so that the next leader does not retry it. A retry would block the queue
+    /// until all its sites return, and then fail again.
     /// </summary>
     private void RecordFailure()
     {
@@ -242,7 +241,7 @@ internal sealed class RunScope
         }
         catch (StoreException)
         {
-            // The lease reports a store that does not answer, and the next leader tries the run again.
+            // The lease reports an unresponsive store. The next leader retries the run.
         }
     }
 
@@ -257,9 +256,11 @@ internal sealed class RunScope
     });
 }
 
-/// <summary>This seed leaves a run that goes on elsewhere, as a region does that cannot train the parent's model.</summary>
+/// <summary>
+/// Thrown when this seed node leaves a run that continues elsewhere, as when a region cannot train its parent's model.
+/// </summary>
 internal sealed class RunAbandonedException(string reason) : Exception(reason)
 {
-    /// <summary>Whether the run above has only moved on, so that nothing is wrong here.</summary>
+    /// <summary>Whether the parent run has merely moved on, so that this is not an error.</summary>
     public bool IsOutdated { get; init; }
 }

@@ -2,7 +2,7 @@ using FedActors.Actors;
 
 namespace FedActors.Seed.Runs;
 
-/// <summary>What all runs of a seed share, for as long as its process lives.</summary>
+/// <summary>The services that all runs of a seed node share for the lifetime of the process.</summary>
 internal sealed record SeedServices
 {
     public required SeedOptions Options { get; init; }
@@ -11,7 +11,7 @@ internal sealed record SeedServices
 
     public required SeedIncarnation Self { get; init; }
 
-    /// <summary>Where nodes reach this seed.</summary>
+    /// <summary>The address at which nodes reach this seed node.</summary>
     public required string Address { get; init; }
 
     public required ActorTree Tree { get; init; }
@@ -20,7 +20,7 @@ internal sealed record SeedServices
 
     public required Func<Instant> Clock { get; init; }
 
-    /// <summary>Opens a book of the sites in a cohort that masks its updates.</summary>
+    /// <summary>Opens the directory of site certificates for a masked cohort.</summary>
     public required Func<ISiteBook> OpenBook { get; init; }
 
     /// <summary>Countersigns receipts; null if the kit cannot sign.</summary>
@@ -28,16 +28,16 @@ internal sealed record SeedServices
 
     public required IRunResults Results { get; init; }
 
-    /// <summary>Gives up the lease of that epoch, for that reason.</summary>
+    /// <summary>Gives up the lease of the given epoch, with a reason.</summary>
     public required Action<Epoch, string> Resign { get; init; }
 }
 
-/// <summary>Reports how good the model of a run is that has ended.</summary>
+/// <summary>Reports the quality of a finished run's model.</summary>
 internal interface IRunResults
 {
-    /// <summary>Called after the run's masked scores, if any, are added up.</summary>
+    /// <summary>Warns of label leakage. Called after the run's masked scores, if any, are summed.</summary>
     void WarnOfLeak(string run);
 
-    /// <summary>Called when all sites have evaluated the last model, just before this process ends.</summary>
+    /// <summary>Logs the last model's metrics. Called when all sites have evaluated it, just before the process exits.</summary>
     void SayJudged(string run);
 }

@@ -1,13 +1,13 @@
 namespace FedActors.Seed.Runs;
 
-/// <summary>Finds out from the store whether and how a run has ended, without starting its aggregator.</summary>
+/// <summary>Determines from the store whether and how a run has ended, without starting its aggregator.</summary>
 internal static class StoredEnds
 {
     public const string StoppedDetail = "an operator stopped the run", ComputedDetail = "its analyses are computed";
 
     /// <summary>
-    /// How the run has ended under these options; null if it has rounds to train. A failed run is tried again,
-    /// unless its failure is recorded.
+    /// Returns how the run ended under these options, or null if it has rounds left. A failed run is retried unless its failure
+    /// is recorded.
     /// </summary>
     public static RunEnd? Of(FederationStore store, RegisteredRun known, RunOptions run, Instant now)
     {
@@ -22,7 +22,7 @@ internal static class StoredEnds
             ? new RunEnd(reason, last?.Round.Value ?? 0, last?.NextModel ?? known.InitialModel, detail) : null;
     }
 
-    /// <summary>An end after the last committed round, as far as the store can say which that is.</summary>
+    /// <summary>Returns an end after the last committed round, or after round 0 if the store cannot be read.</summary>
     public static RunEnd AtLastRound(FederationStore store, string run, RunEndReason reason, string detail)
     {
         try
@@ -52,7 +52,9 @@ internal static class StoredEnds
         return SecureSumLimits.BudgetSpent(privacy, BudgetOf(store, run)!) is { } spent ? (RunEndReason.BudgetSpent, spent) : null;
     }
 
-    /// <summary>What all runs of this run's privacy population have spent; null without privacy. Reading needs no lease.</summary>
+    /// <summary>
+    /// Returns the budget spent by all runs of this run's privacy population, or null without privacy. Reading needs no lease.
+    /// </summary>
     public static PrivacyStanding? BudgetOf(FederationStore store, RunOptions run) => run.Privacy is not { } privacy ? null
         : new PrivacyLedger(privacy, run.CohortSize, run.RunId, store.OpenLedger(new("reader", Guid.Empty)).Read(privacy.Population)).Budget;
 }

@@ -2,15 +2,14 @@ using System.Text.RegularExpressions;
 
 namespace FedActors.Seed.State;
 
-/// <summary>
-/// Advice about a concurrent run. Its commands must name the run: without <c>--run</c> they would act on the queue's run.
-/// </summary>
+/// <summary>Adapts advice to a concurrent run. Its commands need <c>--run</c>, or they would act on the queue's run.</summary>
 internal static partial class ConcurrentAdvice
 {
-    /// <param name="advice">The advice for a run of the queue.</param>
-    /// <param name="end">How the run has ended; null if it has not.</param>
+    /// <param name="advice">The advice as written for a queued run.</param>
+    /// <param name="end">How the run ended, or null if it is still active.</param>
     public static string For(string run, string advice, RunEnd? end) => end is { Reason: RunEndReason.Failed }
-        ? $"fix what made it fail; `fedactors resume --run {Quoted(run)}` then continues with round {end.CommittedRounds + 1}"
+        ? $"fix the cause of the failure; `fedactors resume --run {Quoted(run)}` then continues with round "
+            + $"{end.CommittedRounds + 1}"
         : CommandOfRun().Replace(advice, command => $"{command.Value} --run {Quoted(run)}");
 
     private static string Quoted(string run) =>

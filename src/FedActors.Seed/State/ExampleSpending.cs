@@ -2,22 +2,25 @@ using FedActors.Learning.Privacy;
 
 namespace FedActors.Seed.State;
 
-/// <summary>What the counted updates of a site have revealed of each of its examples.</summary>
+/// <summary>The example-level privacy budget that a site's counted updates have spent.</summary>
 internal sealed record PageSpending(string Site, int Updates, double Epsilon, double Delta);
 
 /// <summary>
-/// Works out <see cref="PageSpending"/> from the run's settings, as a node's own account does. That account stays at the site, and also has tasks that did not count.
-/// Safe for many threads.
+/// Computes <see cref="PageSpending"/> from the run's settings in the same way as a node's own account. That account stays at
+/// the site and also includes tasks that were not counted. Thread-safe.
 /// </summary>
 internal sealed class ExampleSpending(LocalTraining local, ExamplePrivacy privacy)
 {
-    // The accountant takes milliseconds for a site: of many it is asked for those with the greatest steps x sampling rate squared, which epsilon follows.
+    // Accounting takes milliseconds per site, so it runs only for the sites with the largest steps x (sampling rate)^2, which
+    // predicts epsilon.
     private const int AskedMax = 3;
 
     private readonly RdpAccountant _accountant = new();
 
-    /// <summary>That of the site which has spent most; null where none is known.</summary>
-    /// <remarks>A site that hides how many examples it has announces one, and a region's are those of several sites: both are left out.</remarks>
+    /// <summary>Returns the spending of the site that has spent most, or null if none is known.</summary>
+    /// <remarks>
+    /// Sites that hide their example count (they report 1) and regions (whose count spans several sites) are excluded.
+    /// </remarks>
     public PageSpending? Most(IEnumerable<MemberRow> sites) => sites.Where(site => site is { Examples: > 1, Counted: > 0, Centres: null })
         .Select(site => (site.Name, Examples: site.Examples!.Value, Updates: site.Counted!.Value))
         .OrderByDescending(site => (double)site.Updates * local.StepsOn(site.Examples) * Math.Pow(local.SamplingRateOn(site.Examples), 2)).Take(AskedMax)

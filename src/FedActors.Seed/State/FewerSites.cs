@@ -1,11 +1,13 @@
 namespace FedActors.Seed.State;
 
-/// <summary>How a run can continue with fewer sites than it began with.</summary>
+/// <summary>Advice and validation for continuing a run with fewer sites than it began with.</summary>
 internal static class FewerSites
 {
     private const string StartAnew = "export the model, stop the run, and start a new one with that file as model.from";
 
-    /// <summary>What lets the run continue with so many sites, as a clause; null if nothing needs to change, or no site is there.</summary>
+    /// <summary>
+    /// Returns a clause on how to continue with this many sites, or null if nothing needs to change or there are no sites.
+    /// </summary>
     /// <param name="run">The run with earlier changes applied.</param>
     public static string? Advice(RunOptions run, int sites)
     {
@@ -16,21 +18,21 @@ internal static class FewerSites
             : null;
     }
 
-    /// <summary>Why an operator's change is refused, as a sentence; null if it takes effect.</summary>
-    /// <param name="begun">The run as it began.</param>
-    /// <param name="earlier">The changes that are in force.</param>
+    /// <summary>Returns the reason why an operator's quorum change is rejected, or null if it is valid.</summary>
+    /// <param name="begun">The run's original options.</param>
+    /// <param name="earlier">The changes that are already in effect.</param>
     public static string? Refusal(RunOptions begun, QuorumChange earlier, QuorumChange change)
     {
         if (change.Validate(begun) is { } flaw)
         {
-            return $"The quorum is not changed: {flaw}.";
+            return $"The quorum was not changed: {flaw}.";
         }
 
         RunOptions run = change.ApplyTo(earlier.ApplyTo(begun));
         return change.MembersMin is not { } sites ? null
             : Obstacle(run, sites) is { } obstacle ? $"The run cannot continue with {Figures.Count(sites, "site")}: {obstacle}. Instead, {StartAnew}."
-            : sites < run.UploadsMin ? $"A round would still need {run.UploadsMin} updates (run.uploads-min). "
-                + $"To allow models that are made from the updates of only {Figures.Count(sites, "site")}, add --uploads-min {sites}."
+            : sites < run.UploadsMin ? $"A round would still need {run.UploadsMin} updates (run.uploads-min). To allow models "
+                + $"built from the updates of only {Figures.Count(sites, "site")}, add --uploads-min {sites}."
             : null;
     }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.State;
 
-/// <summary>How good somebody found a run's models by one measure. However long the run, it has so many points at most, evenly spread from the first to the last.</summary>
+/// <summary>The series of one metric over a run's rounds, downsampled to a bounded number of evenly spaced points.</summary>
 internal sealed class JudgedLine
 {
     private const int PointsMax = 60;
@@ -10,9 +10,9 @@ internal sealed class JudgedLine
 
     public int LastRound => _points is [.., var last] ? last.Round : 0;
 
-    /// <summary>A model has been judged.</summary>
-    /// <param name="round">The round that made it.</param>
-    /// <param name="order">Its place among all that was heard of sites.</param>
+    /// <summary>Adds an evaluation.</summary>
+    /// <param name="round">The round that produced the model.</param>
+    /// <param name="order">The evaluation's sequence number in the sites' history.</param>
     public void Add(int round, double value, long order)
     {
         if (_points is [.., var before, var last] && last.Round < round && last.Round - before.Round < _apart)
@@ -40,7 +40,10 @@ internal sealed class JudgedLine
         }
     }
 
-    /// <summary>Its points, round and value, that were heard after the first so much and up to the last.</summary>
+    /// <summary>
+    /// Returns the points, as round and value, whose sequence numbers are greater than <paramref name="after"/> and at most
+    /// <paramref name="last"/>.
+    /// </summary>
     public IEnumerable<double[]> Points(long after, long last) => _points.Where(point => point.Order > after && point.Order <= last).Select(point => new[] { point.Round, Math.Round(point.Value, 4) });
 
     private readonly record struct Point(int Round, float Value, long Order);

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.State;
 
-/// <summary>How good somebody found a run's models: a line for each measure that is told.</summary>
+/// <summary>The evaluations of a run's models, with one series for each metric.</summary>
 internal sealed class Judgements
 {
     private readonly SortedDictionary<string, JudgedLine> _lines = new(StringComparer.Ordinal);
@@ -9,7 +9,7 @@ internal sealed class Judgements
 
     public int LastRound => _lines.Count == 0 ? 0 : _lines.Values.Max(line => line.LastRound);
 
-    /// <summary>A model has been judged; the parameters are those of <see cref="JudgedLine.Add"/>.</summary>
+    /// <summary>Adds an evaluation; see <see cref="JudgedLine.Add"/>.</summary>
     public void Add(int round, IEnumerable<(string By, double? Value)> said, long order)
     {
         foreach ((string by, double? value) in said)
@@ -21,6 +21,6 @@ internal sealed class Judgements
         }
     }
 
-    /// <summary>A line's points; the parameters are those of <see cref="JudgedLine.Points"/>.</summary>
+    /// <summary>Returns the points of one metric; see <see cref="JudgedLine.Points"/>.</summary>
     public IReadOnlyList<double[]> Of(string measure, long after, long last) => _lines.TryGetValue(measure, out JudgedLine? line) ? [.. line.Points(after, last)] : [];
 }

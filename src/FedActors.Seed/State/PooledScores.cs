@@ -1,6 +1,6 @@
 namespace FedActors.Seed.State;
 
-/// <summary>What all sites together find of the models, each with the latest one that it has evaluated. Used by one thread at a time.</summary>
+/// <summary>Pools the latest evaluation of each site. Not thread-safe.</summary>
 internal sealed class PooledScores
 {
     private readonly Dictionary<ClientId, CentreReport> _last = [];
@@ -8,8 +8,10 @@ internal sealed class PooledScores
 
     public int Sites => _last.Count;
 
-    /// <summary>A site has evaluated a model.</summary>
-    /// <returns>The figures over all sites; null if the report has no scores, or goes back to an earlier round such as the best one.</returns>
+    /// <summary>Adds a site's evaluation, replacing its previous one.</summary>
+    /// <returns>
+    /// The pooled metrics, or null if the report has no scores or is for an earlier round, such as the best one.
+    /// </returns>
     public ModelMetrics? Add(ClientId client, CentreReport report)
     {
         CentreReport? before = _last.GetValueOrDefault(client);
@@ -20,7 +22,7 @@ internal sealed class PooledScores
 
         if (!_pool.Add(report))
         {
-            // The model has other classes now.
+            // The model's classes have changed, so start again.
             Clear();
             _pool.Add(report);
         }

@@ -1,16 +1,15 @@
 namespace FedActors.Seed.State;
 
-/// <summary>The last lines of the seed's log but those of rounds, which the page draws. Safe for many threads.</summary>
+/// <summary>The most recent log lines for the dashboard, except those about rounds, which it charts. Thread-safe.</summary>
 internal sealed class RecentNews(TimeProvider time)
 {
     private const int LinesMax = 40;
 
-    // Who was asked is a secret of some runs, and these lines name sites that were.
+    // These events name the selected sites, which some runs must keep secret.
     private static readonly string[] Elsewhere = ["round", "slot-ended"];
 
     private readonly Queue<PageNews> _lines = [];
 
-    /// <summary>Takes an entry of the log.</summary>
     public void Hear(LogEntry entry)
     {
         if (entry.Level < LogLevel.Information || Elsewhere.Contains(entry.Name))

@@ -1,23 +1,26 @@
 namespace FedActors.Seed.State;
 
-/// <summary>One model's figures over the test rows of several sites.</summary>
-/// <param name="Round">The round that made the model.</param>
-/// <param name="Sites">Whose rows the figures cover.</param>
+/// <summary>One model's metrics, pooled over the test rows of several sites.</summary>
+/// <param name="Round">The round that produced the model.</param>
+/// <param name="Sites">The sites whose rows are included.</param>
 internal sealed record ReportedScores(ModelMetrics Metrics, int Round, IReadOnlyList<ClientId> Sites)
 {
-    /// <summary>How the model does at one site, as a whole; null if the site sends no scores.</summary>
+    /// <summary>Returns the model's overall metrics at one site, or null if the site sent no scores.</summary>
     public static ModelMetrics? Of(CentreReport? said) =>
         said is not null && ReportPool.MetricsOf(said) is { } metrics ? metrics.Whole with { Loss = said.Loss } : null;
 
-    /// <summary>Pools the reports of one round: the exported one if a site has reported it, else the latest. Null if none can be pooled.</summary>
-    /// <param name="exported">The round of the model that <c>model export</c> gives.</param>
-    /// <param name="classNames">What the run calls the classes; null if unknown.</param>
+    /// <summary>
+    /// Pools the reports of one round: the exported round if any site has reported it, otherwise the latest. Null if none can
+    /// be pooled.
+    /// </summary>
+    /// <param name="exported">The round of the model that <c>model export</c> writes.</param>
+    /// <param name="classNames">The names of the classes, or null if unknown.</param>
     public static ReportedScores? Together(IReadOnlyDictionary<ClientId, CentreReport> said, int exported, IReadOnlyList<string>? classNames) =>
         said.Where(site => site.Value is { Scores: not null } or { Rows: > 0, Accuracy: not null })
             .GroupBy(site => site.Value.Round).MaxBy(round => (round.Key == exported, round.Key)) is { } chosen
             ? Pool(chosen.Key, [.. chosen], classNames) : null;
 
-    /// <summary>Covers the sites that send scores; if none does, the accuracy of those that send one.</summary>
+    /// <summary>Pools the sites that sent scores. If none did, pools the accuracy of those that sent one.</summary>
     private static ReportedScores? Pool(int round, KeyValuePair<ClientId, CentreReport>[] said, IReadOnlyList<string>? classNames)
     {
         var pool = new ReportPool();

@@ -1,24 +1,24 @@
 namespace FedActors.Seed.State;
 
-/// <summary>The site that holds the others up.</summary>
-/// <param name="Seconds">How long the run waited for it alone.</param>
-/// <param name="Share">Which part of the time of these rounds that was.</param>
-/// <param name="Rounds">In how many rounds, the last ones.</param>
-/// <param name="Last">In how many of them it was the last.</param>
+/// <summary>The site that delays the rounds.</summary>
+/// <param name="Seconds">The time that the run spent waiting for this site alone.</param>
+/// <param name="Share">That time as a fraction of the rounds' duration.</param>
+/// <param name="Rounds">The number of recent rounds considered.</param>
+/// <param name="Last">The number of those rounds in which the site finished last.</param>
 internal sealed record PageDelay(int Client, double Seconds, double Share, int Rounds, int Last);
 
-/// <summary>For whom the last rounds waited when all others were done. Used by one thread at a time.</summary>
+/// <summary>Tracks which site finished last in recent rounds, and by how much. Not thread-safe.</summary>
 internal sealed class RoundWaits
 {
     private const int RoundsMax = 40, RecentRounds = 20, RoundsMin = 3;
 
-    // A smaller lead over the next site is noise.
+    // A smaller gap to the second-slowest site is treated as noise.
     private const double LeadShareMin = 0.1, LeadSecondsMin = 0.05;
 
     private readonly SortedDictionary<int, Wait> _rounds = [];
     private int _committed;
 
-    /// <summary>A site's task has ended.</summary>
+    /// <summary>Records the end of a site's task.</summary>
     public void Add(int round, ClientId client, double seconds, SlotOutcome outcome)
     {
         if (outcome == SlotOutcome.Declined)
@@ -37,7 +37,7 @@ internal sealed class RoundWaits
         }
     }
 
-    /// <summary>Nobody is waited for in that round any more.</summary>
+    /// <summary>Marks the rounds up to this one as complete.</summary>
     public void Commit(int round) => _committed = round;
 
     public void Clear()
@@ -46,18 +46,23 @@ internal sealed class RoundWaits
         _committed = 0;
     }
 
-    /// <summary>Who holds the others up; null for nobody. A round with one site has no others.</summary>
+    /// <summary>Returns the site that delays the rounds, or null if none does. Rounds with a single site are ignored.</summary>
     public PageDelay? Longest()
     {
         Wait[] over = [.. _rounds.Where(round => round.Key <= _committed && round.Value is { Counted: > 0, Next: > 0 }).Select(round => round.Value)];
         return over.Length < RoundsMin ? null : UsuallyLast([.. over.TakeLast(RecentRounds)]) ?? Costliest(over);
     }
 
-    /// <summary>Of the sites that are usually last, the one that has cost most time. Rounds are counted and not weighed, so that one slow start hides nobody.</summary>
+    /// <summary>
+    /// Returns the costliest of the sites that usually finish last. Rounds are counted instead of weighted by time, so that one
+    /// slow start does not dominate.
+    /// </summary>
     private static PageDelay? UsuallyLast(Wait[] rounds) => rounds.Where(wait => wait.IsClear).CountBy(wait => wait.Client)
         .Where(site => IsUsual(site.Key, site.Value, rounds)).Select(site => DelayOf(site.Key, rounds)).MaxBy(delay => delay.Seconds);
 
-    /// <summary>Whether a site was clearly last in most of the rounds that asked it, and there twice as often as any other.</summary>
+    /// <summary>
+    /// Whether a site clearly finished last in most of its rounds, and at least twice as often as any other site.
+    /// </summary>
     private static bool IsUsual(ClientId client, int last, Wait[] rounds)
     {
         if (last < Math.Min(RoundsMin, rounds.Length - 1))
@@ -69,7 +74,10 @@ internal sealed class RoundWaits
         return 2 * last > asked.Length && asked.Where(wait => wait.IsClear && wait.Client != client).CountBy(wait => wait.Client).All(other => last >= 2 * other.Value);
     }
 
-    /// <summary>A site that is seldom asked, or seldom slow, has to cost a second a round, or half of the time and ten seconds; and twice as much as any other.</summary>
+    /// <summary>
+    /// Returns a site that is rarely selected or rarely slow but still costly: a second per round, or half of the time and ten
+    /// seconds. It must also cost twice as much as any other site.
+    /// </summary>
     private static PageDelay? Costliest(Wait[] rounds)
     {
         PageDelay[] delays = [.. rounds.Select(wait => wait.Client).Distinct().Select(client => DelayOf(client, rounds)).OrderByDescending(delay => delay.Seconds)];
@@ -85,11 +93,11 @@ internal sealed class RoundWaits
         return new PageDelay(client.Value, Math.Round(seconds, 2), Math.Round(seconds / rounds.Sum(wait => wait.Longest), 3), rounds.Length, own.Length);
     }
 
-    /// <param name="Client">Whose task took longest.</param>
-    /// <param name="Next">How long the longest task of another one took.</param>
+    /// <param name="Client">The site whose task took longest.</param>
+    /// <param name="Next">The duration of the longest task of any other site.</param>
     private readonly record struct Wait(ClientId Client, double Longest, double Next, int Counted, List<ClientId> Asked)
     {
-        /// <summary>How long the round waited for that site alone.</summary>
+        /// <summary>The time that the round waited for the slowest site alone.</summary>
         public double Lead => Longest - Next;
 
         public bool IsClear => Lead >= Math.Max(LeadSecondsMin, LeadShareMin * Longest);

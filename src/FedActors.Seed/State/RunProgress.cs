@@ -1,6 +1,8 @@
 namespace FedActors.Seed.State;
 
-/// <summary>How far the present run of one lane is and what it waits for, kept up to date from its events. Safe for many threads.</summary>
+/// <summary>
+/// The progress of one lane's current run and what it is waiting for, updated from the run's events. Thread-safe.
+/// </summary>
 internal sealed class RunProgress
 {
     private readonly Lock _gate = new();
@@ -34,7 +36,7 @@ internal sealed class RunProgress
         Begin(run);
     }
 
-    /// <summary>Whether the run is led beside the queue.</summary>
+    /// <summary>Whether the run is concurrent instead of queued.</summary>
     public bool IsConcurrent { get; init; }
 
     public RunExports Exports { get; }
@@ -42,45 +44,45 @@ internal sealed class RunProgress
     /// <summary>The nodes' sessions in this lane.</summary>
     public SessionHub? Sessions { get; set; }
 
-    /// <summary>How many nodes wait without a session, because the sites agree on columns first.</summary>
+    /// <summary>Returns the number of nodes that wait without a session while the sites agree on columns.</summary>
     public Func<int>? Waiting { get; set; }
 
-    /// <summary>How many nodes are connected for this run.</summary>
+    /// <summary>The number of nodes connected for this run.</summary>
     public int Connected => Math.Max(Sessions?.Count ?? 0, Waiting?.Invoke() ?? 0);
 
-    /// <summary>How many members the run has; null if this seed does not lead.</summary>
+    /// <summary>The number of sites in the run, or null if this seed node is not the leader.</summary>
     public int? Members => _gate.Read(() => _members);
 
     public bool HasEnded => EndOf(_runId) is not null;
 
-    /// <summary>The round that the store does not take, if any.</summary>
+    /// <summary>The alarm for a round that the store does not accept, if any.</summary>
     public Alarm? Alarm => _gate.Read(() => _notTaken);
 
-    /// <summary>How each site fares, where that is no secret.</summary>
+    /// <summary>The sites' task durations and evaluations, unless they are secret.</summary>
     public SiteHistory Sites { get; } = new();
 
-    /// <summary>Why no site says how good models are: masked, private; null where sites may.</summary>
+    /// <summary>Why sites report no individual metrics (<c>masked</c> or <c>private</c>), or null if they may.</summary>
     public string? SitesHidden { get; private set; }
 
-    /// <summary>What example privacy costs the sites; null where the run has none.</summary>
+    /// <summary>The sites' example-level privacy spending, or null if the run has no such privacy.</summary>
     public ExampleSpending? Spending { get; private set; }
 
-    /// <summary>The present run.</summary>
+    /// <summary>The name of the current run.</summary>
     public string RunId => _runId;
 
-    /// <summary>Whether an operator has set how many sites the present run waits for.</summary>
+    /// <summary>Whether an operator has set the number of sites that the current run waits for.</summary>
     public bool IsQuorumGiven { get; private set; }
 
-    /// <summary>Gives a sentence for each site that has not accepted the present run.</summary>
+    /// <summary>Returns a sentence for each site that has not accepted the current run.</summary>
     public Func<IReadOnlyList<string>>? Undecided { get; set; }
 
-    /// <summary>How many sites the present run waits for, with operators' changes.</summary>
+    /// <summary>The current run's quorum, including operators' changes.</summary>
     public (int MembersMin, int UploadsMin) Quorum => _gate.Read(() => (_run.MembersMin, _run.UploadsMin));
 
-    /// <summary>Whether versions take the place of rounds, so that no site waits for another.</summary>
+    /// <summary>Whether the run is asynchronous, so that no site waits for another.</summary>
     public bool IsAsynchronous { get; private set; }
 
-    /// <summary>The run whose rounds may be told centre by centre; null where sampling is secret, so that nobody may learn who was drawn.</summary>
+    /// <summary>The run's name if its participation may be shown by site, or null if sampling is secret.</summary>
     public string? OpenlySampledRun => _privacy?.Mechanism == PrivacyMechanism.Central ? null : _runId;
 
     /// <param name="isStudy">Whether the run computes analyses.</param>
@@ -99,7 +101,7 @@ internal sealed class RunProgress
         }
     }
 
-    /// <summary>These sites answer every query of the present run.</summary>
+    /// <summary>Sets the cohort that answers every query of the current run.</summary>
     public void Fix(QueryOptions cohort) => _gate.Read(() => _cohort = cohort);
 
     public void Lead(Epoch epoch)
@@ -112,8 +114,10 @@ internal sealed class RunProgress
         }
     }
 
-    /// <summary>The run as the store has it, now that this seed leads: what earlier leaders committed, and what operators want.</summary>
-    /// <param name="spentBefore">The epsilon that other runs of its population have spent, if it has no round yet.</param>
+    /// <summary>
+    /// Loads the run's stored state when this seed node becomes the leader: its last committed round and its desired state.
+    /// </summary>
+    /// <param name="spentBefore">The epsilon that other runs of its population have spent, used if it has no round yet.</param>
     public void Resume(Epoch epoch, RoundRecord? last, RunWish wish, double? spentBefore = null)
     {
         lock (_gate)
@@ -130,7 +134,7 @@ internal sealed class RunProgress
         }
     }
 
-    /// <summary>The run has not begun yet: the sites have to agree on something first.</summary>
+    /// <summary>Records what the run is waiting for before it can begin.</summary>
     public void Wait(RunNotice notice)
     {
         lock (_gate)
@@ -142,8 +146,8 @@ internal sealed class RunProgress
         }
     }
 
-    /// <summary>Takes an operator's change of the present run's quorum.</summary>
-    /// <returns>Whether it differs from what was known.</returns>
+    /// <summary>Applies an operator's change to the current run's quorum.</summary>
+    /// <returns>Whether the quorum changed.</returns>
     public bool Change(string runId, QuorumChange quorum)
     {
         lock (_gate)
@@ -214,7 +218,7 @@ internal sealed class RunProgress
                 case RunEvent.RoundCommitted committed:
                     (_open, _committed, _notTaken) = (null, committed.Record.Round.Value, null);
 
-                    // A run that is paused still commits its open round.
+                    // A paused run still commits its open round.
                     _notice = _phase == "paused" ? new RunNotice.Paused() : null;
                     _metrics = committed.Record.Metrics;
                     _epsilon = committed.Record.Privacy?.Epsilon;
@@ -223,7 +227,7 @@ internal sealed class RunProgress
                 case RunEvent.Resumed: (_phase, _wish, _notice) = ("waiting", "run", null); break;
             }
 
-            // The run says once that it waits; who comes and goes meanwhile is counted here.
+            // The run reports only once that it is waiting, so recount the sites as they join and leave.
             if (_phase == "waiting" && _needed is { } needed && happened is RunEvent.MemberJoined or RunEvent.MemberLeft or RunEvent.MemberUnfit or RunEvent.MemberDescribed or RunEvent.MemberEmpty)
             {
                 _notice = Missing(_known.Count(client => client.Value.IsMember && LackOf(client.Key) is null), needed);
@@ -233,7 +237,10 @@ internal sealed class RunProgress
 
     public TaskKey? TaskOf(ClientId client) => _gate.Read<TaskKey?>(() => _working.TryGetValue(client, out TaskKey key) ? key : null);
 
-    /// <summary>What a connected process is to the run: a member that is idle, working or not selected, one that was lost though its connection stands, or one that has not greeted yet.</summary>
+    /// <summary>
+    /// Returns a connected node's state: idle, working, not selected, suspected (connected but unresponsive), or connected (no
+    /// heartbeat yet).
+    /// </summary>
     public string StateOf(ClientId client, Incarnation incarnation) =>
         _gate.Read(() => !_known.TryGetValue(client, out (Incarnation Incarnation, bool IsMember) known) || known.Incarnation != incarnation ? "connected"
             : !known.IsMember ? "suspected"
@@ -241,14 +248,18 @@ internal sealed class RunProgress
             : LackOf(client) is { } lack ? $"not selected: {lack}"
             : "idle");
 
-    /// <summary>How that run ended, so that it heeds no wish; null where it is not known to be over.</summary>
+    /// <summary>Returns how the run ended, or null if it is not known to have ended.</summary>
     public RunEnd? EndOf(string runId) => _gate.Read<RunEnd?>(() => _phase == "ended" && runId == _runId ? _end : null);
 
-    /// <summary>What members of the cluster are told of the run; null where this seed does not lead it.</summary>
+    /// <summary>
+    /// Returns the run state that is published to cluster members, or null if this seed node is not the leader.
+    /// </summary>
     public RunState? RunState(string seed) =>
         _gate.Read<RunState?>(() => _ledIn is not null ? new RunState(_runId, _phase, _committed ?? 0, _open?.Round.Value, _roundsMax, seed) : null);
 
-    /// <summary>Null if this seed does not lead, or has not read from the journal yet how far the run is.</summary>
+    /// <summary>
+    /// Returns the run's status, or null if this seed node is not the leader or has not read the run's journal yet.
+    /// </summary>
     public RunStatus? Status() => Status(Sessions?.Objections ?? [], client => Sessions?.NameOf(client));
 
     /// <inheritdoc cref="Status()"/>
@@ -276,7 +287,8 @@ internal sealed class RunProgress
                 next = _notice?.SitesPresent is null ? next : RunNotice.AskTheSites;
             }
 
-            next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ? $"{next}. If they stay away: {advice}" : next;
+            next = _notice?.SitesPresent is { } sites && FewerSites.Advice(_run, sites) is { } advice ?
+                $"{next}. If they do not return: {advice}" : next;
             return new RunStatus(
                 _runId, _wish, _phase, committed, _roundsMax, open, _metrics?.Loss, _metrics?.Accuracy, _epsilon, _privacy?.EpsilonMax,
                 _privacy?.Delta, cause, _metrics?.MeasuredOn)
@@ -304,7 +316,7 @@ internal sealed class RunProgress
 
     private string? LackOf(ClientId client) => _unfit.GetValueOrDefault(client) ?? _empty.GetValueOrDefault(client);
 
-    /// <summary>Names a node that has come and does not count, where there is one.</summary>
+    /// <summary>Extends the notice with a node that is connected but does not count, if there is one.</summary>
     private RunNotice WhyMissing(RunNotice missing, IReadOnlyList<NodeObjection> objections, Func<ClientId, string?>? nameOf) =>
         objections.Where(objection => objection.RunId == _runId).ToArray() is [var first, ..] refusing ? new RunNotice.ModelRefused(missing.Cause, refusing.Length, first.Name, first.Reason)
         : _unfit.Keys.Union(_empty.Keys).ToArray() is [var site, ..] lacking ? new RunNotice.NodesUnfit(missing.Cause, lacking.Length, nameOf?.Invoke(site) ?? $"{site}", LackOf(site)!)
@@ -324,7 +336,7 @@ internal sealed class RunProgress
 
     private void NotTaken(RunEvent.JournalTrouble trouble)
     {
-        // What an aggregator that has stepped down still hears of its last commit is no matter of this seed's any more.
+        // Ignore late commit failures of an aggregator that has stepped down.
         if (_ledIn is not null)
         {
             DateTimeOffset since = _notTaken is { } known && known.Round == trouble.Round.Value ? known.Since : TimeProvider.System.GetUtcNow();
@@ -336,11 +348,11 @@ internal sealed class RunProgress
     {
         _needed = null;
 
-        // Why the attempt before failed is told until the round is committed; that nodes were missing is over.
+        // Keep showing why the previous attempt failed until the round commits, but drop a notice about missing sites.
         (_phase, _counted, _notice) = ("collecting", 0, plan.Attempt > 1 && _notice is not RunNotice.SitesMissing ? _notice : null);
         if (plan.Slots.Count > 0 && plan.Slots[0].Deferred is null)
         {
-            // Where versions take the place of rounds nobody is asked yet, or only who is done, and who is at work goes on.
+            // Only synchronous rounds reset the working sites. In an asynchronous run, sites keep working across versions.
             _working.Clear();
         }
 

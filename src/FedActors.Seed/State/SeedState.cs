@@ -1,12 +1,12 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// Who leads, whether the store answers, and the runs that this seed leads. It is kept in memory, so that it can be reported
-/// while the store does not answer. Safe for many threads.
+/// The leader, the store's health and the runs that this seed node leads. The state is in memory, so it can be reported while
+/// the store is down. Thread-safe.
 /// </summary>
 internal sealed class SeedState : IDisposable
 {
-    // Sites evaluate a run's last model after it has ended, and operators look at the result.
+    // A few ended runs are kept, because sites still evaluate their last models and operators read the results.
     private const int EndedKeptMax = 8;
 
     private readonly Lock _gate = new();
@@ -19,7 +19,7 @@ internal sealed class SeedState : IDisposable
     private (string Name, string Address)? _leader;
     private (string Trouble, DateTimeOffset Since)? _storeTrouble;
 
-    /// <param name="own">The run of the seed's own file.</param>
+    /// <param name="own">The run in the seed node's own file.</param>
     /// <param name="openExports">Opens the exporters of one lane; null for none.</param>
     public SeedState(Func<Instant> clock, RunOptions own, Func<RunExports>? openExports = null)
     {
@@ -28,17 +28,15 @@ internal sealed class SeedState : IDisposable
         _runs = [Queue];
     }
 
-    /// <summary>The present run of the queue.</summary>
+    /// <summary>The queue's current run.</summary>
     public RunProgress Queue { get; }
 
-    /// <summary>
-    /// The queue's run, then the concurrent ones in the order in which they began here, with the last few that have ended.
-    /// </summary>
+    /// <summary>The queue's run, then the concurrent runs in start order, including the last few that have ended.</summary>
     public IReadOnlyList<RunProgress> Runs => _runs;
 
     public bool IsLeading => _gate.Read(() => _role == "leading");
 
-    /// <summary>What an operator should look at.</summary>
+    /// <summary>The conditions that need an operator's attention.</summary>
     public IReadOnlyList<Alarm> Alarms =>
     [
         .. _gate.Read(() => _storeTrouble) is { } away ? [new Alarm.StoreLost(away.Trouble)] : Array.Empty<Alarm>(),
@@ -48,7 +46,7 @@ internal sealed class SeedState : IDisposable
 
     public RunProgress? Find(string runId) => Runs.FirstOrDefault(run => run.RunId == runId);
 
-    /// <summary>Adds a run beside the queue. It replaces an earlier entry of that name.</summary>
+    /// <summary>Adds a concurrent run, replacing any earlier entry with that name.</summary>
     public RunProgress AddConcurrent(RunOptions run)
     {
         lock (_gate)
@@ -87,7 +85,7 @@ internal sealed class SeedState : IDisposable
         }
     }
 
-    /// <summary>Why the store has not been reached yet, and since when; null once it has.</summary>
+    /// <summary>Sets why and since when the store has been unreachable, or null once it is reached.</summary>
     public void SetStoreTrouble((string Trouble, DateTimeOffset Since)? trouble)
     {
         lock (_gate)
@@ -109,8 +107,8 @@ internal sealed class SeedState : IDisposable
         }
     }
 
-    /// <param name="connectedMin">How many nodes are known to be connected apart from any run.</param>
-    /// <param name="alarms">Alarms besides its own.</param>
+    /// <param name="connectedMin">The number of nodes known to be connected independently of any run.</param>
+    /// <param name="alarms">Additional alarms to include.</param>
     public SeedStatus Status(string seed, string software, DateTimeOffset startedAt, int connectedMin, string storeKind,
         IEnumerable<Alarm> alarms)
     {
@@ -131,7 +129,7 @@ internal sealed class SeedState : IDisposable
         }
     }
 
-    /// <summary>Waits until the exporters have delivered their last figures.</summary>
+    /// <summary>Waits until the exporters have delivered their last metrics.</summary>
     public void Dispose()
     {
         lock (_gate)

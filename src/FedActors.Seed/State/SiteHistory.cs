@@ -1,6 +1,8 @@
 namespace FedActors.Seed.State;
 
-/// <summary>How long each site has taken lately, and how good it found the models. Kept while this seed leads; safe for many threads.</summary>
+/// <summary>
+/// Each site's recent task durations and model evaluations, kept while this seed node is the leader. Thread-safe.
+/// </summary>
 internal sealed class SiteHistory
 {
     private const int TasksMax = 40;
@@ -15,7 +17,7 @@ internal sealed class SiteHistory
     private string? _run;
     private long _heard;
 
-    /// <summary>How much was heard of sites so far.</summary>
+    /// <summary>The sequence number of the latest entry.</summary>
     public long Heard
     {
         get
@@ -27,10 +29,10 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Whether a site of the present run has merged bins of its scores.</summary>
+    /// <summary>Whether any site of the current run has merged the bins of its scores.</summary>
     public bool HasMergedScores { get; private set; }
 
-    /// <summary>What is heard from now on is of this run.</summary>
+    /// <summary>Switches to the given run, clearing the history if it is a different one.</summary>
     public void Begin(string run)
     {
         lock (_gate)
@@ -49,7 +51,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Something happened in a run whose rounds may be told site by site.</summary>
+    /// <summary>Records an event. Call this only for runs whose participation may be shown by site.</summary>
     public void Hear(string run, Instant now, RunEvent happened)
     {
         lock (_gate)
@@ -76,7 +78,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>A site has judged a model; what it says of an earlier run is not shown any more.</summary>
+    /// <summary>Records a site's evaluation. Evaluations of earlier runs are ignored.</summary>
     public void Hear(string run, ClientId client, CentreReport report)
     {
         lock (_gate)
@@ -89,7 +91,7 @@ internal sealed class SiteHistory
             (string, double?)[] whole = [("accuracy", report.Accuracy ?? report.PersonalAccuracy), ("loss", report.Loss ?? report.PersonalLoss)];
             Site site = SiteOf(client);
 
-            // A site that keeps changing its names must not make the seed's memory grow.
+            // Bound the number of metric names, so that a site that keeps sending new ones cannot exhaust memory.
             IEnumerable<(string, double?)> named = report.Metrics.Tested()
                 .Where(metric => _measures.Count < MetricDigits.SlotsMax || _measures.Contains(metric.Name)).Select(metric => (metric.Name, (double?)metric.Value));
             site.Judged.Add(report.Round, [.. Said(ReportedScores.Of(report)), .. named, .. whole], ++_heard);
@@ -99,7 +101,10 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>What was heard of a site beyond the first so much, up to the last; of its models by one measure.</summary>
+    /// <summary>
+    /// Returns a site's tasks and its values of one metric, for sequence numbers greater than <paramref name="after"/> and at
+    /// most <paramref name="last"/>.
+    /// </summary>
     public (IReadOnlyList<SiteTask> Tasks, IReadOnlyList<double[]> Judged) Of(string run, ClientId client, string measure, long after, long last)
     {
         lock (_gate)
@@ -110,7 +115,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>Who holds the others up; null for nobody.</summary>
+    /// <summary>Returns the site that delays the rounds, or null.</summary>
     public PageDelay? Delay(string run)
     {
         lock (_gate)
@@ -119,7 +124,7 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>What all sites together found of the models by that measure, heard as above.</summary>
+    /// <summary>Returns one metric pooled over all sites, for the same range of sequence numbers as <see cref="Of"/>.</summary>
     public IReadOnlyList<double[]> Together(string run, string measure, long after, long last)
     {
         lock (_gate)
@@ -128,11 +133,11 @@ internal sealed class SiteHistory
         }
     }
 
-    /// <summary>How many sites are in <see cref="Together"/>.</summary>
+    /// <summary>Returns the number of sites that <see cref="Together"/> covers.</summary>
     public int Pooled(string run) => _gate.Read(() => run == _run ? _pool.Sites : 0);
 
-    /// <summary>By which measures sites judge the models.</summary>
-    /// <param name="only">Of which site; null for all.</param>
+    /// <summary>Returns the metrics that sites have reported.</summary>
+    /// <param name="only">A single site, or null for all.</param>
     public IReadOnlyList<string> Measures(string run, ClientId? only = null)
     {
         lock (_gate)

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.State;
 
 /// <summary>One task of a site.</summary>
-/// <param name="Seconds">From the task to its end, as the seed saw it.</param>
-/// <param name="Order">Its place among all that was heard of sites.</param>
+/// <param name="Seconds">The task's duration as measured by the seed node.</param>
+/// <param name="Order">The task's sequence number in the sites' history.</param>
 internal readonly record struct SiteTask(int Round, double Seconds, SlotOutcome Outcome, long Order);

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.State;
 
 /// <summary>
-/// The way to the store, which may not be there yet: a database may start after its seeds. Until it is reached, whoever asks it is told
-/// which it is, since when, and what is done meanwhile. Safe for many threads.
+/// The connection to the store, which may not be up yet: a database can start after its seed nodes. Until it is reached,
+/// callers get an error that names the store and the cause. Thread-safe.
 /// </summary>
 internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
 {
@@ -16,7 +16,10 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
     private volatile FederationStore? _store;
     private long? _said;
 
-    /// <param name="open">Opens it; throws <see cref="StoreException"/> where it is not reached, and anything else where waiting is in vain.</param>
+    /// <param name="open">
+    /// Opens the store. It throws <see cref="StoreException"/> if the store is unreachable, and another exception if retrying
+    /// cannot help.
+    /// </param>
     public StoreConnection(string name, Func<FederationStore> open, ILogger log, TimeProvider time)
     {
         (Name, _open, _log, _time) = (name, open, log, time);
@@ -27,15 +30,19 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
 
     public string Kind => Name.StartsWith("sqlite", StringComparison.Ordinal) ? "sqlite" : "postgresql";
 
-    /// <summary>What went wrong at the last try, and since when; null where the store is open or has not been tried.</summary>
+    /// <summary>
+    /// The last failure and the time since which the store has been unreachable; null if it is open or has not been tried.
+    /// </summary>
     public (string Trouble, DateTimeOffset Since)? Away { get; private set; }
 
-    /// <exception cref="IOException">It has not been reached yet.</exception>
+    /// <exception cref="IOException">The store has not been reached yet.</exception>
     public FederationStore Store => _store ?? throw new IOException(
-        $"the store {Name} has not been reached since {_sinceTime:HH:mm:ss}: {Away?.Trouble ?? "it is being opened."}");
+        $"the store {Name} has been unreachable since {_sinceTime:HH:mm:ss}: {Away?.Trouble ?? "it is being opened."}");
 
-    /// <returns>Whether it is open.</returns>
-    /// <exception cref="Core.MalformedInputException">It is not ours to open, and waiting will not help.</exception>
+    /// <returns>Whether the store is open.</returns>
+    /// <exception cref="Core.MalformedInputException">
+    /// The store belongs to another process or federation, so retrying cannot help.
+    /// </exception>
     public bool TryOpen()
     {
         try
@@ -44,7 +51,8 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
             Away = null;
             if (_said is not null)
             {
-                _log.Event(LogLevel.Information, "store-back", $"the store is there after {_time.GetElapsedTime(_since).TotalSeconds:0.0} s", ("store", Name));
+                _log.Event(LogLevel.Information, "store-back", "reached the store after "
+                    + $"{_time.GetElapsedTime(_since).TotalSeconds:0.0} s", ("store", Name));
             }
 
             return true;
@@ -56,7 +64,8 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
             {
                 _said = _time.GetTimestamp();
                 _log.Event(LogLevel.Warning, "store-lost",
-                    $"since {_sinceTime:HH:mm:ss} the store is not there: {error.Message} This seed listens, lets no node in meanwhile, and tries again each second.",
+                    $"the store has been unreachable since {_sinceTime:HH:mm:ss}: {error.Message} This seed node is listening "
+                    + "but admits no nodes, and retries every second.",
                     ("store", Name), ("reason", error.Message));
             }
 
@@ -64,7 +73,7 @@ internal sealed class StoreConnection : ISiteRegistry, IBlobStore, IDisposable
         }
     }
 
-    /// <returns>Whether it is open.</returns>
+    /// <returns>True if the store is open; false if a stop was requested first.</returns>
     public bool WaitUntilOpen(StopRequest stop)
     {
         while (!stop.Wait(Retry))

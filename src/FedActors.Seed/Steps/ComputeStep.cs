@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Leads the rounds of a run of analyses, from the first query or the journal's last record to the result.</summary>
+/// <summary>Leads the rounds of an analysis run, from the first query or the journal's last record to the result.</summary>
 internal sealed class ComputeStep : IRunStep
 {
     public Task RunAsync(RunScope run, CancellationToken cancellation)

@@ -1,13 +1,14 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Has the sites describe their tables, and merges their columns, categories and classes into one schema. A run with committed
-/// rounds keeps the schema that it began with.
+/// Collects the sites' table descriptions and merges their columns, categories and classes into one schema. A run with
+/// committed rounds keeps its original schema.
 /// </summary>
 /// <param name="isAgain">Whether the sites have described their tables for this run before.</param>
 internal sealed class DescribeStep(bool isAgain = false) : IRunStep
 {
-    // A run that waits for several sites begins with them. If one is enough, people start the others a moment later.
+    // How long to wait for more sites after the last one arrives. A run that needs only one site waits longer, because users
+    // often start the others a moment later.
     private static readonly TimeSpan QuietOfSeveral = TimeSpan.FromMilliseconds(100), QuietOfOne = TimeSpan.FromSeconds(1.5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
@@ -34,7 +35,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         run.Columns = draft is null ? ByPosition(run, sites) : ColumnsOf(run, sites, draft);
     }
 
-    /// <summary>A run without tables has other defaults.</summary>
+    /// <summary>Switches to the given options. A run without tables has different defaults.</summary>
     private static void Use(RunScope run, FederationOptions options)
     {
         if (options != run.Options)
@@ -43,7 +44,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         }
     }
 
-    /// <summary>Waits for the sites, and until their tables fit together.</summary>
+    /// <summary>Waits until enough sites are present and their tables are compatible.</summary>
     private async Task<(IReadOnlyList<ReportedTable> Sites, SchemaDraft? Draft)> GatherAsync(RunScope run,
         CancellationToken cancellation)
     {
@@ -69,7 +70,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             else if (tables.Decisions.Any(Acceptance.Considering)
                 || (tables.Decisions.Any(Acceptance.Waiting) && needed == 1 && !run.Lane.Progress.IsQuorumGiven))
             {
-                // A run that does not say how many sites it needs also waits for those that have yet to decide.
+                // A run that does not specify its number of sites also waits for those that have not decided yet.
                 run.Wait(new RunNotice.DecisionsPending(sites.Count));
             }
             else if (quiet <= TimeSpan.Zero && TryMerge(run, sites, out SchemaDraft? draft))
@@ -98,7 +99,7 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             if (error.Message != _conflict)
             {
                 _conflict = error.Message;
-                run.Log.Event(LogLevel.Error, "columns", $"nothing is trained yet: {_conflict}", ("reason", _conflict));
+                run.Log.Event(LogLevel.Error, "columns", $"training cannot begin: {_conflict}", ("reason", _conflict));
                 run.Brief(new RunBrief(run.Name, RunStage.Wait) { Detail = _conflict, IsRefused = true });
             }
 
@@ -111,10 +112,10 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
     {
         string[] silent = [.. sites.Where(site => site.HasTable).Select(site => site.Site)];
         run.Log.Event(silent.Length > 0 ? LogLevel.Warning : LogLevel.Information, "columns", silent.Length > 0
-            ? $"{string.Join(", ", silent)}: the policy lets out no names of columns, so that tables are taken "
-                + "by position as data.declared describes them, each scaled by its own rows. A wrong order is not noticed. "
-                + "Add columns and column-sums to node.policy.metrics, or write data.schema into the run's file"
-            : "no site has a table; data are taken by position, as data.declared describes them");
+            ? $"{string.Join(", ", silent)}: the site's policy does not disclose column names, so columns are matched by "
+                + "position as in data.declared, and each site scales them by its own rows. A wrong column order cannot be "
+                + "detected. Add columns and column-sums to node.policy.metrics, or set data.schema in the run file"
+            : "no site has a table; inputs are matched by position, as in data.declared");
         return new AgreedColumns(null);
     }
 
@@ -132,19 +133,19 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             return AgreedColumns.Unscaled(draft) with { Draft = draft, Giving = giving };
         }
 
-        string cause = giving.Length == 0 ? "no site gives sums over its rows"
-            : "too few sites give sums over their rows to mask them";
+        string cause = giving.Length == 0 ? "no site discloses column sums"
+            : "too few sites disclose column sums to mask them";
         run.Log.Event(LogLevel.Warning, "columns",
-            $"{cause}: each scales numbers by its own, and the model is worse where sites differ. "
-            + "A site gives them if it has node.policy.cell-min rows and allows column-sums in node.policy.metrics. "
-            + "Otherwise write data.schema with means and deviations.");
+            $"{cause}: each site scales numbers by its own rows, which makes the model worse if the sites differ. A site "
+            + "discloses them if it has at least node.policy.cell-min rows and allows column-sums in node.policy.metrics. "
+            + "Otherwise set data.schema with means and deviations.");
         return AgreedColumns.Unscaled(draft);
     }
 
     private static void LogDraft(RunScope run, IReadOnlyList<ReportedTable> sites, SchemaDraft draft)
     {
         (Schema schema, IReadOnlyList<string> classes) = (draft.Schema, draft.Schema.Label.Classes);
-        string inputs = schema.Picture is { } picture ? $"pictures of {picture}"
+        string inputs = schema.Picture is { } picture ? $"images of {picture}"
             : $"{schema.Columns.Count} columns ({schema.FeatureCount} features)";
         string answer = schema.Label.IsClass
             ? $"the classes {string.Join(", ", classes.Take(10))}{(classes.Count > 10 ? ", ..." : "")} of \"{schema.Label.Name}\""
@@ -154,8 +155,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
             ("columns", schema.Columns.Count), ("features", schema.FeatureCount), ("classes", classes.Count));
         IEnumerable<string> unknown = run.Options.Data.RequestForSites.Ignored
             .Where(name => sites.All(site => site.Table is not { } table || table.Lacks?.Contains(name) == true))
-            .Select(name => $"the run ignores \"{name}\", but no site offers such a column. "
-                + "If the name is wrong, the model uses the column that was meant");
+            .Select(name => $"the run ignores \"{name}\", but no site has such a column. If the name is misspelt, the model "
+                + "uses the column that was meant to be ignored");
         foreach (string note in draft.Notes.Concat(unknown))
         {
             run.Log.Event(LogLevel.Warning, "columns", note);
@@ -164,8 +165,8 @@ internal sealed class DescribeStep(bool isAgain = false) : IRunStep
         if (string.Join(", ", sites.Where(site => !site.HasTable).Select(site => site.Site)) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "columns",
-                $"{others}: of an earlier release, or without a table. Such nodes take their columns by position and scale them "
-                    + "by their own rows; upgrade them, or make sure that their columns stand in this order: "
+                $"{others}: the node runs an earlier release or has no table. Such nodes match columns by position and scale "
+                + "them by their own rows; upgrade them, or make sure that their columns are in this order: "
                     + string.Join(", ", schema.FeatureNames.Take(50)),
                 ("nodes", others));
         }

@@ -1,12 +1,12 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Waits until the sites of a run of analyses have accepted it and described their columns, and then fixes the cohort. A run never
-/// begins with fewer sites than its file, its start or an operator has named.
+/// Waits until the sites of an analysis run have accepted it and described their columns, then fixes the cohort. A run never
+/// begins with fewer sites than its file, its start command or an operator specified.
 /// </summary>
 internal sealed class FixCohortStep : IRunStep
 {
-    // A connected site that has not spoken yet is waited for so long, even if the run has enough without it.
+    // How long to wait for a connected site that has not responded, even if the run has enough sites without it.
     private static readonly TimeSpan SilenceMax = TimeSpan.FromSeconds(3), PollInterval = TimeSpan.FromMilliseconds(500);
 
     private readonly SemaphoreSlim _heard = new(0);
@@ -15,10 +15,10 @@ internal sealed class FixCohortStep : IRunStep
     private RunNotice? _logged;
     private int _promised;
 
-    // The sites that were ready when the description last changed; they describe their columns again afterwards.
+    // The number of sites that were ready when the description last changed. They must describe their columns again.
     private int _readyBefore;
 
-    /// <summary>Why the cohort is not fixed yet, as a clause; null if that is not known.</summary>
+    /// <summary>The reason why the cohort is not fixed yet, as a clause; null if unknown.</summary>
     public string? WaitsFor => _logged?.Cause;
 
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
@@ -29,14 +29,14 @@ internal sealed class FixCohortStep : IRunStep
             run.CloseSessions(TableRegistry.ColumnsFirst);
             run.Lane.Tables.Heard = () => _heard.Release();
 
-            // A region only adds answers, so it needs no method.
+            // A region only sums responses, so it needs no analysis method.
             AnalysisNeeds? needs = run.Options.Run.IsRegion ? null : InstalledMethods.NeedsOf(run.Options);
             while ((cohort = TryAgree(run, needs)) is null)
             {
                 await _heard.WaitAsync(PollInterval, cancellation);
             }
 
-            // A formula that does not fit the columns fails the run here, before any site computes.
+            // A formula that does not match the columns fails the run here, before any site computes.
             _ = needs is null ? null : new StudySource(run.Options.Study!, run.Options.Methods, cohort.Study);
             cohort = cohort.Fix(run.Store, run.Options);
             LogFixed(run, cohort.Study);
@@ -46,7 +46,7 @@ internal sealed class FixCohortStep : IRunStep
         run.Term.WhileLeading(() => run.Lane.Tables.Describe(FixedCohort.DescriptionOf(run.Options, cohort.Promised)));
     }
 
-    /// <returns>Null if the run has to wait.</returns>
+    /// <returns>The cohort, or null if the run must wait.</returns>
     private FixedCohort? TryAgree(RunScope run, AnalysisNeeds? needs)
     {
         IReadOnlyList<string> named = run.Options.Run.Sites;
@@ -54,7 +54,7 @@ internal sealed class FixCohortStep : IRunStep
         ReportedTable[] ready = [.. run.Lane.Tables.Present
             .Where(site => site.Table is not null && (named.Count == 0 || named.Contains(site.Site)))];
 
-        // Masks are the default from three sites on, so a third site changes what all sites decide on.
+        // Masks are the default with three or more sites, so a third site changes the description that all sites decide on.
         int masksMin = SecAggSetting.CohortMin;
         _readyBefore = Math.Min(_readyBefore, Connected(run).Distinct().Count());
         bool isMasked = run.Options.Run.Encryption is not null
@@ -76,7 +76,9 @@ internal sealed class FixCohortStep : IRunStep
         return notice is null ? Merge(run, needs, ready) : Wait(run, notice);
     }
 
-    /// <summary>A column that all of the run's sites lack is a mistake in its file. It fails the run, so that the queue moves on.</summary>
+    /// <summary>
+    /// Fails the run if all of its sites lack a column. That is a mistake in the run file, and waiting would block the queue.
+    /// </summary>
     private static void RequireKnownColumns(RunScope run, IReadOnlyList<string> named, int sites)
     {
         if (run.Lane.Tables.Decisions.LackingColumns.FirstOrDefault(same => same.Count() >= sites && !named.Except(same).Any()) is { } all)
@@ -85,7 +87,7 @@ internal sealed class FixCohortStep : IRunStep
         }
     }
 
-    /// <summary>How many sites the run waits for; null if nobody has said it.</summary>
+    /// <summary>Returns the number of sites that the run waits for, or null if it is unspecified.</summary>
     private static int? Needed(RunScope run)
     {
         (int membersMin, int uploadsMin) = run.Lane.Progress.Quorum;
@@ -136,7 +138,7 @@ internal sealed class FixCohortStep : IRunStep
     {
         run.Wait(notice);
 
-        // Sites that are there answer within moments, and each answer changes the notice.
+        // Connected sites respond quickly and each response changes the notice, so log only notices that last.
         _shown = notice.Cause == _shown.Cause ? _shown : (notice.Cause, TimeProvider.System.GetTimestamp());
         bool isLasting = notice is RunNotice.TablesDiffer || TimeProvider.System.GetElapsedTime(_shown.Since) > PollInterval;
         if (isLasting && notice.Cause != _logged?.Cause)
@@ -152,12 +154,13 @@ internal sealed class FixCohortStep : IRunStep
     {
         string sites = string.Join(", ", study.Sites);
         run.Log.Event(LogLevel.Information, "cohort",
-            $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "under" : "without")} masks",
+            $"run {run.Name} analyses the rows of {sites}, {(study.IsMasked ? "with" : "without")} masks",
             ("run", run.Name), ("sites", sites), ("masked", study.IsMasked));
         if (run.Options.Run.Sites.Count == 0 && string.Join(", ", Connected(run).Except(study.Sites).Order()) is { Length: > 0 } others)
         {
             run.Log.Event(LogLevel.Warning, "cohort",
-                $"run {run.Name} has enough sites and begins without {others}. To wait for certain sites, name them in run.sites",
+                $"run {run.Name} has enough sites and begins without {others}. To wait for specific sites, list them in "
+                + "run.sites",
                 ("run", run.Name), ("without", others));
         }
     }

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Reports the end of a run that needs no training, such as one that an earlier leader has finished.</summary>
+/// <summary>Reports the end of a run that needs no training, such as one that an earlier leader finished.</summary>
 internal sealed class RecallEndStep(RunEnd end) : IRunStep
 {
     public Task RunAsync(RunScope run, CancellationToken cancellation)

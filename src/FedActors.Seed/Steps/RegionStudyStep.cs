@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// A region's part in a run of analyses: it fixes its own sites, joins the cohort above, and passes each query on.
+/// A region's part in an analysis run: it fixes its own sites, joins the parent's cohort and forwards each query.
 /// </summary>
 internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunStep
 {
@@ -29,7 +29,7 @@ internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunSt
         }, cancellation);
     }
 
-    /// <exception cref="RunAbandonedException">The run above wants something else by now.</exception>
+    /// <exception cref="RunAbandonedException">The parent run has changed or has begun without this region.</exception>
     private async Task<IReadOnlyList<string>> JoinCohortAsync(RunScope run, CancellationToken cancellation)
     {
         using var left = CancellationTokenSource.CreateLinkedTokenSource(cancellation);
@@ -39,7 +39,7 @@ internal sealed class RegionStudyStep(RunAbove above, StudyAbove study) : IRunSt
         {
             IReadOnlyList<string> sites =
                 await study.AwaitCohortAsync(gathering, () => run.Cohort?.Table, () => fixing.WaitsFor, cancellation)
-                ?? throw new RunAbandonedException("the run above has changed, or has begun without this region") { IsOutdated =
+                ?? throw new RunAbandonedException("the parent run has changed, or has begun without this region") { IsOutdated =
                     true };
             await gathering;
             return sites;

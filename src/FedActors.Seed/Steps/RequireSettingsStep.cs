@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Asks no site for a run of analyses that has begun with other settings than this seed's file has.</summary>
+/// <summary>
+/// Stops an analysis run before any site is contacted if it began with settings that differ from this seed node's file.
+/// </summary>
 internal sealed class RequireSettingsStep : IRunStep
 {
     public async Task RunAsync(RunScope run, CancellationToken cancellation)
@@ -12,8 +14,9 @@ internal sealed class RequireSettingsStep : IRunStep
 
         if (run.Term.Runs.Count == 1 && !QueryBlob.IsResult(run.Store.LastEntry(run.Name)!.Open(run.Store.Name)))
         {
-            // Another seed may have the right settings, and no other run would be disturbed.
-            run.Log.Event(LogLevel.Error, "aggregator-failed", $"this seed does not lead run {run.Name}: {conflict}", ("reason", conflict));
+            // Resign: another seed node may have the right settings, and no other run would be disturbed.
+            run.Log.Event(LogLevel.Error, "aggregator-failed", $"this seed node cannot lead run {run.Name}: "
+                + $"{conflict}", ("reason", conflict));
             await run.Term.ResignAsync(conflict);
         }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Which steps a run has. A new kind of step is a class in this folder and an entry here.</summary>
+/// <summary>Selects the steps of a run. To add a step, add a class to this folder and an entry here.</summary>
 internal static class RunSteps
 {
     public static IReadOnlyList<IRunStep> Of(PlannedRun run) => run switch

@@ -1,16 +1,17 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Scores the exported model of a run that masks its updates. Each site evaluates the model on its test rows and reports only
-/// that it has done so; one masked round then adds up the results. A failure here does not fail the run.
+/// Scores the exported model of a masked run. Each site evaluates the model on its test rows and reports only that it has done
+/// so; one masked round then sums the results. A failure here does not fail the run.
 /// </summary>
 internal sealed class ScoreStep : IRunStep
 {
-    // Evaluating a million rows takes seconds. A site that has left with the run is not waited for longer than the others took.
+    // Evaluating a million rows takes seconds. Once there is a quorum, the remaining sites get only as long again, because they
+    // may have exited with the run.
     private static readonly TimeSpan EvaluateMax = TimeSpan.FromMinutes(1), ReturnMax = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan OthersMin = TimeSpan.FromSeconds(3), AddMax = TimeSpan.FromSeconds(30);
 
-    /// <summary>Whether a run that has ended so has scores to add up which the store lacks.</summary>
+    /// <summary>Whether the ended run has scores to sum that are not in the store yet.</summary>
     public static bool IsDue(FederationStore store, FederationOptions run, RunEnd end) =>
         end is { Reason: not RunEndReason.Failed, CommittedRounds: > 0 } && run.Study is null && ScoresRun.Follows(run)
         && NamedScores(store, run.Name) is null
@@ -39,7 +40,7 @@ internal sealed class ScoreStep : IRunStep
 
     private static async Task ScoreAsync(RunScope run, RoundRecord last, CancellationToken cancellation)
     {
-        // A node whose script has its own data asks for no briefs, but one that has masked metrics knows this round.
+        // A node whose script has its own data does not poll for briefs, but it supports this round if it has masked metrics.
         ClientId[] connected = [.. run.Lane.Connected];
         ClientId[] sites = [.. connected.Where(site => last.Metrics.TestedSites is not null || run.Lane.Tables.IsAsking(site))];
         if (connected.Length > 0 && sites.Length == 0)
@@ -50,10 +51,10 @@ internal sealed class ScoreStep : IRunStep
         int quorum = run.Options.Run.UploadsMin;
         JudgedModel[] results = Participants(await EvaluateAsync(run, sites, cancellation), quorum);
         string? problem = results.DistinctBy(each => (each.Classes, each.Outputs)).Count() > 1
-            ? "the sites' models do not tell the same classes"
+            ? "the sites' models have different classes"
             : results.Length < quorum
-            ? $"only {Figures.Count(results.Length, "site")} can say it, and run.uploads-min is {quorum}"
-            : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites can say it" : null;
+            ? $"only {Figures.Count(results.Length, "site")} evaluated it, and run.uploads-min is {quorum}"
+            : results.Length > ScoreDigits.SitesMax ? $"more than {ScoreDigits.SitesMax} sites evaluated it" : null;
         if (problem is null)
         {
             await AddAsync(run, last, results, cancellation);
@@ -64,7 +65,9 @@ internal sealed class ScoreStep : IRunStep
         }
     }
 
-    /// <param name="sites">The nodes that were in the run at its end; none if this seed has led only since then.</param>
+    /// <param name="sites">
+    /// The nodes that were in the run at its end; empty if this seed node became the leader afterwards.
+    /// </param>
     private static async Task<JudgedModel[]> EvaluateAsync(RunScope run, ClientId[] sites, CancellationToken cancellation)
     {
         (TableRegistry tables, RunOptions options) = (run.Lane.Tables, run.Options.Run);
@@ -100,7 +103,8 @@ internal sealed class ScoreStep : IRunStep
     }
 
     /// <summary>
-    /// The sites that have counts of answers; if they are too few, those that have named metrics, without their counts.
+    /// Returns the sites that have prediction counts or, if there are too few, those that have named metrics, with their counts
+    /// removed.
     /// </summary>
     private static JudgedModel[] Participants(JudgedModel[] results, int quorum)
     {
@@ -120,13 +124,13 @@ internal sealed class ScoreStep : IRunStep
         RunEnd end = await host.Result.WaitAsync(AddMax, cancellation);
         if (end.Reason != RunEndReason.RoundsDone || StoredColumns.Read(run.Store, end.Model) is not { } totals)
         {
-            throw new IOException($"adding it up has ended early: {end.Detail}");
+            throw new IOException($"summing the scores ended early: {end.Detail}");
         }
 
         if (results[0].HasScores)
         {
             SummedScores summed = ScoreDigits.Read(totals.Values)
-                ?? throw new IOException("the sites' parts do not belong together");
+                ?? throw new IOException("the sites' contributions are inconsistent");
             Publish(run, (last.Best?.Round ?? last.Round).Value, PublishedScores.Of(summed, scores.CellMin));
         }
 
@@ -134,7 +138,7 @@ internal sealed class ScoreStep : IRunStep
         {
             run.Lane.Progress.Exports.JudgeNamed(named.Round, named.Metrics.ByLabel());
             run.Log.Event(LogLevel.Information, "model",
-                $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, added up under masks",
+                $"run {run.Name}: {MetricText.Named(named.Metrics.ByLabel(), named.Round, named.Sites)}, summed with masks",
                 ("run", run.Name), ("round", named.Round), ("sites", named.Sites));
         }
     }
@@ -144,8 +148,8 @@ internal sealed class ScoreStep : IRunStep
         if (found.Metrics is not { } metrics)
         {
             run.Log.Event(LogLevel.Warning, "model",
-                $"run {run.Name}: the figures of the model of round {round} are withheld: "
-                    + "they rest on too few test rows (cell-min)",
+                $"run {run.Name}: the metrics of the model of round {round} are withheld: they are based on too few test rows "
+                + "(cell-min)",
                 ("run", run.Name), ("round", round), ("sites", found.Sites));
             return;
         }
@@ -153,18 +157,18 @@ internal sealed class ScoreStep : IRunStep
         run.Lane.Progress.Exports.Judge(round, metrics);
         string rows = $"{MetricText.Rows("test", metrics.Examples)} of {Figures.Count(found.Sites, "site")}";
         run.Log.Event(LogLevel.Information, "model",
-            $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, "
-                + $"added up under masks{MetricText.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
+            $"run {run.Name}: the model of round {round} has {MetricText.All(metrics)} on {rows}, summed with "
+            + $"masks{MetricText.Worst(found.WorstFrom, metrics.MeanAbsoluteError is null)}",
             ("run", run.Name), ("round", round), ("sites", found.Sites), ("examples", metrics.Examples),
             ("accuracy", metrics.Accuracy), ("auc", metrics.Auc), ("meanAbsoluteError", metrics.MeanAbsoluteError),
             ("r2", metrics.R2), ("worstFrom", found.WorstFrom), ("isApproximate", metrics.IsApproximate));
     }
 
-    /// <summary>The metrics of the sites' scripts, once they are added up.</summary>
+    /// <summary>Returns the summed metrics of the sites' scripts, or null if they have not been summed.</summary>
     private static PooledMetrics? NamedScores(FederationStore store, string run) =>
         store.LastEntry(run)?.Open(store.Name) is { } last ? StoredScores.NamedOf(last, store.Runs.All(), store) : null;
 
     private static void LogUnknown(RunScope run, string reason) => run.Log.Event(LogLevel.Warning, "model",
-        $"run {run.Name}: how good the last model is over all sites is not known: {reason}",
+        $"run {run.Name}: the last model's metrics over all sites are unavailable: {reason}",
         ("run", run.Name), ("reason", reason));
 }

@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Steps;
 
-/// <summary>Logs the rounds of a run of analyses, which have a purpose instead of a loss. Called on the aggregator's turn.</summary>
+/// <summary>
+/// Logs the rounds of an analysis run, which have a purpose instead of a loss. Called on the aggregator's thread.
+/// </summary>
 internal sealed class StudyLines(RunScope run, QueryOptions cohort)
 {
     private readonly RunLines _others = new(run.Log, run.Lane.NameOf, roundsMax: 0);
@@ -40,7 +42,7 @@ internal sealed class StudyLines(RunScope run, QueryOptions cohort)
                     ("model", record.NextModel.ToString()), ("epoch", record.Epoch.Value));
                 break;
             case RunEvent.RoundFailed failed:
-                // What follows says more: whom the run waits for, or which site has refused.
+                // Debug level only: the next message names the missing or refusing site.
                 run.Log.Event(LogLevel.Debug, "round-failed", $"round {failed.Round}, attempt {failed.Attempt} has failed: {failed.Reason}",
                     ("round", failed.Round.Value), ("attempt", failed.Attempt), ("reason", failed.Reason));
                 break;

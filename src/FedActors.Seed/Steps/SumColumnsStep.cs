@@ -1,7 +1,7 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Has the sites add up counts, means and squares of their columns in two rounds, and completes the schema with these scales.
+/// Sums the counts, means and squares of the sites' columns in two rounds, and completes the schema with the resulting scales.
 /// </summary>
 internal sealed class SumColumnsStep : IRunStep
 {
@@ -19,26 +19,26 @@ internal sealed class SumColumnsStep : IRunStep
             }
             catch (SiteDeclinedException error)
             {
-                // The others begin again, so that the site has no part in their schema or scales.
-                run.Log.Event(LogLevel.Warning, "columns", $"the sites agree on their columns again: {error.Message}",
+                // Start again without that site, so that it does not affect the schema or the scales.
+                run.Log.Event(LogLevel.Warning, "columns", $"the sites must agree on their columns again: {error.Message}",
                     ("reason", error.Message));
                 _restarts++;
-                _ = run.Aggregator.StopAsync("the sites agree on their columns again");
+                _ = run.Aggregator.StopAsync("the sites must agree on their columns again");
                 await new DescribeStep(isAgain: true).RunAsync(run, cancellation);
                 continue;
             }
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
-                    $"columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.",
+                    $"cannot sum the columns: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.",
                     ("reason", error.Message));
                 run.Columns = AgreedColumns.Unscaled(draft);
             }
 
             run.CloseSessions(
-                new Refusal(Reasons.RunEnded, "the columns of all sites are added up", Retryable: true,
+                new Refusal(Reasons.RunEnded, "the column sums are complete", Retryable: true,
                     RetryAfterMilliseconds: 100),
-                Lane.NotYet("the run begins at this moment"));
+                Lane.NotYet("the run is starting"));
         }
     }
 
@@ -54,7 +54,7 @@ internal sealed class SumColumnsStep : IRunStep
             : MaskedTotalsAsync(run, sums, draft, giving, cancellation));
         FederationStatistics found = FederationStatistics.Of(new ColumnLayout(draft), totals.Values, cellMin);
         int counted = StoredColumns.SitesOf(run.Store, sums.Run.RunId);
-        string sites = counted < wanted ? $"{counted} of {wanted} sites are counted, because others were not in time"
+        string sites = counted < wanted ? $"{counted} of {wanted} sites are counted, because the others were late"
             : "all sites are counted";
         run.Log.Event(counted < wanted ? LogLevel.Warning : LogLevel.Information, "columns",
             $"{found.Rows} rows of {sites}; numbers are scaled by their means and deviations", ("rows", found.Rows),
@@ -63,8 +63,9 @@ internal sealed class SumColumnsStep : IRunStep
     }
 
     /// <summary>
-    /// Sites unmask sums that start from the same model only twice. So runs with the same columns add them up one after the
-    /// other, and if the first round shows unchanged tables, the result of the second is taken from the store.
+    /// Returns the masked column totals. Sites unmask sums that start from the same model only twice. Runs with the same
+    /// columns therefore take turns, and if the first round shows unchanged tables, the second round's result is reused from
+    /// the store.
     /// </summary>
     private static async Task<ModelVector> MaskedTotalsAsync(
         RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
@@ -96,7 +97,7 @@ internal sealed class SumColumnsStep : IRunStep
         StoredColumns.Read(run.Store, await SumAsync(run, sums, draft, giving, cancellation))
             ?? throw new IOException("the sums are not in the store");
 
-    /// <summary>Leads the rounds that add up the columns, and returns the digest of the totals.</summary>
+    /// <summary>Leads the rounds that sum the columns, and returns the digest of the totals.</summary>
     /// <exception cref="SiteDeclinedException">One of the sites no longer takes part.</exception>
     private static async Task<Sha256Digest> SumAsync(
         RunScope run, FederationOptions sums, SchemaDraft draft, IReadOnlyList<ReportedTable> giving,
@@ -127,16 +128,16 @@ internal sealed class SumColumnsStep : IRunStep
             cancellation.ThrowIfCancellationRequested();
         }
 
-        // Nodes of earlier releases say that they refuse a run only when they are given a task.
+        // Nodes of earlier releases report that they refuse a run only when they receive a task.
         bool isDone = ending is { IsCompletedSuccessfully: true, Result.Reason: RunEndReason.RoundsDone };
         if (!isDone && (byPolicy is not null || !tables.AllGiveSums(giving)))
         {
-            throw new SiteDeclinedException(byPolicy ?? "a site has pulled out while they were added up");
+            throw new SiteDeclinedException(byPolicy ?? "a site withdrew while the columns were being summed");
         }
 
         RunEnd end = await ending.WaitAsync(TimeSpan.Zero, cancellation);
         return end.Reason == RunEndReason.RoundsDone ? end.Model
-            : throw new IOException($"adding up columns has ended early: {end.Detail}");
+            : throw new IOException($"summing the columns ended early: {end.Detail}");
     }
 
     private sealed class SiteDeclinedException(string message) : Exception(message);

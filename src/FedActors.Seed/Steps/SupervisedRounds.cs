@@ -2,7 +2,7 @@ using System.Runtime.ExceptionServices;
 
 namespace FedActors.Seed.Steps;
 
-/// <summary>Leads a run's own rounds until it ends. An aggregator that crashes is started again, and resumes from the journal.</summary>
+/// <summary>Leads a run's rounds until it ends. A crashed aggregator is restarted and resumes from the journal.</summary>
 internal sealed class SupervisedRounds(RunScope run)
 {
     private static readonly TimeSpan RestartMin = TimeSpan.FromSeconds(1), RestartMax = TimeSpan.FromSeconds(30);
@@ -29,7 +29,7 @@ internal sealed class SupervisedRounds(RunScope run)
         }
     }
 
-    /// <summary>Passes the aggregator's events to status, log and exporters.</summary>
+    /// <summary>Forwards the aggregator's events to the status, the log and the exporters.</summary>
     /// <param name="log">Logs an event.</param>
     public AggregatorHostOptions Observed(AggregatorHostOptions options, Action<Instant, RunEvent> log)
     {
@@ -37,14 +37,14 @@ internal sealed class SupervisedRounds(RunScope run)
         return options with
         {
             Corrected = before => run.Log.Event(LogLevel.Warning, "corrected",
-                $"the run has no committed round yet and takes this seed's settings; it had {before}", ("before", before)),
+                $"the run has no committed round yet and takes this seed node's settings; it had {before}", ("before", before)),
             Opened = (_, last, wish) =>
             {
                 run.ShowStored(last, wish);
                 if (last is not null)
                 {
                     run.Log.Event(LogLevel.Information, "resumed",
-                        $"the run goes on after round {last.Round}, model {last.NextModel.Short}",
+                        $"the run resumes after round {last.Round}, model {last.NextModel.Short}",
                         ("round", last.Round.Value), ("model", last.NextModel.ToString()));
                 }
             },
@@ -64,16 +64,16 @@ internal sealed class SupervisedRounds(RunScope run)
         };
     }
 
-    /// <summary>Returns when the aggregator may be started again; throws if that would not help.</summary>
+    /// <summary>Returns when the aggregator may be restarted, or throws if a restart would not help.</summary>
     private async Task RecoverAsync(Exception cause, CancellationToken cancellation)
     {
-        string bug = cause is InvariantBrokenException ? " This is a bug of the program." : "";
+        string bug = cause is InvariantBrokenException ? " This is a bug in FedActors." : "";
         run.Log.Event(LogLevel.Error, "aggregator-failed",
-            $"the aggregator of epoch {run.Term.Epoch} has ended: {cause.Message}{bug}",
+            $"the aggregator of epoch {run.Term.Epoch} failed: {cause.Message}{bug}",
             ("epoch", run.Term.Epoch.Value), ("reason", cause.Message));
         if (IsFaultOfThisSeed(cause) && run.Term.Runs.Count == 1)
         {
-            // Another seed may be able to lead the run, and there is no other run that a change of leader would disturb.
+            // Resign: another seed node may be able to lead the run, and a failover would disturb no other run.
             await run.Term.ResignAsync(cause.Message);
         }
 
@@ -82,14 +82,14 @@ internal sealed class SupervisedRounds(RunScope run)
             ExceptionDispatchInfo.Throw(cause);
         }
 
-        run.CloseSessions(Lane.NotYet("the run's aggregator starts again", retryMilliseconds: 500));
+        run.CloseSessions(Lane.NotYet("the run's aggregator is restarting", retryMilliseconds: 500));
         await run.Aggregator.StopAsync(cause.Message);
         run.Wait(new RunNotice.AggregatorRestarts(cause.Message));
         await Task.Delay(_restartAfter, cancellation);
         _restartAfter = _restartAfter * 2 < RestartMax ? _restartAfter * 2 : RestartMax;
     }
 
-    /// <summary>This seed lacks the memory, or its file has other settings than the run began with.</summary>
+    /// <summary>Whether this seed node lacks memory, or its file differs from the settings that the run began with.</summary>
     private bool IsFaultOfThisSeed(Exception cause) => cause is OutOfMemoryException
         || (cause is MalformedInputException && run.Options.Run.StartedBy is null
             && run.Store.Runs.Find(run.Name) is { } known && known.Configuration != run.Options.Configuration);

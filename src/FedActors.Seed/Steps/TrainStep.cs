@@ -5,14 +5,14 @@ namespace FedActors.Seed.Steps;
 
 /// <summary>Leads the rounds that train the run's model.</summary>
 /// <param name="above">The parent federation, if this one is a region.</param>
-/// <param name="brief">What nodes are told, if the run's own options do not say it.</param>
+/// <param name="brief">The brief for nodes, if it does not follow from the run's own options.</param>
 internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) : IRunStep
 {
-    /// <summary>The run's options with the schema that its sites have agreed on.</summary>
+    /// <summary>Returns the run's options with the schema that its sites agreed on.</summary>
     public static FederationOptions OptionsOf(RunScope run) =>
         run.Columns is { } agreed ? run.Options with { Data = run.Options.Data with { AgreedSchema = agreed.Schema } } : run.Options;
 
-    /// <summary>What nodes need to train under these options.</summary>
+    /// <summary>Returns the brief that nodes need to train with these options.</summary>
     public static RunBrief BriefOf(RunScope run, FederationOptions options) => new(options.Name, RunStage.Train)
     {
         Schema = run.Columns is null ? options.Data.Schema : run.Columns.Schema,
@@ -26,8 +26,8 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
     {
         FederationOptions options = OptionsOf(run);
 
-        // Nodes read their rows while this seed opens the run.
-        run.CloseSessions(Lane.NotYet("the run begins at this moment"));
+        // Send the brief first, so that nodes load their rows while this seed node opens the run.
+        run.CloseSessions(Lane.NotYet("the run is starting"));
         run.Brief(brief ?? BriefOf(run, options));
         SeedTask task = (run.Columns is null ? run.Plan.Task : null) ?? FederatedTaskFactory.CreateForSeed(options);
         if (Approximation.Of(FederatedTaskFactory.CardOf(options)) is { } notice)
@@ -55,7 +55,7 @@ internal sealed class TrainStep(RunAbove? above = null, RunBrief? brief = null) 
             return await run.Aggregator.Start(options).Result.WaitAsync(cancellation);
         }
 
-        // A brief does not name the tensors, so only the link to the parent finds that they differ.
+        // A brief does not list the tensors, so a mismatch is detected only by the link to the parent.
         var bridge = new RegionBridge();
         AggregatorHost host = run.Aggregator.Start(options with { Above = bridge, Asking = run.Plan.Asking });
         await using RegionLink link = above.Join(

@@ -1,8 +1,8 @@
 namespace FedActors.Seed.Steps;
 
 /// <summary>
-/// Cross-validates a trained model before the run's own rounds: a sub-run trains each fold, and a computation scores the held-out
-/// rows. Each has a journal, so a new leader continues where the last one was.
+/// Cross-validates a model before the run's own rounds: a sub-run trains each fold, and a computation scores the held-out rows.
+/// Each has a journal, so a new leader resumes where the last one stopped.
 /// </summary>
 internal sealed class ValidateStep : IRunStep
 {
@@ -30,12 +30,12 @@ internal sealed class ValidateStep : IRunStep
         await ScoreAsync(run, main, new FoldModels(start, models, TrainingAlone.Of(main.Run)), cancellation);
     }
 
-    /// <summary>Has the sites report in, unless they have just done so to agree on their columns.</summary>
+    /// <summary>Waits for the sites to register, unless they have just done so to agree on their columns.</summary>
     private static async Task RequireTablesAsync(RunScope run, CancellationToken cancellation)
     {
         if (run.Columns is null)
         {
-            run.CloseSessions(Lane.NotYet("the sites report for the validation first"));
+            run.CloseSessions(Lane.NotYet("the sites must register for the validation first"));
             run.Term.WhileLeading(() => run.Lane.Tables.Gather(new RunBrief(run.Name, RunStage.Wait)));
             int Needed() => run.Lane.Progress.Quorum is var (members, uploads) ? Math.Max(members, uploads) : 0;
             await SitesAsync(run, Needed, cancellation);
@@ -44,8 +44,8 @@ internal sealed class ValidateStep : IRunStep
         if (run.Lane.Tables.Present.FirstOrDefault(site => site.HasOwnData) is { } other)
         {
             throw new MalformedInputException(
-                "validation.folds", $"{other.Site} is a region or has data of its own, and cannot hold rows "
-                + "out. Remove validation.folds, or use analysis.kind = glm.");
+                "validation.folds", $"{other.Site} is a region or loads its own data, so it cannot hold out rows. Remove "
+                    + "validation.folds, or use analysis.kind = glm.");
         }
     }
 
@@ -85,7 +85,7 @@ internal sealed class ValidateStep : IRunStep
             Weights(run, fold.Name, task, last.Best?.Model ?? last.NextModel), (last.Best?.Round ?? last.Round).Value);
     }
 
-    /// <summary>If a site refuses, the run has no scores, and still trains its model.</summary>
+    /// <summary>Scores the held-out rows. If a site refuses, the run has no scores but still trains its model.</summary>
     private static async Task ScoreAsync(RunScope run, FederationOptions main, FoldModels models, CancellationToken cancellation)
     {
         FederationOptions scores = ValidationRuns.Scores(main);
@@ -127,11 +127,11 @@ internal sealed class ValidateStep : IRunStep
         };
     }
 
-    /// <summary>Leads a sub-run to its end, and passes on to it that an operator pauses or resumes the run.</summary>
+    /// <summary>Leads a sub-run to its end, forwarding operators' pause and resume commands to it.</summary>
     private static async Task<RunEnd> LeadAsync(
         RunScope run, AggregatorHostOptions options, RunBrief brief, string step, CancellationToken cancellation)
     {
-        // A node that asks for no briefs knows no folds, and would train on all its rows.
+        // A node that does not poll for briefs is unaware of folds and would train on all its rows.
         var unaware = new Refusal(Reasons.ColumnsFirst, "the sites cross-validate the model first; connect again.",
             Retryable: true, RetryAfterMilliseconds: 300);
         run.Log.Event(LogLevel.Information, "validation", $"run {run.Name}: {step}", ("run", run.Name));
@@ -163,9 +163,9 @@ internal sealed class ValidateStep : IRunStep
         {
             RunEvent.RoundCommitted { Record.Round: var round } => new RunNotice.Validating($"{step}, after round {round}"),
             RunEvent.WaitingForMembers { Missing: [_, ..] missing } =>
-                new RunNotice.Validating($"{step} waits for {string.Join(", ", missing.Select(run.Lane.NameOf))}"),
+                new RunNotice.Validating($"{step} is waiting for {string.Join(", ", missing.Select(run.Lane.NameOf))}"),
             RunEvent.WaitingForMembers waiting =>
-                new RunNotice.Validating($"{step} waits for nodes, {waiting.Members} of {waiting.Needed} are here"),
+                new RunNotice.Validating($"{step} is waiting for nodes: {waiting.Members} of {waiting.Needed} are connected"),
             RunEvent.RoundFailed failed => new RunNotice.AttemptFailed(
                 failed.Round.Value, failed.Attempt, $"in {step}: {run.Lane.WithNames(failed.Reason)}"),
             RunEvent.Paused => new RunNotice.Paused(),

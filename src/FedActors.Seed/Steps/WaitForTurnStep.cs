@@ -16,7 +16,8 @@ internal sealed class WaitForTurnStep : IRunStep
                 run.Log.Event(LogLevel.Information, "waiting", notice.Cause, ("after", holder.RunId),
                     ("population", notice.Population));
                 run.CloseSessions(
-                    Lane.NotYet("the run waits for another run that spends the same privacy budget", retryMilliseconds: 500));
+                    Lane.NotYet("the run is waiting for another run that spends the same privacy "
+                        + "budget", retryMilliseconds: 500));
             }
 
             await LeaderTerm.WaitAsync(changed, cancellation);

@@ -2,29 +2,33 @@ using System.Text.Json.Serialization;
 
 namespace FedActors.Seed.Tables;
 
-/// <summary>The sites and columns of a run of analyses. It is stored before the first query, and every later leader uses it.</summary>
-/// <param name="Clients">The number of each of the study's sites, in their order.</param>
-/// <param name="Promised">The fewest sites that the run's description promises.</param>
+/// <summary>
+/// The sites and columns of an analysis run. They are stored before the first query and reused by every later leader.
+/// </summary>
+/// <param name="Clients">The client number of each of the study's sites, in the same order.</param>
+/// <param name="Promised">The minimum number of sites that the run's description guarantees.</param>
 internal sealed record FixedCohort(Study Study, IReadOnlyList<int> Clients, int Promised)
 {
-    /// <summary>The digest of the description that the sites have accepted.</summary>
+    /// <summary>The digest of the description that the sites accepted.</summary>
     public string? Description { get; init; }
 
-    /// <summary>What each site had to permit.</summary>
+    /// <summary>The permissions required from each site.</summary>
     public SitePermissions Permissions { get; init; }
 
-    /// <summary>How a region describes these sites to the run above, which agrees on the columns; null outside a region.</summary>
+    /// <summary>
+    /// A region's description of these sites for the parent run, which merges the columns. Null outside a region.
+    /// </summary>
     public SiteTable? Table { get; init; }
 
-    /// <summary>Null before the cohort is fixed.</summary>
+    /// <summary>Returns the stored cohort, or null if it is not fixed yet.</summary>
     public static FixedCohort? Find(FederationStore store, string run, Sha256Digest configuration) =>
         store.Cohorts.Find(run, configuration) is { } text ? Read(text) : null;
 
-    /// <summary>What sites decide on, for a run that waits for so many of them.</summary>
+    /// <summary>Returns the description that sites decide on, for a run with the given number of sites.</summary>
     public static RunDescription DescriptionOf(FederationOptions options, int sites) => RunDescription.Of(
         (options with { Run = options.Run with { CohortSize = sites, UploadsMin = sites, MembersMin = sites } }).ForStudyOf(sites));
 
-    /// <summary>Stores it, and returns the cohort that holds: an earlier leader may have been first.</summary>
+    /// <summary>Stores the cohort and returns the one in effect, which an earlier leader may have stored first.</summary>
     public FixedCohort Fix(FederationStore store, FederationOptions run) =>
         Read(store.Cohorts.Fix(run.Name, run.Configuration, JsonSerializer.Serialize(this, CohortJson.Default.FixedCohort)));
 

@@ -1,11 +1,11 @@
 namespace FedActors.Seed.Tables;
 
-/// <summary>What the seed may publish of the scores that sites have added up under masks.</summary>
-/// <param name="Metrics">Null if every figure would rest on too few rows.</param>
+/// <summary>The publishable part of the scores that sites summed with masks.</summary>
+/// <param name="Metrics">Null if every metric would be based on too few rows.</param>
 /// <param name="WorstFrom">See <see cref="SummedScores.WorstFrom"/>.</param>
 internal sealed record PublishedScores(ModelMetrics? Metrics, int Sites, double? WorstFrom)
 {
-    /// <summary>Applies to the totals the rule that a site applies to an unmasked report.</summary>
+    /// <summary>Applies to the totals the same disclosure rule that a site applies to an unmasked report.</summary>
     public static PublishedScores Of(SummedScores summed, int cellMin, IReadOnlyList<string>? classNames = null)
     {
         ModelMetrics exact = ModelMetrics.Of(summed.Counts, classNames);

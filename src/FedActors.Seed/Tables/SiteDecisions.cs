@@ -1,6 +1,8 @@
 namespace FedActors.Seed.Tables;
 
-/// <summary>The sites that do not take part in the present run yet, as they keep saying. Safe for many threads.</summary>
+/// <summary>
+/// Tracks the sites that have not accepted the current run, from their repeated decision messages. Thread-safe.
+/// </summary>
 internal sealed class SiteDecisions(TimeProvider time)
 {
     private const int NamedMax = 5, ReasonLengthMax = 400;
@@ -12,7 +14,7 @@ internal sealed class SiteDecisions(TimeProvider time)
     private readonly SortedDictionary<ClientId, Said> _said = [];
     private IReadOnlyList<string> _only = [];
 
-    /// <summary>Told a sentence when a site begins to wait or declines.</summary>
+    /// <summary>Called with the site's name and a sentence when a site starts waiting for approval or declines.</summary>
     public Action<string, string>? Changed { get; set; }
 
     public void Hear(PeerIdentity node, Acceptance decision, string? reason)
@@ -26,7 +28,7 @@ internal sealed class SiteDecisions(TimeProvider time)
                 return;
             }
 
-            // A site that reads its data again has not changed its mind yet.
+            // A site that is re-reading its data keeps its earlier refusal.
             Said? before = _said.GetValueOrDefault(node.Client!.Value);
             said = decision == Acceptance.Considering && before is { Decision: Acceptance.Declined } ? before with { At = said.At } : said;
             isNews = said.Sentence != before?.Sentence && decision is Acceptance.Waiting or Acceptance.Declined;
@@ -39,7 +41,7 @@ internal sealed class SiteDecisions(TimeProvider time)
         }
     }
 
-    /// <summary>Another run or description has come, on which sites decide again.</summary>
+    /// <summary>Clears all decisions, because sites must decide again on a new run or description.</summary>
     public void Clear()
     {
         lock (_gate)
@@ -49,13 +51,16 @@ internal sealed class SiteDecisions(TimeProvider time)
         }
     }
 
-    /// <summary>Only these sites take part in the present run, so the decisions of others are not reported. Empty means any.</summary>
+    /// <summary>Limits reporting to the sites that take part in the current run. An empty list means all sites.</summary>
     public void Restrict(IReadOnlyList<string> sites) => _gate.Read(() => _only = sites);
 
-    /// <summary>How many sites are there and refuse the run by their policy. They count for <c>run.members-min</c>, because waiting would not help.</summary>
+    /// <summary>
+    /// The number of connected sites whose policy refuses the run. They count towards <c>run.members-min</c>, because waiting
+    /// would not help.
+    /// </summary>
     public int RefusedByPolicy => Current().Count(said => said.Decision == Acceptance.Declined && said.Reason.StartsWith("policy: ", StringComparison.Ordinal));
 
-    /// <summary>The sites that wait for a person's decision or decline.</summary>
+    /// <summary>The sites that are waiting for a person's approval or have declined.</summary>
     public IEnumerable<string> Objecting => Current().Where(said => said.Decision != Acceptance.Considering).Select(said => said.Site);
 
     /// <summary>The sites that decline because they lack a column, grouped by their reason.</summary>
@@ -65,7 +70,10 @@ internal sealed class SiteDecisions(TimeProvider time)
 
     public bool Any(Acceptance decision) => Current().Any(said => said.Decision == decision);
 
-    /// <summary>A sentence for each site that waits, declines or still reads its data; those that wait come first.</summary>
+    /// <summary>
+    /// Returns a sentence for each site that awaits approval, declines or is still reading its data. Those awaiting approval
+    /// come first.
+    /// </summary>
     public IReadOnlyList<string> Sentences()
     {
         Said[] all = [.. Current().OrderBy(said => said.Decision != Acceptance.Waiting)];

@@ -2,11 +2,13 @@ namespace FedActors.Seed.Tables;
 
 internal static class StoredColumns
 {
-    /// <summary>How a run reads tables, as it was written or agreed.</summary>
+    /// <summary>Returns a run's schema, whether configured or agreed.</summary>
     public static RunColumns SchemaOf(RegisteredRun run) =>
         OptionsOf(run) is { } options ? new RunColumns(options.Data.SchemaInForce, ModelTerms.Of(options.Model) with { Loss = FederatedTaskFactory.CardOf(options).Architecture?.Loss }) : new RunColumns(null, null);
 
-    /// <summary>What may be published of the sites' rows beside the statistics of earlier runs; null if they were not added up.</summary>
+    /// <summary>
+    /// Returns the column statistics that may be published, given those of earlier runs. Null if the columns were not summed.
+    /// </summary>
     public static FederationStatistics? StatisticsOf(string run, IReadOnlyList<RegisteredRun> known, FederationStore store)
     {
         List<FederationStatistics> published = [];
@@ -35,14 +37,15 @@ internal static class StoredColumns
         return null;
     }
 
-    /// <summary>How many sites were in time for each round of a run that adds up columns.</summary>
+    /// <summary>Returns the smallest number of sites counted in any round of a column-sum run.</summary>
     public static int SitesOf(FederationStore store, string sums) =>
         Enumerable.Range(1, ColumnLayout.Rounds).Select(round => RecordOf(store, sums, round)).OfType<RoundRecord>().Select(record => record.Accepted.Count).DefaultIfEmpty(0).Min();
 
     public static bool IsRepeated(FederationOptions sums, IReadOnlyList<RegisteredRun> known) => Alike(sums, known).Any();
 
     /// <summary>
-    /// What an earlier run found whose first round came to the same sums: the tables are as they were then. Sites open masked sums that start from the same model only twice.
+    /// Returns the totals of an earlier run whose first round gave the same sums, which shows that the tables are unchanged.
+    /// Reuse is necessary because sites unmask sums that start from the same model only twice.
     /// </summary>
     public static ModelVector? SumsBefore(FederationOptions sums, Sha256Digest first, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
         Alike(sums, known).Where(run => RecordOf(store, run.RunId, 1)?.NextModel == first).Select(run => SumsOf(store, run)).FirstOrDefault(vector => vector is not null);
@@ -81,17 +84,17 @@ internal static class StoredColumns
         }
         catch (Exception error) when (error is HoconException or MalformedInputException)
         {
-            // A run of another release, whose settings this one does not know.
+            // The run was written by another release, whose settings this one cannot read.
             return null;
         }
     }
 }
 
-/// <summary>What the store knows of how good the last model of a run is whose updates are masked.</summary>
+/// <summary>Reads the stored scores of a masked run's last model.</summary>
 internal static class StoredScores
 {
-    /// <summary>What the sites have added up; null where they have not.</summary>
-    /// <param name="round">Its last committed round: scores of an earlier one are those of another model.</param>
+    /// <summary>Returns the scores that the sites summed, or null if there are none.</summary>
+    /// <param name="round">The run's last committed round. Scores of an earlier round belong to a different model.</param>
     public static PublishedScores? Of(
         string run, int round, IReadOnlyList<RegisteredRun> known, FederationStore store, IReadOnlyList<string>? classNames = null)
     {
@@ -107,7 +110,7 @@ internal static class StoredScores
         return null;
     }
 
-    /// <summary>The scripts' metrics of the exported model that the sites have added up; null if they have not.</summary>
+    /// <summary>Returns the scripts' summed metrics for the exported model, or null if there are none.</summary>
     /// <param name="last">The run's last record.</param>
     public static PooledMetrics? NamedOf(RoundRecord last, IReadOnlyList<RegisteredRun> known, FederationStore store) =>
         SubRuns.OfScores(known, last.RunId, last.Round.Value)

@@ -1,16 +1,18 @@
 namespace FedActors.Seed.Tables;
 
 /// <summary>
-/// Keeps what sites say of their tables, and tells each what the run that is led wants of it. A node that knows the last answer waits here for the next one. What a node has
-/// said counts for one run, and as long as its process lives: the next may have another file. Safe for many threads.
+/// Collects the sites' table descriptions and serves the current run's brief. A node that already has the latest brief
+/// long-polls for the next one. A description is valid for one run and one node process, because the next process may have a
+/// different file. Thread-safe.
 /// </summary>
-/// <param name="notLeading">Why this seed has nothing to tell; null while it leads.</param>
+/// <param name="notLeading">Returns the refusal to send if this seed node is not the leader; null while it leads.</param>
 internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time) : ITableRegistry
 {
-    // Shorter than a client waits for an answer.
+    // The long-poll timeout is shorter than a node's request timeout.
     private static readonly TimeSpan NewsMax = TimeSpan.FromSeconds(2), GoneAfter = TimeSpan.FromSeconds(6);
 
-    // A node that is in a run still, as after a restart of the seed, knocks before it asks what is wanted.
+    // A node that is still in a run, for example after a seed node restart, opens a session before it polls for a brief. This
+    // is how long it has to poll.
     private static readonly TimeSpan MaySpeakFor = TimeSpan.FromSeconds(3);
 
     private readonly Lock _gate = new();
@@ -31,22 +33,22 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     public Action? Heard { get; set; }
 
-    /// <summary>Told the name of a node whose file does not fit, and why.</summary>
+    /// <summary>Called with the name of a node whose data file does not match, and the reason.</summary>
     public Action<string, string>? MisfitReport { get; set; }
 
-    /// <summary>The nodes whose files do not fit, with why, until they are back with others.</summary>
+    /// <summary>The nodes whose data files do not match, with the reasons, until they reconnect with other files.</summary>
     public IReadOnlyList<string> Misfits => _gate.Read<IReadOnlyList<string>>(() => [.. _told.Values.Where(told => told.Flaw is not null).Select(told => $"{told.Site}: {told.Flaw}")]);
 
-    /// <summary>The sites that are here, by number.</summary>
+    /// <summary>The sites that are present, ordered by client number.</summary>
     public IReadOnlyList<ReportedTable> Present => _gate.Read<IReadOnlyList<ReportedTable>>(() => [.. _told.Values.Where(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter && (told.ReadsSchema || time.GetElapsedTime(told.SinceAt, told.HeardAt) >= MaySpeakFor))]);
 
-    /// <summary>How many nodes ask here what is wanted, because no run lets them in yet.</summary>
+    /// <summary>The number of nodes that are polling here because no run admits them yet.</summary>
     public int Waiting => _gate.Read<int>(() => _brief is { Stage: RunStage.Wait } ? _told.Values.Count(told => told.Flaw is null && time.GetElapsedTime(told.HeardAt) < GoneAfter) : 0);
 
-    /// <summary>The sites that have judged the last model since they were asked to, by number.</summary>
+    /// <summary>The sites that have evaluated the last model since it was requested, by client number.</summary>
     public IReadOnlyDictionary<ClientId, JudgedModel> Judged => _gate.Read<IReadOnlyDictionary<ClientId, JudgedModel>>(() => new SortedDictionary<ClientId, JudgedModel>(_judged));
 
-    /// <summary>Whether that node asks here what a run wants of it; others train as their own file says.</summary>
+    /// <summary>Whether the node polls for briefs. Other nodes train according to their own configuration.</summary>
     public bool IsAsking(ClientId node) => _gate.Read(() => _askers.Contains(node));
 
     public IReadOnlyList<string> Asking =>
@@ -61,13 +63,13 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
         string what = brief.Description.Study is null ? "cross-validated scores" : "analyses";
         _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
-        Decisions.Hear(node, Acceptance.Declined, $"its node is of an earlier release, which cannot compute {what}; upgrade it");
+        Decisions.Hear(node, Acceptance.Declined, $"its node runs an earlier release, which cannot compute {what}; upgrade it");
         return new Refusal(Reasons.NotInCohort,
             $"run {brief.Description.Run} computes {what}, which need protocol version {ProtocolVersion.Queries}. Upgrade this node to take part; "
             + "until then it waits for the next run.", Retryable: true, RetryAfterMilliseconds: 1000);
     }
 
-    /// <summary>A run has ended whose last model every node judges now.</summary>
+    /// <summary>Asks every node to evaluate the last model of an ended run.</summary>
     public void Judge(RunBrief brief)
     {
         lock (_gate)
@@ -77,8 +79,8 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
     }
 
-    /// <summary>A run begins, for which every node has to say anew what its table is like.</summary>
-    /// <param name="isAgain">Whether the same run begins again, so that files which did not fit still do not.</param>
+    /// <summary>Begins a run, for which every node must describe its table again.</summary>
+    /// <param name="isAgain">Whether the same run is restarting, in which case reports of mismatched files are kept.</param>
     public void Gather(RunBrief brief, bool isAgain = false)
     {
         lock (_gate)
@@ -92,7 +94,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
     }
 
-    /// <summary>From now on the briefs of that run carry this description, on which sites decide.</summary>
+    /// <summary>Sets the description that the run's briefs carry and that sites decide on.</summary>
     public void Describe(RunDescription description)
     {
         Sha256Digest digest = description.Digest();
@@ -116,13 +118,15 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     public bool AllGiveSums(IEnumerable<ReportedTable> sites) =>
         _gate.Read(() => _told.Values.Where(told => told.Table is { GivesSums: true }).Select(told => told.Site).ToHashSet()).IsSupersetOf(sites.Select(site => site.Site));
 
-    /// <summary>Whether no run has begun with what sites have said.</summary>
+    /// <summary>Whether no run has begun with the current descriptions.</summary>
     private bool IsOpen => _brief is null or { Stage: RunStage.Wait or RunStage.Ended };
 
-    /// <summary>A first brief follows in a moment. Until then nodes wait for it, instead of being sent to other seeds.</summary>
+    /// <summary>
+    /// Announces that a brief will follow shortly. Until then, nodes wait instead of being redirected to other seed nodes.
+    /// </summary>
     public void ExpectBrief() => _gate.Read(() => _isBriefExpected = true);
 
-    /// <summary>From now on the nodes are told this; null where there is nothing to tell, because another seed leads.</summary>
+    /// <summary>Publishes a brief to the nodes; null if this seed node is not the leader.</summary>
     public void Tell(RunBrief? brief)
     {
         TaskCompletionSource news;
@@ -137,7 +141,9 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         news.TrySetResult();
     }
 
-    /// <summary>A node is at the door without having said anything: its data are no table, or it is of an earlier release.</summary>
+    /// <summary>
+    /// Records a node that opens a session without describing a table, because it has none or runs an earlier release.
+    /// </summary>
     public void Knock(PeerIdentity node)
     {
         lock (_gate)
@@ -150,22 +156,27 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         Heard?.Invoke();
     }
 
-    /// <summary>While columns are added up, a node that told none of its own has to wait; null for the others.</summary>
+    /// <summary>
+    /// Returns the refusal for a node that offers no column sums while columns are being summed; null for other nodes.
+    /// </summary>
     public Refusal? RefusalOf(PeerIdentity node) =>
         _gate.Read<Refusal?>(() => _told.TryGetValue(node.Client!.Value, out ReportedTable? told) && told.Table is { GivesSums: true } ? null
-            : new Refusal(Reasons.ColumnsFirst, "the sites add up the columns of their tables first; connect again.", Retryable: true, RetryAfterMilliseconds: 200));
+            : new Refusal(Reasons.ColumnsFirst, "the sites are summing their columns first; connect "
+                + "again.", Retryable: true, RetryAfterMilliseconds: 200));
 
-    /// <summary>While scores are added up, a node that has none has to wait; null for the others.</summary>
+    /// <summary>Returns the refusal for a node without scores while scores are being summed; null for other nodes.</summary>
     public Refusal? RefusalOfScores(PeerIdentity node) => _gate.Read<Refusal?>(() => _judged.GetValueOrDefault(node.Client!.Value) is { } judged
         && (_brief is { IsOfMetricsOnly: true } ? judged.HasMetrics : judged.HasScores) ? null : ScoresFirst);
 
-    /// <summary>Why nobody gets a session while the sites describe their tables.</summary>
+    /// <summary>The refusal for all sessions while the sites describe their tables.</summary>
     public static Refusal ColumnsFirst { get; } = new(
-        Reasons.ColumnsFirst, "the sites agree on the columns of their tables first; connect again.", Retryable: true, RetryAfterMilliseconds: 300);
+        Reasons.ColumnsFirst, "the sites are agreeing on their columns first; connect "
+            + "again.", Retryable: true, RetryAfterMilliseconds: 300);
 
-    /// <summary>Why nobody trains while the sites say how good a run's last model is.</summary>
+    /// <summary>The refusal for training sessions while the sites score a run's last model.</summary>
     public static Refusal ScoresFirst { get; } =
-        new(Reasons.ScoresFirst, "the run has ended, and the sites add up how good its last model is; connect again.", Retryable: true, RetryAfterMilliseconds: 300);
+        new(Reasons.ScoresFirst, "the run has ended, and the sites are summing the scores of its last model; connect "
+            + "again.", Retryable: true, RetryAfterMilliseconds: 300);
 
     public async Task<(byte[]? Answer, Problem? Problem)> AnswerAsync(PeerIdentity node, byte[]? said, int after, CancellationToken cancellation)
     {
@@ -173,24 +184,25 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         _gate.Read(() => _askedAt[node.Name] = time.GetTimestamp());
         if (said is not null && Read(said, AgreementJson.Default.SiteDecision) is { Decision: { } decision } position)
         {
-            // A site that is told of the run's end has nothing left to decide.
+            // If the run has ended, the site has nothing left to decide.
             RunBrief? present = _gate.Read(() => _brief);
             if (position.Run is { } run && run != present?.Description?.Run)
             {
-                // The site has yet to learn of the present run.
+                // The decision is about an earlier run; the site has not seen the current one yet.
                 decision = Acceptance.Considering;
             }
 
             Decisions.Hear(node, present is { Stage: RunStage.Ended } ? Acceptance.Accepted : decision, position.Flaw);
             if (decision is Acceptance.Waiting or Acceptance.Declined)
             {
-                // What the site has described no longer counts.
+                // The site's earlier description no longer applies.
                 _gate.Read(() => _told.Remove(client));
             }
 
             Heard?.Invoke();
 
-            // Nodes without a table decide too, and are not waited for at the end of a run.
+            // Answer without registering the node as a poller: nodes without a table also decide, and are not awaited at the
+            // end of a run.
             return Answer(present);
         }
 
@@ -218,12 +230,13 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
             }
             catch (JsonException error)
             {
-                return (null, new Problem(400, Reasons.Malformed, $"This is no description of a table: {error.Message}", Retryable: false));
+                return (null, new Problem(400, Reasons.Malformed, "The table description is invalid: "
+                    + $"{error.Message}", Retryable: false));
             }
 
             lock (_gate)
             {
-                // What training has begun with stands.
+                // Once training has begun, a mismatch report does not replace the description that it began with.
                 if (flaw is null || IsOpen || _brief!.Stage == RunStage.Sum || !_told.ContainsKey(client))
                 {
                     _told[client] = new ReportedTable(node.Name, table, time.GetTimestamp(), ReadsSchema: true)
@@ -243,7 +256,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
         if (said is null && after < 0)
         {
-            // Who has heard nothing yet has just started, perhaps with another table or other settings than before.
+            // A node without any brief has just started, possibly with a different table or settings.
             Forget(client);
         }
 
@@ -253,7 +266,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
     private (byte[]? Answer, Problem? Problem) Answer(RunBrief? brief) =>
         brief is null ? (null, NotLeading()) : (JsonSerializer.SerializeToUtf8Bytes(brief, AgreementJson.Default.RunBrief), null);
 
-    /// <summary>Null if the node has said something of another kind.</summary>
+    /// <summary>Deserialises a message, or returns null if it is of another type.</summary>
     private static T? Read<T>(byte[] said, System.Text.Json.Serialization.Metadata.JsonTypeInfo<T> type)
         where T : class
     {
@@ -267,7 +280,7 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
         }
     }
 
-    /// <summary>What a process said that is gone does not count, unless the run has begun with it.</summary>
+    /// <summary>Discards the description from a node process that has gone, unless the run has already begun with it.</summary>
     private void Forget(ClientId client, SiteTable? said = null)
     {
         lock (_gate)
@@ -318,16 +331,19 @@ internal sealed class TableRegistry(Func<Refusal?> notLeading, TimeProvider time
 
     private Problem NotLeading()
     {
-        return Problem.From(notLeading() ?? new Refusal(Reasons.NoLeader, "the lead changes at this moment; ask again.", Retryable: true, RetryAfterMilliseconds: 100));
+        return Problem.From(notLeading() ?? new Refusal(Reasons.NoLeader, "leadership is changing; try "
+            + "again.", Retryable: true, RetryAfterMilliseconds: 100));
     }
 }
 
-/// <summary>A site that has said what its table is like, or that it does not say it.</summary>
-/// <param name="Table">What it said; null where its policy lets out nothing, or its data are no table.</param>
-/// <param name="ReadsSchema">Whether it reads its table by the run's schema; a node of an earlier release, or one without a table, only knocks.</param>
+/// <summary>A site's table description, or its refusal to give one.</summary>
+/// <param name="Table">The description; null if the site's policy discloses nothing or its data is not a table.</param>
+/// <param name="ReadsSchema">
+/// Whether the node reads its table with the run's schema. False for nodes of earlier releases and nodes without a table.
+/// </param>
 internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt, bool ReadsSchema)
 {
-    /// <summary>The site's number, if it has described itself.</summary>
+    /// <summary>The site's client number, if it has described itself.</summary>
     public ClientId Client { get; init; }
 
     public long SinceAt { get; init; }
@@ -335,11 +351,13 @@ internal sealed record ReportedTable(string Site, SiteTable? Table, long HeardAt
     /// <inheritdoc cref="SiteDecision.Threshold"/>
     public int? Threshold { get; init; }
 
-    /// <summary>Whether it asks for briefs although it has no table, as a script with its own data does.</summary>
+    /// <summary>Whether the node polls for briefs although it has no table, as a script that loads its own data does.</summary>
     public bool HasOwnData { get; init; }
 
     public bool HasTable => ReadsSchema && !HasOwnData;
 
-    /// <summary>Why its file does not fit, as it said before it ended; null where it takes part.</summary>
+    /// <summary>
+    /// The reason why the site's file does not match, as reported before its node exited; null if the site takes part.
+    /// </summary>
     public string? Flaw { get; init; }
 }
