@@ -25,7 +25,7 @@ public sealed class PrivacyCommandTests : IDisposable
         Assert.Equal(epsilons.Order(), epsilons);
         Assert.InRange(epsilons[^1], 1.999, 2);
         Assert.Contains("Poisson", outcome.Output, StringComparison.Ordinal);
-        Assert.Contains("exactly 100 centres is not covered", outcome.Output, StringComparison.Ordinal);
+        Assert.Contains("do not cover a run that selects exactly 100 sites", outcome.Output, StringComparison.Ordinal);
 
         // z sqrt(d) = 2,498 centres would make noise and clip bound equal.
         Assert.Matches("a cohort of 249[78] of 249[78][0-9] centres", outcome.Output);

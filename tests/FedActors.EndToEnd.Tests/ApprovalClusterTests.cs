@@ -42,7 +42,7 @@ public sealed class ApprovalClusterTests
 
         string[] notes = [.. seed.Said("columns").Select(line => line.Json.GetProperty("text").GetString()!)];
         string unknown = Assert.Single(notes, note => note.StartsWith("the run ignores", StringComparison.Ordinal));
-        Assert.Contains("\"discharge\", but no site offers", unknown, StringComparison.Ordinal);
+        Assert.Contains("\"discharge\", but no site has", unknown, StringComparison.Ordinal);
         JsonElement statistics = OperatorCommand.Ask("data", "statistics", "--run", "surgery", "--kit", kit);
         Assert.Equal(Enumerable.Range(0, 3).SelectMany(PatientTables.Patients).Count(patient => patient.Age >= 50), statistics.GetProperty("rows").GetInt32());
         Assert.Equal(["age", "pressure", "ward"], statistics.GetProperty("columns").EnumerateArray().Select(column => column.GetProperty("name").GetString()));

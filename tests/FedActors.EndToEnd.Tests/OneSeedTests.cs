@@ -135,7 +135,7 @@ public sealed class OneSeedTests
         corrected.Kill();
 
         string reason = cluster.Seed("training.learning-rate=0.5").Until("aggregator-failed").GetProperty("reason").GetString()!;
-        Assert.Contains("this seed does not lead, because the run has begun with other settings: training.learning-rate = 0.05 (here 0.5).", reason, StringComparison.Ordinal);
+        Assert.Contains("this seed node does not lead, because the run has begun with other settings: training.learning-rate = 0.05 (here 0.5).", reason, StringComparison.Ordinal);
     }
 
     /// <summary>A run that outlasts any test, of three centres, in rounds of a tenth of a second or more.</summary>

@@ -123,7 +123,7 @@ public sealed class RegionClusterTests
 
         // This run is in the region's store before its tensors are known, and ends above while the region is away.
         Start("wider", "data.blobs.features=9");
-        AssertPassedOver("wider", "need the file of that run");
+        AssertPassedOver("wider", "need the parent's run file");
         region.Terminate();
         region.End();
         Site other = top.Node(0, "data.blobs.features=9", "node.exit-when-run-ends=true");
@@ -167,7 +167,7 @@ public sealed class RegionClusterTests
     }
 
     [Theory]
-    [InlineData("data.blobs.features=9", "need the file of that run")]
+    [InlineData("data.blobs.features=9", "need the parent's run file")]
     [InlineData("run.receipts=required", "run.receipts = \"accepted\" (here \"required\")")]
     public void A_region_that_differs_from_the_run_above_is_told_in_what(string setting, string words)
     {

@@ -50,7 +50,7 @@ public sealed class ScarceSeedTests
         (int code, string errors) = poor.End();
 
         Assert.Equal(3, code);
-        Assert.Contains("needs 68 MiB for a model of 6000000 values, and this process may use 60 MiB", errors, StringComparison.Ordinal);
+        Assert.Contains("needs 68 MiB for a model of 6000000 values, but this process may use 60 MiB", errors, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -65,7 +65,7 @@ public sealed class ReceiverQueueTests
             run.Tell(exports, 1);
         }
 
-        Assert.Contains("The last figures of the run are missing there", Assert.Single(said), StringComparison.Ordinal);
+        Assert.Contains("The run's last metrics were not exported", Assert.Single(said), StringComparison.Ordinal);
         receiver.GoOn.Set();
     }
 

@@ -125,7 +125,7 @@ public sealed class HostedMemberTests
         await federation.SaysAsync("node anna is a member of the cluster");
         await federation.NodeAsync("ben", 1, _ => { });
 
-        await federation.SaysAsync("the cluster has its 1 data centres (seed-node.limits.members); this one takes part in rounds as a guest");
+        await federation.SaysAsync("the cluster has reached its limit of 1 sites (seed-node.limits.members); this node takes part in rounds as a non-member");
         await federation.SaysAsync("counted 2/2");
         Assert.DoesNotContain(federation.Said, said => said.Contains("node ben is a member", StringComparison.Ordinal));
     }

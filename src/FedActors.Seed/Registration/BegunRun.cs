@@ -59,7 +59,7 @@ internal static class BegunRun
     public static string? Conflict(FederationStore store, FederationOptions options) =>
         store.Runs.Find(options.Name) is { } known && known.Configuration != options.Configuration && store.LastEntry(options.Name) is not null
             ? $"it began with settings that differ from this seed node's file: {ChangedSettings.Between(known, options)}. "
-                + "Restore them, or rename the run to compute it with the new settings."
+                + "Restore them, or give the run another name to compute it with the new settings."
             : null;
 
     /// <summary>Keeps the test split of a run that has begun. The split is not part of the run's identity.</summary>

@@ -35,7 +35,7 @@ internal sealed class RunInStore(
 
         return known.Configuration == options.Configuration ? known.Wish : throw new MalformedInputException(
             $"run {options.Run.RunId}",
-            "this seed node cannot lead, because the run has begun with other settings: "
+            "this seed node does not lead, because the run has begun with other settings: "
             + $"{ChangedSettings.Between(known, options)}. To resume it, restore those settings; to start again with the new "
             + "ones, give the run another name.");
     }

@@ -30,7 +30,7 @@ internal sealed class SumColumnsStep : IRunStep
             catch (Exception error) when (!cancellation.IsCancellationRequested)
             {
                 run.Log.Event(LogLevel.Error, "columns",
-                    $"cannot sum the columns: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.",
+                    $"the columns cannot be added up: {error.Message.TrimEnd('.')}. Each site scales numbers by its own rows.",
                     ("reason", error.Message));
                 run.Columns = AgreedColumns.Unscaled(draft);
             }

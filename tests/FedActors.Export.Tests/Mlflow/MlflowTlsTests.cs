@@ -51,7 +51,7 @@ public sealed class MlflowTlsTests : IDisposable
         File.WriteAllText(file, "ask Olga");
         var said = new List<string>();
         Assert.Null(Settings(said.Add, (variable, file)));
-        Assert.Contains($"{variable} is {file}; wanted is a PEM file", Assert.Single(said), StringComparison.Ordinal);
+        Assert.Contains($"{variable} is {file}; expected a PEM file", Assert.Single(said), StringComparison.Ordinal);
     }
 
     private MlflowSettings? Settings(Action<string> say, params (string Name, string Value)[] more) =>

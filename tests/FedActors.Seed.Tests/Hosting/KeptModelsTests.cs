@@ -28,7 +28,7 @@ public sealed class KeptModelsTests
         Problem problem = KeptModels.Missing(_run, 2, Records.Digest("model 2"), new Rounds(5),
             [_run.InitialModel, Records.Digest("model 4"), Records.Digest("model 5"), Records.Digest("another run's")])!;
         Assert.Equal((410, Reasons.ModelNotKept, false), (problem.Status, problem.Reason, problem.Retryable));
-        Assert.Contains("round 2 of run run is no longer in the store; kept are the models of rounds 0, 4-5.", problem.Detail, StringComparison.Ordinal);
+        Assert.Contains("round 2 of run run is no longer in the store; the store has the models of rounds 0, 4-5.", problem.Detail, StringComparison.Ordinal);
     }
 
     private sealed class Rounds(int count) : IRoundJournal

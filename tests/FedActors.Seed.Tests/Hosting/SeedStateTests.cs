@@ -139,7 +139,7 @@ public sealed class SeedStateTests : IDisposable
         _state.Queue.Hear(new RunEvent.RoundStarted(Plan(attempt: 1)));
         _state.Queue.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         string first = Assert.Single(Status().Alarms);
-        Assert.Matches(@"^store-trouble: the store has not taken round 1 since \d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ: The disk is full\. The whole run stands still; .*\.$", first);
+        Assert.Matches(@"^store-trouble: the store has not accepted round 1 since \d{4}-\d\d-\d\d \d\d:\d\d:\d\dZ: The disk is full\. The run is stalled; .*\.$", first);
         Assert.True(Status().Store.IsReachable);
         _state.Queue.Hear(new RunEvent.JournalTrouble(new RoundNumber(1), "The disk is full."));
         Assert.Equal(first, Assert.Single(Status().Alarms));

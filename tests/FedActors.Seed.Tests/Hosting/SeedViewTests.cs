@@ -77,7 +77,7 @@ public sealed class SeedViewTests : IDisposable
     [InlineData(RunEndReason.RoundsDone, "raise run.rounds")]
     [InlineData(RunEndReason.TargetReached, "change run.target-accuracy")]
     [InlineData(RunEndReason.TimeSpent, "raise run.time-budget")]
-    [InlineData(RunEndReason.Stopped, "is not taken back; give the run's configuration another name")]
+    [InlineData(RunEndReason.Stopped, "cannot be resumed; to start another run, change the name")]
     public void A_run_that_is_over_is_refused_with_what_makes_it_go_on(RunEndReason reason, string expected)
     {
         Open();
@@ -85,13 +85,13 @@ public sealed class SeedViewTests : IDisposable
         _view.SetWish("trial", RunWish.Run, "olga", out Problem? problem);
         Assert.Equal((409, Reasons.RunEnded, false), (problem!.Status, problem.Reason, problem.Retryable));
         Assert.Contains(expected, problem.Detail, StringComparison.Ordinal);
-        Assert.Equal(reason == RunEndReason.Stopped, problem.Detail.Contains("not taken back", StringComparison.Ordinal));
+        Assert.Equal(reason == RunEndReason.Stopped, problem.Detail.Contains("cannot be resumed", StringComparison.Ordinal));
 
         // Stopped after it has failed or finished, it does not go on with any restart.
         Assert.True(_view.SetWish("trial", RunWish.Stop, "olga", out problem));
         Assert.Null(problem);
         _view.SetWish("trial", RunWish.Run, "olga", out problem);
-        Assert.Contains("not taken back", problem!.Detail, StringComparison.Ordinal);
+        Assert.Contains("cannot be resumed", problem!.Detail, StringComparison.Ordinal);
     }
 
     [Theory]

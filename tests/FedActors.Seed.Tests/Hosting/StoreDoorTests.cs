@@ -41,8 +41,8 @@ public sealed class StoreDoorTests : IDisposable
         Assert.Equal((3, null), (tries, door.Away));
         Assert.Empty(((ISiteRegistry)door).All());
         _log.Dispose();
-        Assert.Contains("lets no node in meanwhile, and tries again each second", _lines.ToString(), StringComparison.Ordinal);
-        Assert.Contains("the store is there after", _lines.ToString(), StringComparison.Ordinal);
+        Assert.Contains("admits no nodes, and retries every second", _lines.ToString(), StringComparison.Ordinal);
+        Assert.Contains("reached the store after", _lines.ToString(), StringComparison.Ordinal);
     }
 
     [Fact]

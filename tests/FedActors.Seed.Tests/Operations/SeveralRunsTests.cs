@@ -75,7 +75,7 @@ public sealed class SeveralRunsTests : IDisposable
         Lead("b");
         Problem refused = Start("c")!;
         Assert.Equal((409, Reasons.TooManyRuns), (refused.Status, refused.Reason));
-        Assert.Contains("is 3 (seed-node.limits.runs-max), and it is reached by trial, a, b", refused.Detail, StringComparison.Ordinal);
+        Assert.Contains("of 3 active runs (seed-node.limits.runs-max) is reached by trial, a, b", refused.Detail, StringComparison.Ordinal);
         Assert.DoesNotContain(_view.Runs(), run => run.RunId == "c");
 
         _state.Queue.End(Done);
@@ -90,7 +90,7 @@ public sealed class SeveralRunsTests : IDisposable
     public void A_name_is_given_once(string name, bool now)
     {
         Lead("a");
-        Assert.Contains($"there is a run named {name} already", Start(name, now)!.Detail, StringComparison.Ordinal);
+        Assert.Contains($"there is already a run named {name}", Start(name, now)!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -145,7 +145,7 @@ public sealed class SeveralRunsTests : IDisposable
         Lead("a");
         _state.Queue.End(Done);
         _view.SetWish("trial", RunWish.Pause, "olga", out Problem? problem);
-        Assert.EndsWith("Under way: a; name one with --run.", problem!.Detail, StringComparison.Ordinal);
+        Assert.EndsWith("Active runs: a; select one with --run.", problem!.Detail, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -51,7 +51,7 @@ public sealed class RegionCentresTests
         var brief = new RunBrief("trial", RunStage.Train);
         RunBrief told = RegionCentres.ForCentres(brief, Read("data.source = declared").Federation);
         Assert.Equal((RunStage.Wait, true), (told.Stage, told.IsRefused));
-        Assert.Contains("write data.schema into the file of that run", told.Detail, StringComparison.Ordinal);
+        Assert.Contains("set data.schema in the run file", told.Detail, StringComparison.Ordinal);
         Assert.Same(brief, RegionCentres.ForCentres(brief, Read("data.source = blobs").Federation));
     }
 

@@ -52,7 +52,7 @@ public sealed class RunInStoreTests : IRunRegistry, IModelStore
         _models.Clear();
         Assert.Equal([0.1f], Seed(0.1f).InitialModel(this).Values.ToArray());
         string message = Assert.Throws<MalformedInputException>(() => Seed(0.2f).InitialModel(this)).Message;
-        Assert.Contains("not in the store any more", message);
+        Assert.Contains("no longer in the store", message);
     }
 
     [Fact]
