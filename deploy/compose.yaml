@@ -1,9 +1,9 @@
-# One seed and three data centres on this machine, for a trial: docs/INSTALLING.md has the commands that make the image and the kits.
+# A trial with one seed node and three sites on this machine. docs/INSTALLING.md shows how to build the image and issue the kits.
 x-member: &member
   image: fedactors
-  # It is made here; nobody else offers one.
+  # The image is built locally and is not published.
   pull_policy: never
-  # Whoever made the kits, whose keys nobody else can read: FEDACTORS_USER=$(id -u):$(id -g)
+  # The owner of the kits, because only that user can read their keys: FEDACTORS_USER=$(id -u):$(id -g)
   user: "${FEDACTORS_USER:-1000:1000}"
   restart: on-failure
 

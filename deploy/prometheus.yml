@@ -1,4 +1,5 @@
-# prometheus --config.file=deploy/prometheus.yml scrapes the seed of compose.yaml. An operator's kit lets it in: docs/INSTALLING.md makes olga's. Paths are those from this file.
+# Scrapes the seed node of compose.yaml: prometheus --config.file=deploy/prometheus.yml
+# Prometheus authenticates with an operator's kit (see docs/INSTALLING.md). Paths are relative to this file.
 global:
   scrape_interval: 5s
 

@@ -1,6 +1,6 @@
-"""Builds the wheel with the standard library alone, so that neither pip nor ./fedactors pack has to download a build tool.
+"""Builds the wheel with only the standard library, so that neither pip nor ./fedactors pack has to download a build tool.
 
-As a program: build_wheel.py FOLDER [VERSION]. It is also the build backend (PEP 517) that pyproject.toml names.
+Usage: build_wheel.py FOLDER [VERSION]. This module is also the PEP 517 build backend in pyproject.toml.
 """
 
 from __future__ import annotations
@@ -18,12 +18,12 @@ HERE = Path(__file__).resolve().parent
 
 
 def project_field(name: str) -> str:
-    """A text field of [project]. Python reads TOML only from 3.11 on."""
+    """Returns a string field of [project]. A regular expression is used because tomllib needs Python 3.11."""
     return re.findall(rf'^{name} = "(.*)"$', (HERE / "pyproject.toml").read_text("utf-8"), re.MULTILINE)[0]
 
 
 def python_version(version: str) -> str:
-    """A NuGet version as PEP 440 writes it: 1.0.0-rc.1 becomes 1.0.0rc1, and 1.0.0-nightly7 becomes 1.0.0.dev0+nightly7."""
+    """Converts a NuGet version to PEP 440: 1.0.0-rc.1 becomes 1.0.0rc1, and 1.0.0-nightly7 becomes 1.0.0.dev0+nightly7."""
     found = re.fullmatch(r"(\d+(?:\.\d+)*)(?:-([0-9a-z.-]+))?(?:\+[0-9a-z.-]+)?", version.lower())
     if found is None:
         raise SystemExit(f"the version is '{version}'; write it like 1.2.3 or 1.2.3-rc.1.")

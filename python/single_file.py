@@ -1,4 +1,4 @@
-"""The package fedactors in one file, to copy beside a script. The build appends the package's modules in Base64."""
+"""The fedactors package as one file, to copy next to a script. The build appends the package's modules in Base64."""
 
 import base64
 import importlib.abc

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: fedactors
-description: A seed or a data centre's node of a FedActors federation
+description: A seed node or a site's node in a FedActors federation
 type: application
 version: 0.1.0
 appVersion: "0.1.0"

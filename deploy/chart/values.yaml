@@ -1,32 +1,32 @@
-# Each release is one member: helm install anna deploy/chart --set kit=anna
+# Each Helm release runs one node or seed node: helm install anna deploy/chart --set kit=anna
 
 # seed or node.
 role: node
 
-# The secret with the member's kit: kubectl create secret generic anna --from-file=kits/anna
+# The secret that holds the kit: kubectl create secret generic anna --from-file=kits/anna
 kit: ""
 
-# In a registry of your own, or loaded into the cluster's machines.
+# An image in your own registry, or one that is preloaded on the cluster's machines.
 image: fedactors:latest
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# How a seed is reached: ClusterIP within the cluster; LoadBalancer or NodePort from data centres elsewhere.
+# How a seed node is exposed: ClusterIP within the cluster; LoadBalancer or NodePort for remote sites.
 service:
   type: ClusterIP
   nodePort: 0
   annotations: {}
 
-# Variables as a container has them, for example PGPASSWORD from a secret, MLFLOW_TRACKING_URI or HTTPS_PROXY.
+# Environment variables in Kubernetes syntax, for example PGPASSWORD from a secret, MLFLOW_TRACKING_URI or HTTPS_PROXY.
 env: []
 
-# Changes to the kit's settings, each path=value, for example node.exit-when-run-ends=true.
+# Overrides of the kit's settings as path=value, for example node.exit-when-run-ends=true.
 settings: []
 
-# A claim whose files the node sees under /data, for example a table: data.csv.file=/data/patients.csv
+# A persistent volume claim to mount at /data, for example for a table: data.csv.file=/data/patients.csv
 data: ""
 
-# What the member keeps: a node its finished update and privacy account, a seed its store.
+# The size of the persistent volume. It holds a node's pending update and privacy account, or a seed node's store.
 storage: 1Gi
 storageClass: ""
 

@@ -1,14 +1,14 @@
-"""Trains your model in a federation of FedActors: three lines around a loop that exists (docs/TRAINERS.md).
+"""Trains your model in a FedActors federation by wrapping your existing training loop (docs/TRAINERS.md).
 
     import fedactors
 
-    for task in fedactors.tasks(model):          # once a round; the model has the weights that arrived
-        for x, y in task.batches():              # as many passes over the examples as the run wants
+    for task in fedactors.tasks(model):          # once per round, with the global weights loaded
+        for x, y in task.batches():              # the batches of all epochs that the run specifies
             optimizer.zero_grad()
-            task.backward(loss(model(x), y))     # in the place of loss.backward()
+            task.backward(loss(model(x), y))     # instead of loss.backward()
             optimizer.step()
 
-It needs Python 3.8 and your framework: PyTorch, scikit-learn, or neither.
+Requires Python 3.8 or later. PyTorch and scikit-learn are optional.
 """
 
 from __future__ import annotations
@@ -18,7 +18,7 @@ from typing import Any
 
 if sys.version_info < (3, 8):  # noqa: UP036
     raise ImportError(
-        f"fedactors needs Python 3.8 or later, and this is {sys.version.split()[0]}: name another one in trainer.python"
+        f"fedactors needs Python 3.8 or later, but this is {sys.version.split()[0]}: set trainer.python to a newer one"
     )
 
 from . import _pipe, _session
@@ -31,11 +31,11 @@ from .client import FedActorsError, check, connect, run, start
 
 #: The version of the trainer protocol.
 PROTOCOL = _pipe.PROTOCOL
-#: Features, classes and target values of each example that the node supplies; 0 where the script has its own data.
+#: The number of features, classes and target values of the node's examples; 0 if the script loads its own data.
 features, classes, targets = _session.features, _session.classes, _session.targets
-#: Channels, height and width where the node supplies images, else None.
+#: Channels, height and width if the node supplies images; otherwise None.
 picture = _session.picture
-#: The number of sites that this run simulates; 1 at a node.
+#: The number of sites that this run simulates; 1 on a node.
 centres = _session.centres
 
 

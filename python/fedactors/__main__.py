@@ -9,7 +9,7 @@ import traceback
 
 def main() -> None:
     script = sys.argv[1]
-    # The package's parent comes before the script's folder, so that an older copy beside the script is not imported.
+    # Put the package's parent before the script's folder, so that an older copy next to the script is not imported.
     here = os.path.dirname(os.path.abspath(__file__))
     sys.path[:] = [os.path.dirname(here), os.path.dirname(os.path.abspath(script)), *(p for p in sys.path if p != here)]
     if "FEDACTORS_ADAPTER" not in os.environ and speaks_protocol(script):
@@ -44,7 +44,10 @@ def main() -> None:
 
 
 def speaks_protocol(script: str) -> bool:
-    """Whether a script reads the frames from standard input itself. If it imports fedactors after all, that takes over then."""
+    """Whether the script reads protocol frames from standard input itself.
+
+    If such a script imports fedactors indirectly, the package takes over the pipe at that point.
+    """
     with open(script, "rb") as file:
         source = file.read()
     reads_input = re.search(rb"\bstdin\b|\b(read|open|fdopen)\(0\b", source)
@@ -52,13 +55,13 @@ def speaks_protocol(script: str) -> bool:
 
 
 def explain(error: BaseException) -> None:
-    """Prints the last line of a failed script, and tells a node if the script only lacks a run's settings."""
+    """Prints a failed script's error, and notifies the node if the script may only be missing a run's settings."""
     from fedactors import _pipe
     from fedactors import _session as session
 
     reason = f"{type(error).__name__}: {error}"
     if isinstance(error, SystemExit):
-        reason = f"it ended with exit code {error.code}" if isinstance(error.code, int) else str(error.code)
+        reason = f"the script exited with code {error.code}" if isinstance(error.code, int) else str(error.code)
         if not isinstance(error.code, int):
             print(reason, file=sys.stderr)
     elif isinstance(error, KeyError) and "settings" in session.read:

@@ -1,4 +1,4 @@
-"""A site's training data: its batches, and how many examples it has."""
+"""A site's training data: its batches and its number of examples."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ LABEL_KEYS = ("labels", "label", "y", "target", "targets")
 
 
 class Batches:
-    """What a loop needs of a data loader: the batches, their number, and `dataset` for the number of examples."""
+    """The part of a data loader that training loops use: iteration, `len`, and `dataset` for the number of examples."""
 
     def __init__(self, made: Iterator[Any], count: Callable[[], int], examples: int | None) -> None:
         self._made, self._count = made, count
@@ -27,7 +27,7 @@ class Batches:
 
 
 class SiteData:
-    """The `data` of `fedactors.tasks` for one site. It holds either rows, which are batched here, or ready batches."""
+    """The `data` argument of `fedactors.tasks` for one site: either rows, which are batched here, or ready-made batches."""
 
     def __init__(self, source: Any, centre: int) -> None:
         self._source, self._centre, self._is_used = source, centre, False
@@ -35,7 +35,7 @@ class SiteData:
         is_dataset = _is_torch(self.data, "Dataset") and not _is_torch(self.data, "IterableDataset")
         self._is_dataset = is_dataset or hasattr(self.data, "column_names") and hasattr(self.data, "__len__")
         self.has_rows = self._is_dataset or isinstance(self.data, (tuple, Mapping))
-        #: The examples of one pass; None if only a pass can tell.
+        #: The number of examples in one pass; None if it is known only after a pass.
         self.size = self._size()
 
     def batches_per_pass(self, batch_size: int) -> int:
@@ -44,7 +44,7 @@ class SiteData:
         try:
             return len(self.data)
         except TypeError:
-            raise TypeError("task.batches() has no length, because the data given to fedactors.tasks have none") from None
+            raise TypeError("task.batches() has no length, because the data passed to fedactors.tasks has none") from None
 
     def repeats_first_batch(self) -> bool:
         """Whether there are several batches in a fixed order."""
@@ -53,7 +53,7 @@ class SiteData:
 
     def one_pass(self, model: Any, batch_size: int, seed: int) -> Iterator[Any]:
         if self.data is None:
-            raise ValueError("task.batches() needs data: pass them to fedactors.tasks(model, data=...), or set data.source")
+            raise ValueError("task.batches() needs data: pass it to fedactors.tasks(model, data=...), or set data.source")
         if self.has_rows:
             order = list(range(self.size or 0))
             random.Random(seed).shuffle(order)
@@ -61,14 +61,14 @@ class SiteData:
             return (self._take(model, order[at : at + size]) for at in range(0, len(order), size))
         if isinstance(self.data, Iterator):
             if self.data is self._source:
-                raise ValueError("data is a generator, which gives its batches only once. Pass data=lambda centre: generator()")
+                raise ValueError("data is a generator, which can be iterated only once. Pass data=lambda centre: generator()")
             if self._is_used:
                 self.data = of_site(self._source, self._centre)
             self._is_used = True
         return iter(self.data)
 
     def count(self) -> int | None:
-        """Counts the examples of a pass that was not observed, if that is sure to end."""
+        """Counts the examples by iterating over the data. Returns None if the iteration might not end."""
         if _is_torch(self.data, "DataLoader"):
             if _is_torch(self.data.dataset, "IterableDataset"):
                 return _length(self.data.dataset)
@@ -103,12 +103,12 @@ class SiteData:
 
 
 def of_site(source: Any, centre: int) -> Any:
-    """The data of one site, if the script has given a function of the site's number."""
+    """Returns one site's data, calling `source` with the site's number if it is a function."""
     return source(centre) if callable(source) and not hasattr(source, "dataset") else source
 
 
 def rows_of(batch: Any) -> int | None:
-    """The number of examples in a batch of any structure; None if the structure does not tell."""
+    """Returns the number of examples in a batch of any structure, or None if it cannot be determined."""
     if isinstance(getattr(batch, "num_graphs", None), int):
         return int(batch.num_graphs)
     if hasattr(batch, "shape"):
@@ -126,11 +126,11 @@ def rows_of(batch: Any) -> int | None:
 
 
 def _part_rows(part: Any) -> int | None:
-    """A list in a batch has either one item for each example, or several inputs of the whole batch."""
+    """Returns the size of one part of a batch. A list holds either one item per example or several batched inputs."""
     if isinstance(part, (tuple, list)) and not (part and all(hasattr(item, "shape") for item in part)):
         return len(part)
     if isinstance(part, (tuple, list)):
-        # Images of a detection batch have three dimensions each, and two views of a batch have four.
+        # A detection batch is a list of 3-D images; two augmented views of a batch are 4-D each.
         sizes = {rows_of(item) for item in part}
         return sizes.pop() if len(sizes) == 1 and None not in sizes and len(part[0].shape) != 3 else len(part)
     return rows_of(part)
@@ -153,7 +153,7 @@ def _columns(data: Any) -> list[Any]:
 
 
 def _map(data: Any, change: Callable[[Any], Any], *sequences: type) -> Any:
-    """The same structure with each array changed. A tuple of plain values, such as labels, is an array."""
+    """Applies a function to every array in a nested structure. A tuple of plain values, such as labels, counts as an array."""
     if isinstance(data, Mapping):
         return {key: _map(value, change, *sequences) for key, value in data.items()}
     if isinstance(data, (tuple, *sequences)) and not any(isinstance(part, (int, float, str)) for part in data):  # type: ignore[attr-defined]

@@ -6,7 +6,7 @@ import sys
 
 
 class ShareableError(ValueError):
-    """A reason for failure that contains nothing of the site's data, and so may leave the site."""
+    """An error whose message contains none of the site's data and may therefore be sent to the seed node."""
 
 
 _warned: set[str] = set()

@@ -19,18 +19,18 @@ from ._pipe import PROGRESS
 from ._test_batches import TestBatches
 from .scoring import OUTPUTS, Scores, score_module, score_rows
 
-#: Keys by which `evaluate` may say how many examples it has used.
+#: The keys under which `evaluate` may return the number of examples that it used.
 COUNT_KEYS = ("num_examples", "num-examples", "examples")
 
 
 class Evaluator:
-    """Answers the request `evaluate` for a model that is loaded already."""
+    """Handles `evaluate` requests for a model that is already loaded."""
 
     def __init__(self, trained: Any, evaluate: Callable[..., Any] | None = None, outputs: str | None = None) -> None:
         if evaluate is not None and not callable(evaluate):
-            raise ValueError(f"evaluate= is a {type(evaluate).__name__}. Give the function itself: evaluate=my_function")
+            raise ValueError(f"evaluate= is a {type(evaluate).__name__}. Pass the function itself: evaluate=my_function")
         if outputs is not None and outputs not in OUTPUTS:
-            raise ValueError(f"outputs= is {outputs!r}. Use one of {', '.join(OUTPUTS)}, or give evaluate= instead")
+            raise ValueError(f"outputs= is {outputs!r}. Use one of {', '.join(OUTPUTS)}, or pass evaluate= instead")
         if outputs is not None and evaluate is not None:
             raise ValueError("outputs= describes the model for the built-in evaluation, which evaluate= replaces. Remove one")
         torch, model = sys.modules.get("torch"), getattr(trained, "model", None)
@@ -43,7 +43,7 @@ class Evaluator:
         self._told = time.monotonic()
 
     def measure(self, data: Any, wants_answers: bool = False, centre: int = 0) -> tuple[dict[str, Any], bytes]:
-        """The text and the numbers of the answer `evaluated`. `data` is None if the site has no test data."""
+        """Returns the JSON fields and the payload of the `evaluated` frame. `data` is None if the site has no test data."""
         if data is None and self._evaluate is None:
             return {"examples": 0, "metrics": []}, b""
         first = None if self._module is None else next(self._module.parameters(), None)
@@ -60,7 +60,7 @@ class Evaluator:
         return self._built_in(scores, batches.examples)
 
     def describe(self, data: Any) -> str:
-        """One evaluation in words, for a script that is started by hand."""
+        """Evaluates and formats the result, for a script that is run outside FedActors."""
         try:
             answer = self.measure(data)[0]
         except ShareableError as error:
@@ -94,7 +94,7 @@ class Evaluator:
         examples = _stated(stated[0]) if stated else batches.examples or _length(batches)
         found = MetricSet("evaluate")
         for name, value in values.items():
-            # What is no number is rejected as that, with a count or without.
+            # Pass non-numbers to add() even without a count, so that the error says that they are not numbers.
             if examples or stated or isinstance(value, (Metric, tuple)) or not hasattr(value, "__float__"):
                 found.add(name, value, examples)
             else:
@@ -104,7 +104,7 @@ class Evaluator:
 
     @contextlib.contextmanager
     def _evaluating(self) -> Iterator[None]:
-        """Evaluation mode without gradients. Each module gets its own mode back, whatever the script's function has set."""
+        """Enters evaluation mode without gradients, and restores each module's mode afterwards."""
         if self._module is None:
             yield
             return
@@ -128,7 +128,7 @@ def _answer(found: MetricSet, examples: int) -> dict[str, Any]:
     return {
         "examples": examples,
         "loss": loss.value if loss is not None and loss.count else None,
-        # An accuracy in per cent stays a named metric only.
+        # An accuracy in percent is reported only as a named metric.
         "accuracy": accuracy.value if accuracy is not None and 0 <= accuracy.value <= 1 else None,
         **found.answer(),
     }
@@ -155,11 +155,11 @@ def _stated(value: Any) -> int:
     with contextlib.suppress(ShareableError):
         if 0 <= number(value) <= 2**40:
             return int(number(value))
-    raise ShareableError('"num_examples" in the result of evaluate is not a count. Give the number of test examples')
+    raise ShareableError('"num_examples" in the result of evaluate is not a valid count. Return the number of test examples')
 
 
 def _length(batches: TestBatches) -> int:
-    """The size of test data that the script has read by itself; 0 if it is unknown."""
+    """Returns the size of the test data set, or 0 if it is unknown."""
     try:
         return len(batches.dataset)
     except (AttributeError, TypeError, ShareableError):
@@ -167,10 +167,10 @@ def _length(batches: TestBatches) -> int:
 
 
 def _place(error: Exception) -> str:
-    """The last line of the script's own code that an exception has passed."""
+    """Returns the location of the last traceback frame in the script's own code."""
     frames = traceback.extract_tb(error.__traceback__)[1:]
     if frames and frames[0].filename.startswith(os.path.dirname(__file__)):
-        # An adapter has called the client, whose files are in the working directory.
+        # The client was called through an adapter; its files are in the working directory.
         frames = [frame for frame in frames if frame.filename.startswith(os.getcwd() + os.sep)]
     own = [frame for frame in frames if frame.filename == frames[0].filename]
     return f" in {os.path.basename(own[-1].filename)}, line {own[-1].lineno}" if own else ""

@@ -16,11 +16,11 @@ _NAMES_IN_FOLDER = ["model.safetensors", "adapter_model.safetensors", "model.saf
 
 
 def load(model: Any, path: Any) -> Any:
-    """Gives a PyTorch model the weights of a file, and returns the model.
+    """Loads the weights of a file into a PyTorch model, and returns the model.
 
-    path  a safetensors file of a run, of Hugging Face or of a peft adapter, or the folder that holds it.
+    path: a safetensors file from a run, from Hugging Face or of a peft adapter, or the folder that contains it.
 
-    If the file holds no frozen base, the model keeps its own, which must be the base that the run trained on.
+    If the file has no frozen base, the model keeps its own, which must be the base that the run trained on.
     """
     files = _open(os.fspath(path))
     known = TorchModel(model)
@@ -37,7 +37,7 @@ def load(model: Any, path: Any) -> Any:
         _require_base(floats + [entry for entry in found if entry.name in roles["frozen"]], roles, path)
     elif lacking := [entry for entry in floats if entry.adapter_name or not is_adapter]:
         names = ", ".join(sorted(places)[:12]) + (f" and {len(places) - 12} more" if len(places) > 12 else "")
-        raise ValueError(f"the model has {lacking[0].name}{lacking[0].shape}; {path} has no such tensor, but {names}")
+        raise ValueError(f"the model has {lacking[0].name}{lacking[0].shape}; {path} has no such tensor. It has {names}")
     elif missing and not is_adapter and not roles.get("omits_base"):
         names = ", ".join(entry.name for entry in missing[:5])
         warnings.warn(f"{path} has no {names}: the model keeps its own values", stacklevel=2)
@@ -49,10 +49,10 @@ def load(model: Any, path: Any) -> Any:
 def _require_base(base: list[Entry], roles: dict[str, Any], path: Any) -> None:
     own = digest({entry.name: entry.value for entry in base}) or ""
     if own != roles.get("frozen_digest"):
-        # The same base in another precision has another digest, so this cannot be an error.
+        # Only a warning, because the same base in a different precision has a different digest.
         warnings.warn(
             f"{path} was trained on a frozen base with the digest {roles.get('frozen_digest', '')[:8]}. The tensors that it "
-            f"does not hold, such as {base[0].name}, have the digest {own[:8]} here. Load the same base weights in the same type",
+            f"omits, such as {base[0].name}, have the digest {own[:8]} here. Load the same base weights with the same dtype",
             stacklevel=3,
         )
 
@@ -61,7 +61,7 @@ def _open(path: str) -> list[TensorFile]:
     if os.path.isdir(path):
         inside = [file for name in _NAMES_IN_FOLDER if os.path.exists(file := os.path.join(path, name))]
         if not inside:
-            raise FileNotFoundError(f"{path} holds none of {', '.join(_NAMES_IN_FOLDER)}")
+            raise FileNotFoundError(f"{path} contains none of {', '.join(_NAMES_IN_FOLDER)}")
         path = inside[0]
     if not path.endswith(".index.json"):
         return [TensorFile(path)]

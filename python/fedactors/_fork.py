@@ -1,4 +1,4 @@
-"""Gives each simulated site a process of its own: a fork of the script as it was before its first task."""
+"""Gives each simulated site its own process by forking the script before its first task."""
 
 from __future__ import annotations
 
@@ -18,9 +18,9 @@ from ._frameworks import seed_all
 from ._pipe import Pipe
 
 FORK = 21
-# Their runtimes do not survive a fork.
+# These libraries' runtimes do not survive a fork.
 UNSAFE_MODULES = ("tensorflow", "jax", "mxnet")
-# Libraries that import much of themselves when they are first used, which takes seconds.
+# Libraries that import many submodules on first use, which takes seconds.
 LAZY_LIBRARIES = ("torch", "transformers", "accelerate", "peft", "sklearn", "scipy", "numpy", "sympy")
 
 
@@ -30,20 +30,20 @@ def uses_gpu() -> bool:
 
 
 def is_safe() -> bool:
-    """Whether a fork of this process would work: a fork has no GPU context and no threads, and shares its connections."""
+    """Whether this process can be forked safely. A fork loses GPU contexts and threads, and shares open sockets."""
     parent = os.getppid()
     if sys.platform != "linux" or parent != session.start.get("parent") or not os.access(f"/proc/{parent}/fd", os.R_OK):
         return False
     if uses_gpu() or threading.current_thread() is not threading.main_thread() or any(m in sys.modules for m in UNSAFE_MODULES):
         return False
-    # Besides this thread there is the pipe's. Progress bars and jemalloc do without theirs.
+    # Expected threads: this one and the pipe's reader. Losing tqdm's monitor or jemalloc's threads is harmless.
     expected = 2 + sum(type(thread).__name__ == "TMonitor" for thread in threading.enumerate())
     threads = [name for name in map(_thread_name, os.listdir("/proc/self/task")) if name and not name.startswith("jemalloc")]
     return len(threads) <= expected and not any(stat.S_ISSOCK(mode) for _, mode in _open_files())
 
 
 class Forks:
-    """The process that forks never trains, so every fork starts from the same state."""
+    """Forks site processes. The parent never trains, so every fork starts from the same state."""
 
     def __init__(self) -> None:
         self._imports = tempfile.TemporaryFile("a+b", buffering=0)
@@ -51,13 +51,13 @@ class Forks:
         self._known: set[str] = set()
 
     def fork(self, text: dict[str, Any]) -> int:
-        """Returns the new process's id, and 0 in the new process, which then has a pipe of its own."""
+        """Forks. Returns the child's process id in the parent, and 0 in the child, which has its own pipe."""
         for released in text["released"]:
             with contextlib.suppress(ChildProcessError):
                 os.waitpid(released, 0)
         self._import_ahead()
         files = [os.open(path, flags) for path, flags in zip(text["files"], (os.O_RDONLY, os.O_WRONLY, os.O_WRONLY))]
-        # The collector would write to every object, and so copy the memory that the forks share.
+        # Otherwise the garbage collector would write to every object and defeat copy-on-write sharing.
         gc.freeze()
         with warnings.catch_warnings():
             warnings.simplefilter("ignore", DeprecationWarning)
@@ -75,7 +75,7 @@ class Forks:
         return child
 
     def note_imports(self) -> None:
-        """Tells the parent which parts of libraries a task has imported, so that later forks share them."""
+        """Reports the library modules that a task imported to the parent, so that later forks share them."""
         if self._known:
             names = [name for name in list(sys.modules) if name not in self._known and name.split(".")[0] in LAZY_LIBRARIES]
             self._known.update(names)
@@ -87,7 +87,7 @@ class Forks:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")
             for name in noted.decode().split():
-                # A library that the script has not imported may start threads.
+                # Import only submodules of loaded libraries; a new library might start threads.
                 if name not in sys.modules and (name.split(".")[0] in sys.modules):
                     with contextlib.suppress(Exception):
                         importlib.import_module(name)
@@ -110,7 +110,7 @@ def _open_files() -> list[tuple[int, int]]:
 
 
 def _reopen_files() -> None:
-    """Forks share the position in each open file, so a data set that seeks in one would read another site's bytes."""
+    """Reopens files in a child. Forks share file offsets, so a data set that seeks would read another site's bytes."""
     import fcntl
 
     for file, mode in _open_files():

@@ -12,14 +12,14 @@ from ._errors import warn_once
 
 
 def device() -> str:
-    """The device that `training.device` names, for `model.to(fedactors.device())`."""
+    """Returns the device set by `training.device`, for `model.to(fedactors.device())`."""
     wanted = os.environ.get("FEDACTORS_DEVICE", "auto")
     torch = optional_module("torch")
     return wanted if wanted != "auto" else "cuda" if torch is not None and torch.cuda.is_available() else "cpu"
 
 
 def optional_module(name: str) -> Any:
-    """A module that may be missing."""
+    """Imports a module, or returns None if it is not installed."""
     try:
         return __import__(name)
     except ImportError:
@@ -40,7 +40,7 @@ _has_trained = False
 
 
 def seed_task(number: int) -> None:
-    """Seeds the generators for training. Seed nodes know the number, so privacy noise must not follow from it."""
+    """Seeds the random generators for training. Seed nodes know the number, so privacy noise must not derive from it."""
     global _has_trained
     _has_trained = True
     library = next((name for name in NOISE_LIBRARIES if name in sys.modules), None)
@@ -51,7 +51,7 @@ def seed_task(number: int) -> None:
 
 
 def seed_secretly(noise_source: str) -> None:
-    warn_once(f"{noise_source} adds noise, so this site's random numbers are secret and do not follow the run's seed")
+    warn_once(f"{noise_source} adds noise, so this site's random numbers are secret and do not follow the run's random seed")
     random.seed()
     if "numpy" in sys.modules:
         sys.modules["numpy"].random.seed()
@@ -60,7 +60,7 @@ def seed_secretly(noise_source: str) -> None:
 
 
 class SeedAtImport:
-    """Seeds a framework when it is imported, so that the first model follows from the run's seed in any order of imports."""
+    """Seeds each framework when it is imported, so that the initial model is reproducible in any import order."""
 
     def __init__(self, number: int) -> None:
         self._number, self._names = number, {"numpy", "torch"} - set(sys.modules)

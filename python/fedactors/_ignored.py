@@ -1,4 +1,4 @@
-"""Settings of the run that the script ignores. The site would train otherwise than the run says, and nobody would notice."""
+"""Detects run settings that the script ignores, which would silently make the site train differently from the run file."""
 
 from __future__ import annotations
 
@@ -14,7 +14,10 @@ DEFAULTS = {"learning_rate": 0.1, "epochs": 1, "batch_size": 10}
 def check_settings(
     options: Mapping[str, Any], read: set[str], used: Mapping[str, set[Any]], steps: int, passes: int, data: SiteData
 ) -> None:
-    """Declines the task, or warns. `read` is what the script has read of the task; `used` is what its optimizers had."""
+    """Declines the task or warns if a setting was ignored.
+
+    `read` holds the task attributes that the script read, and `used` the hyperparameters that its optimizers had.
+    """
     for name in ("settings", "arguments"):
         if session.start.get(name) and name not in session.read:
             where = "fedactors.settings" if name == "settings" else "sys.argv"
@@ -22,8 +25,8 @@ def check_settings(
     if options["gradient_only"]:
         if options["steps_max"] == 1 and passes and data.repeats_first_batch():
             raise ShareableError(
-                "the run's strategy draws one batch for each step, and these data always begin with the same one. "
-                "Give the data loader shuffle=True"
+                "the run's strategy draws one batch for each step, but this data always begins with the same batch. Pass "
+                "shuffle=True to the data loader"
             )
         return
 
@@ -35,7 +38,7 @@ def check_settings(
         return options[name] != DEFAULTS[name] or name in (options.get("stated") or ())
 
     def said(name: str) -> str:
-        return f"the run has training.{name.replace('_', '-')} = {options[name]}, and the script does not look at task.{name}"
+        return f"the run has training.{name.replace('_', '-')} = {options[name]}, but the script does not read task.{name}"
 
     required = [name for name in ("momentum", "weight_decay", "class_weights") if options[name]]
     required += ["optimizer"] * (options["optimizer"] != "sgd") + ["learning_rate"] * options["has_correction"]
@@ -44,15 +47,15 @@ def check_settings(
     if 0 < options["steps_max"] < steps and not read & {"batches", "steps_max"}:
         raise ShareableError(f"{said('steps_max')}. Loop over task.batches(), or remove the setting")
 
-    # These three have defaults, and a script may rightly have values of its own.
+    # Only warn about these three: they have defaults, and a script may legitimately use its own values.
     if is_set("learning_rate") and is_ignored("learning_rate"):
         warn_once(f"{said('learning_rate')}, so the setting has no effect. Pass it to the optimizer, or remove the setting")
     if is_set("epochs") and not read & {"batches", "epochs"}:
         warn_once(f"{said('epochs')}, so the setting has no effect. Loop over task.batches() or range(task.epochs)")
     if passes > options["epochs"] > 1 and "epochs" in read:
-        warn_once(f"the script has made {passes} passes over its data for training.epochs = {options['epochs']}: each call of "
-                  "task.batches() gives all epochs")
+        warn_once(f"the script made {passes} passes over its data for training.epochs = {options['epochs']}: each call of "
+                  "task.batches() yields all epochs")
     is_batched_here = data.has_rows and "batches" in read
     if is_set("batch_size") and not is_batched_here and "batch_size" not in read:
         if getattr(data.data, "batch_size", None) != options["batch_size"]:
-            warn_once(f"{said('batch_size')}, so the setting has no effect: the script's data loader decides the batches")
+            warn_once(f"{said('batch_size')}, so the setting has no effect: the script's data loader sets the batch size")

@@ -1,4 +1,4 @@
-"""Finds out whether a task has changed something that the script made before its loop, such as an optimizer or a counter."""
+"""Detects whether a task changed an object that the script created before its loop, such as an optimizer or a counter."""
 
 from __future__ import annotations
 
@@ -10,13 +10,13 @@ import types
 from typing import Any, Iterable, Iterator, Mapping
 
 OBJECTS_MAX, ITEMS_MAX, ARRAY_BYTES_MAX = 20_000, 200, 1 << 16
-# Attributes that every task changes, without effect on the next.
+# Attributes that every task changes but that do not affect the next task.
 IGNORED = ("training", "_iterator", "t_")
 PACKAGE = os.path.dirname(os.path.abspath(__file__))
 
 
 def script_frames() -> list[types.FrameType]:
-    """The frames of the calls that lead here, without those of this package and of runpy."""
+    """Returns the current call stack without the frames of this package and of runpy."""
     frames = []
     frame: types.FrameType | None = sys._getframe()
     while frame is not None:
@@ -27,7 +27,7 @@ def script_frames() -> list[types.FrameType]:
 
 
 def script_modules() -> list[types.ModuleType]:
-    """The script, and the modules that it has imported from its folder."""
+    """Returns the script's module and the modules that it imported from its folder."""
     folder = os.path.dirname(os.path.abspath(sys.argv[0])) + os.sep
     files = ((module, vars(module).get("__file__")) for module in list(sys.modules.values()) if type(module) is types.ModuleType)
     return [
@@ -38,7 +38,7 @@ def script_modules() -> list[types.ModuleType]:
 
 
 class Leftovers:
-    """A picture of the script's variables before its first task."""
+    """A snapshot of the script's variables before its first task."""
 
     def __init__(self, loaded: Iterable[Any]) -> None:
         """`loaded` are the objects that each task overwrites with the global model."""
@@ -70,7 +70,7 @@ class Leftovers:
         return picture
 
     def _describe(self, value: Any) -> tuple[Any, Iterable[Any]]:
-        """What to compare of an object, and the objects within it."""
+        """Returns a comparable fingerprint of an object, and the objects that it contains."""
         kind = type(value)
         torch, numpy = sys.modules.get("torch"), sys.modules.get("numpy")
         if torch is not None and issubclass(kind, torch.Tensor):
@@ -92,7 +92,7 @@ class Leftovers:
             cells = [cell for cell in value.__closure__ or () if "empty" not in repr(cell)]
             return None, [*(cell.cell_contents for cell in cells), value.__defaults__, vars(value)]
         if issubclass(kind, Iterator) and not hasattr(value, "fileno"):
-            # Its position cannot be seen.
+            # An iterator's position cannot be inspected, so assume that it changed.
             is_ours = getattr(getattr(value, "gi_code", None), "co_filename", "").startswith(PACKAGE)
             return None if is_ours else object(), ()
         if issubclass(kind, types.ModuleType) or kind.__module__.startswith(("logging", "fedactors")):

@@ -1,4 +1,4 @@
-"""Metric values with their counts, in a form that FedActors can add up over batches and sites."""
+"""Metric values with their counts, in a form that can be summed over batches and sites."""
 
 from __future__ import annotations
 
@@ -8,18 +8,18 @@ from typing import Any, Mapping
 
 from ._errors import ShareableError, warn_once
 
-#: The most metrics of one evaluation, and of one task's reports.
+#: The maximum number of metrics in one evaluation, or in one task's reports.
 METRICS_MAX = 32
 NAME_BYTES_MAX = 64
-#: The greatest size of a total or count that a masked sum can hold.
+#: The largest magnitude of a total or count that a masked sum can hold.
 TOTAL_MAX = 2.0**64
 
 
 def number(value: Any) -> float:
-    """A Python number from a number, or from a tensor or array with one element."""
+    """Converts a number, or a tensor or array with one element, to a float."""
     if isinstance(value, (str, bytes)) or not hasattr(value, "__float__"):
         found = "None" if value is None else f"a {type(value).__name__}"
-        raise ShareableError(f"{found}, not a number. Give a number or fedactors.Mean(value, count)")
+        raise ShareableError(f"{found}, not a number. Use a number or fedactors.Mean(value, count)")
     size = math.prod(getattr(value, "shape", ()))
     if size != 1:
         raise ShareableError(f"{size} values, not one number. Take their mean, or give each a name")
@@ -27,7 +27,7 @@ def number(value: Any) -> float:
 
 
 class Metric:
-    """A total and the count behind it. Metrics of one kind can be added with +, also to 0, so sum() works."""
+    """A total and its count. Metrics of the same kind can be added to each other and to 0, so sum() works."""
 
     kind = "mean"
 
@@ -39,14 +39,14 @@ class Metric:
 
     @staticmethod
     def of(fields: Mapping[str, Any]) -> Metric:
-        """The metric that an entry of an answer's `metrics` stands for."""
+        """Builds a metric from an entry of a response's `metrics` field."""
         metric = object.__new__(next(kind for kind in (Mean, Perplexity, RootMean, Sum) if kind.kind == fields["kind"]))
         metric.total, metric.count = fields["total"], fields["count"]
         return metric
 
     def _of_mean(self, value: Any, count: Any) -> None:
         Metric.__init__(self, value, count)
-        # The mean of nothing is often NaN, and must not spoil a sum.
+        # The mean of zero examples is often NaN, which must not propagate into a sum.
         self.total = self.total * self.count if self.count else 0.0
 
     @property
@@ -79,7 +79,7 @@ class Mean(Metric):
 
 
 class Ratio(Metric):
-    """The sum of all numerators over the sum of all denominators, such as Dice over the pixels of all sites."""
+    """The sum of all numerators divided by the sum of all denominators, such as Dice over the pixels of all sites."""
 
     def __init__(self, numerator: Any, denominator: Any) -> None:
         super().__init__(numerator, denominator)
@@ -114,7 +114,7 @@ class RootMean(Metric):
 
 
 class Sum(Metric):
-    """A total that is added up over sites, such as a number of tokens."""
+    """A total that is summed over sites, such as a number of tokens."""
 
     kind = "sum"
 
@@ -127,7 +127,7 @@ class Sum(Metric):
 
 
 def as_metric(name: str, value: Any, count: float) -> Metric:
-    """A metric from what a script gave: a metric, a pair (value, count), or a number that is a mean over `count`."""
+    """Converts a script's value to a metric. It may be a metric, a pair (value, count), or a mean over `count` examples."""
     words = re.split(r"[^a-z0-9]+", name.lower())
     is_perplexity = words[-1] in ("perplexity", "ppl") and "log" not in words
     if isinstance(value, Metric):
@@ -138,13 +138,13 @@ def as_metric(name: str, value: Any, count: float) -> Metric:
     value, count = (number(value[0]), number(value[1])) if has_count else (number(value), count)
     if is_perplexity and value > 0:
         if not has_count:
-            warn_once(f'"{name}" is pooled by examples. To pool it by tokens, give fedactors.Perplexity(loss, tokens)')
+            warn_once(f'"{name}" is pooled by examples. To pool it by tokens, use fedactors.Perplexity(loss, tokens)')
         return Perplexity(math.log(value), count)
     return RootMean(value * value, count) if words[-1] == "rmse" and value >= 0 else Mean(value, count)
 
 
 class MetricSet:
-    """Named metrics for one answer, and the reasons why others were left out."""
+    """The named metrics of one response, and the reasons why others were rejected."""
 
     def __init__(self, source: str) -> None:
         self.metrics: dict[str, Metric] = {}
@@ -152,11 +152,11 @@ class MetricSet:
         self._problems: dict[Any, str] = {}
 
     def add(self, name: Any, value: Any, count: float) -> None:
-        """Adds a value to those that the name has so far. One bad value leaves that name out."""
+        """Accumulates a value under a name. One invalid value rejects that name."""
         if not isinstance(name, str) or not name.strip() or not name.isprintable() or len(name.encode()) > NAME_BYTES_MAX:
-            self.reject(name, f"has a name that cannot be used. Use a printable text of 1 to {NAME_BYTES_MAX} bytes")
+            self.reject(name, f"has an invalid name. Use a printable string of 1 to {NAME_BYTES_MAX} bytes")
         elif name not in self.metrics and len(self.metrics) == METRICS_MAX:
-            self._problems[None] = f"{self._source} gives more than {METRICS_MAX} metrics; the rest are left out"
+            self._problems[None] = f"{self._source} has more than {METRICS_MAX} metrics; the rest are left out"
         elif name not in self._problems:
             try:
                 self._add(name, as_metric(name, value, count))
@@ -169,7 +169,7 @@ class MetricSet:
             raise ShareableError(f"both a {type(known).__name__} and a {type(metric).__name__}. Use one kind")
         metric = metric if known is None else known + metric
         if not 0 <= metric.count < TOTAL_MAX:
-            raise ShareableError("given with a count that is negative or not finite. Give the number of examples or tokens")
+            raise ShareableError("given with a count that is negative or not finite. Use the number of examples or tokens")
         if not math.isfinite(metric.total) or (metric.count and not math.isfinite(metric.value)):
             hint = "Perplexity takes the mean loss of a token" if metric.kind == "perplexity" else "Look for a division by zero"
             raise ShareableError(f"not a finite number. {hint}; if the model has diverged, lower the learning rate")
@@ -182,7 +182,7 @@ class MetricSet:
         self._problems[name] = f'the metric "{str(name)[:NAME_BYTES_MAX]}" of {self._source} {reason}'
 
     def answer(self) -> dict[str, Any]:
-        """The fields `metrics` and `problem` of a trainer's answer."""
+        """Returns the `metrics` and `problem` fields of a trainer's response."""
         return {
             "metrics": [
                 {"name": name, "kind": metric.kind, "total": metric.total, "count": metric.count}

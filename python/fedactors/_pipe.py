@@ -1,4 +1,4 @@
-"""Frames between this process and FedActors."""
+"""The framed protocol between this process and FedActors."""
 
 from __future__ import annotations
 
@@ -16,35 +16,35 @@ PROTOCOL = 1
 START, READY, EXAMPLES, TAKEN, TRAIN, PROGRESS, TRAINED, EVALUATE, EVALUATED, STOP, FAILED, PART = range(1, 13)
 
 
-# Numbers up to this size are read with their frame. Longer ones stay in the pipe until they are needed.
+# Payloads up to this size are read with their frame. Larger ones stay in the pipe until they are needed.
 BUFFERED_BYTES_MAX = 1 << 22
-# Shorter pieces are joined before they are written, because each write wakes the other process.
+# Smaller pieces are coalesced, because each write wakes the other process.
 WRITE_BYTES_MIN = 1 << 16
 
 
 class Outgoing(NamedTuple):
-    """The numbers of a frame, as buffers that are made while it is written. `size` is their total in bytes."""
+    """A frame's payload, as buffers that are produced while it is written. `size` is their total in bytes."""
 
     size: int
     pieces: Iterable[Any]
 
 
 class Incoming:
-    """The numbers of a frame, read once and in order. `size` is how many bytes are left."""
+    """A frame's payload, read once and in order. `size` is the number of bytes left."""
 
     def __init__(self, size: int, fill: Callable[[memoryview], Any], drained: Callable[[], None] = lambda: None) -> None:
         self.size, self._fill, self._drained = size, fill, drained
 
     @staticmethod
     def of(buffer: Any) -> Incoming:
-        """Numbers that are in memory."""
+        """Wraps a payload that is already in memory."""
         return Incoming(memoryview(buffer).nbytes, io.BytesIO(buffer).readinto)
 
     def readinto(self, buffer: Any) -> int:
         """Fills the buffer completely."""
         view = memoryview(buffer).cast("B")
         if len(view) > self.size:
-            raise EOFError(f"{len(view)} bytes are wanted, and the frame has {self.size} left")
+            raise EOFError(f"{len(view)} bytes were requested, but the frame has {self.size} left")
         if len(view):
             self._fill(view)
             self.size -= len(view)
@@ -53,28 +53,29 @@ class Incoming:
         return len(view)
 
     def read(self, size: int | None = None) -> bytearray:
-        """The next bytes; by default all that are left."""
+        """Reads the next bytes; by default all that are left."""
         buffer = bytearray(self.size if size is None else size)
         self.readinto(buffer)
         return buffer
 
     def skip(self) -> None:
-        """Discards what is left."""
+        """Discards the rest of the payload."""
         while self.size:
             self.read(min(self.size, BUFFERED_BYTES_MAX))
 
 
 class Pipe:
-    """Frames to and from FedActors. A thread reads them, so that a cancelled task or a dead parent is noticed within a batch."""
+    """Frames to and from FedActors. A reader thread detects a cancelled task or a dead parent even in the middle of a batch."""
 
     def __init__(self) -> None:
         if sys.platform == "linux":
-            # SIGKILL when the parent ends: a library that holds the interpreter lock would keep the thread from noticing.
+            # PR_SET_PDEATHSIG with SIGKILL: a library that holds the GIL would keep the reader thread from seeing the parent
+            # exit.
             ctypes.CDLL(None).prctl(1, 9, 0, 0, 0)
-            # F_SETPIPE_SZ: with a larger pipe, both processes wake up less often for a model.
+            # F_SETPIPE_SZ: a larger pipe means fewer wake-ups while a model is transferred.
             for file in (0, 1):
                 ctypes.CDLL(None).fcntl(file, 1031, 1 << 20)
-        # Prints go to standard error, and data loaders' processes must not keep the pipe open.
+        # Redirect prints to standard error, and keep data loader workers from holding the pipe open.
         self._in, self._out = os.dup(0), os.dup(1)
         os.dup2(2, 1)
         with open(os.devnull, "rb") as nothing:
@@ -88,9 +89,9 @@ class Pipe:
         threading.Thread(target=self._listen, daemon=True).start()
 
     def write(self, kind: int, text: dict[str, Any], numbers: Any = b"") -> None:
-        """Writes a frame whose numbers are a buffer or an Outgoing. An answer discards the unread numbers of its question."""
+        """Writes a frame whose payload is a buffer or an Outgoing. A response first discards the request's unread payload."""
         if kind != PROGRESS:
-            # FedActors reads no answer before it has written the whole question.
+            # FedActors reads no response until it has written the whole request.
             self._unread.skip()
         left, pieces = numbers if isinstance(numbers, Outgoing) else (memoryview(numbers).nbytes, [numbers])
         encoded = json.dumps(text).encode()
@@ -107,7 +108,7 @@ class Pipe:
                 self._write(view)
                 pending = bytearray()
         if left:
-            raise ValueError("the model's tensors have changed their size since fedactors.tasks was called")
+            raise ValueError("the model's tensors have changed size since fedactors.tasks was called")
         self._write(pending)
 
     def _write(self, buffer: Any) -> None:

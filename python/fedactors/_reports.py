@@ -15,14 +15,14 @@ class Reports:
         self._plain: set[str] = set()
 
     def add(self, values: Mapping[str, Any], batch_size: int) -> None:
-        """Within a task a plain number counts with the size of the current batch."""
+        """Adds metrics. Within a task, a plain number is weighted by the size of the current batch."""
         for name, value in values.items():
             self._found.add(name, value, max(1, batch_size))
             if not isinstance(value, (Metric, tuple)):
                 self._plain.add(name)
 
     def answer(self, examples: int) -> dict[str, Any]:
-        """Fields for the answer `trained`. Between sites a plain number counts with the site's examples."""
+        """Returns the fields of the `trained` frame. Across sites, a plain number is weighted by the site's examples."""
         for name, metric in self._found.metrics.items():
             if name in self._plain and metric.count:
                 metric.total, metric.count = metric.total / metric.count * examples, examples

@@ -10,7 +10,7 @@ from typing import Any, Callable, Mapping
 
 from . import _values
 
-# The order in which the format's own writer puts types. Digests depend on it.
+# The order in which the reference implementation writes dtypes. Digests depend on it.
 _ORDER = ["U64", "I64", "F64", "C64", "F32", "U32", "I32"]
 
 
@@ -28,10 +28,10 @@ class TensorFile:
         self.notes: dict[str, str] = self.entries.pop("__metadata__", None) or {}
         self._start = 8 + length
         if any(self._start + entry["data_offsets"][1] > os.path.getsize(self.path) for entry in self.entries.values()):
-            raise ValueError(f"{self.path} is cut off. Copy it again")
+            raise ValueError(f"{self.path} is truncated. Copy it again")
 
     def fill(self, name: str, value: Any) -> None:
-        """Overwrites a tensor with the file's tensor of that name, which has its shape."""
+        """Overwrites a tensor with the file's tensor of that name. The shapes must match."""
         entry = self.entries[name]
         with open(self.path, "rb") as file:
             file.seek(self._start + entry["data_offsets"][0])
@@ -39,7 +39,7 @@ class TensorFile:
 
 
 def write(tensors: Mapping[str, Any], sink: Callable[[Any], Any]) -> None:
-    """Passes on the bytes of a file without notes, exactly as FedActors writes it."""
+    """Streams a safetensors file without metadata to `sink`, byte for byte as FedActors writes it."""
     types = {name: _values.file_type(value) for name, value in tensors.items()}
     names = sorted(tensors, key=lambda name: (_ORDER.index(types[name]), name))
     header, end = {}, 0
@@ -58,7 +58,7 @@ def write(tensors: Mapping[str, Any], sink: Callable[[Any], Any]) -> None:
 
 
 def digest(tensors: Mapping[str, Any]) -> str | None:
-    """The SHA-256 of their file; None if there are none."""
+    """Returns the SHA-256 of the tensors' safetensors file, or None if there are no tensors."""
     sha = hashlib.sha256()
     write(tensors, sha.update)
     return sha.hexdigest() if tensors else None

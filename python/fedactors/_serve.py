@@ -1,4 +1,4 @@
-"""The task loop: answers the requests of FedActors and yields the training tasks to the script."""
+"""The task loop: handles requests from FedActors and yields training tasks to the script."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ from ._sites import Sites, announce_examples
 from ._task import Task
 from .models import ArrayModel, LinearModel, TorchModel
 
-#: The one task of a script that is started by hand.
+#: The single task of a script that is run outside FedActors.
 TRIAL_TASK: dict[str, Any] = {
     **{"round": 1, "rounds": 1, "centre": 0, "site": "client-0", "seed": 1, "epochs": 1, "batch_size": 10, "learning_rate": 0.1},
     **{"momentum": 0.0, "weight_decay": 0.0, "optimizer": "sgd", "steps_max": 0, "class_weights": None},
@@ -35,15 +35,15 @@ def tasks(
     evaluate: Callable[..., Any] | None = None,
     outputs: str | None = None,
 ) -> Iterator[Task]:
-    """Gives one Task for each round. Before each, the model is loaded with the global weights.
+    """Yields one Task per round, after loading the global weights into the model.
 
-    model    a torch.nn.Module, a linear model of scikit-learn, or a dict of arrays.
-    data     what this site trains on: a data loader or other batches, a Dataset, a tuple or dict of arrays, or a function
-             that returns one of these for a site's number. None takes the table or images of the node's configuration;
-             without those, the script loops over data of its own and calls task.count.
-    test     the same, for evaluation; None evaluates on what the node keeps for testing.
-    labels   the classes of all sites, for scikit-learn with data of its own.
-    predict  for a dict of arrays: a function that gives probabilities, or values, for each example.
+    model    a torch.nn.Module, a scikit-learn linear model, or a dict of arrays.
+    data     the training data: a data loader or other batches, a Dataset, a tuple or dict of arrays, or a function
+             that returns one of these for a site's number. None uses the table or images in the node's configuration;
+             if there are none, the script loops over its own data and calls task.count.
+    test     the test data, in the same forms; None uses the node's test examples.
+    labels   the classes of all sites, for a scikit-learn script that loads its own data.
+    predict  for a dict of arrays: a function that returns probabilities, or values, for each example.
     evaluate a function of the test batches that returns metrics by name; it replaces the built-in evaluation.
     outputs  what the model returns, for the built-in evaluation: "logits", "probabilities", "values", ... (docs/EVALUATION.md).
     """
@@ -97,7 +97,8 @@ def tasks(
                 if text.get("site"):
                     session.enter({**text, "centre": centre})
                 if text["set"] and test is not None:
-                    warn_once("test= is not used, as data.source supplies the examples. Remove it, or set data.source = none")
+                    warn_once("test= is ignored, because data.source supplies the examples. Remove it, or set data.source = "
+                              "none")
                 wanted = sets[text["set"]] if text["set"] else of_site(data if text["is_training"] else test, centre)
                 pipe.write(EVALUATED, *evaluator.measure(wanted, text["wants_answers"], centre))
         except Exception as error:
@@ -133,8 +134,7 @@ def _wrap(model: Any, data: Any, labels: Any, predict: Any) -> Any:
         trained.size(session.features or len(of_site(data, 0)[0][0]))
     else:
         raise ValueError(
-            f"a {type(model).__name__} is nothing that can be trained here: give a torch.nn.Module, a linear model of "
-            "scikit-learn, or a dict of arrays"
+            f"cannot train a {type(model).__name__}: pass a torch.nn.Module, a linear model of scikit-learn, or a dict of arrays"
         )
     if not trained.trained:
         raise ValueError("the model has no parameters to train")
@@ -142,7 +142,7 @@ def _wrap(model: Any, data: Any, labels: Any, predict: Any) -> Any:
 
 
 def _examples(trained: Any, text: dict[str, Any], numbers: Incoming, are_pictures: bool) -> tuple[Any, Any]:
-    """The examples that a node sends, as the model takes them."""
+    """Converts the examples that a node sends to the model's input format."""
     x = trained.rows(numbers.read(4 * text["rows"] * text["features"]), text["features"], False)
     y = trained.rows(numbers.read(), text["targets"] or 1, text["classes"] > 0)
     x = x.view(-1, *session.picture) if are_pictures and session.picture else x
@@ -150,7 +150,7 @@ def _examples(trained: Any, text: dict[str, Any], numbers: Incoming, are_picture
 
 
 def _fail(error: Exception) -> None:
-    """Answers with the reason. The process can take the next task."""
+    """Responds with the failure. The process can still handle the next task."""
     _steps.observe(None)
     is_shareable = isinstance(error, ShareableError)
     reason = str(error) if is_shareable else f"{type(error).__name__}: {error}"

@@ -1,4 +1,4 @@
-"""What FedActors told this process when it started it. Outside FedActors there is no pipe and the values are defaults."""
+"""The start-up information from FedActors. Outside FedActors there is no pipe, and the values are defaults."""
 
 from __future__ import annotations
 
@@ -24,9 +24,9 @@ is_shared: bool = centres > 1 and not start.get("is_alone")
 read: set[str] = set()
 #: `task.state` of the last task in this process.
 state: dict[Any, Any] = {}
-#: Whether the site needs this process again, whatever the script's variables show.
+#: Whether the site must keep this process even if the script's variables are unchanged.
 keeps_process = False
-#: Whether FedActors has been told the model.
+#: Whether the model has been described to FedActors.
 is_ready = False
 
 _values = {"settings": start.get("settings") or {}, "site": start.get("site") or "client-0", "centre": start.get("centre", 0)}
@@ -37,7 +37,7 @@ if pipe is not None:
 
 
 def __getattr__(name: str) -> Any:
-    """`settings`, `site` and `centre`. Reading the last two before the first task ties this process to one site."""
+    """Provides `settings`, `site` and `centre`. Reading the last two before the first task ties this process to one site."""
     if name not in _values:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     read.add(name)
@@ -45,12 +45,12 @@ def __getattr__(name: str) -> Any:
 
 
 def enter(text: dict[str, Any]) -> None:
-    """Notes the site that a task or a forked process is for."""
+    """Records the site that a task or a forked process belongs to."""
     _values.update(site=text.get("site") or f"client-{text['centre']}", centre=text["centre"])
 
 
 class Arguments(list):  # type: ignore[type-arg]
-    """`sys.argv`, which notes whether the script has looked beyond its own name."""
+    """A `sys.argv` that records whether the script has read any argument."""
 
     def __getitem__(self, index: Any) -> Any:
         if index != 0:

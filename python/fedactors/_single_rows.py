@@ -1,4 +1,4 @@
-"""Batch normalisation cannot train on one value for each channel, which a last batch of one row may give it."""
+"""Handles a last batch of one row, on which batch normalisation cannot train."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ _needing_two: set[int] = set()
 
 
 class SingleRows:
-    """Learns from a task's first batch whether the model would fail on a batch of one row."""
+    """Detects from a task's first batch whether the model would fail on a batch of one row."""
 
     def __init__(self, model: Any) -> None:
         _needing_two.clear()

@@ -1,4 +1,4 @@
-"""The sites that this process trains for: how many examples they announce, and how they are kept apart."""
+"""The sites that this process trains for: their announced example counts, and how they are isolated from each other."""
 
 from __future__ import annotations
 
@@ -12,20 +12,20 @@ from . import _session as session
 from ._batches import SiteData
 from ._leftovers import Leftovers, script_frames, script_modules
 
-# Within these bounds every simulated site keeps a process, as it would on a cluster.
+# Within these limits, every simulated site keeps its own process, as it would on a cluster.
 SITES_MAX, VALUES_MAX = 16, 1 << 27
-#: Stands for an unknown number of examples where only an estimate is needed, as for simulated training times.
+#: The assumed number of examples if it is unknown and only an estimate is needed, as for simulated training times.
 EXAMPLES_ASSUMED = 100
 
 
 class Sites:
-    """Decides whether a simulated site needs its process again."""
+    """Decides whether a simulated site must keep its process between tasks."""
 
     def __init__(self, trained: Any, model: Any) -> None:
         self.is_of_site = is_of_site()
         self._forks = _fork.Forks() if session.is_shared and not self.is_of_site and _fork.is_safe() else None
         values = sum(math.prod(shape) for _, shape in trained.shapes())
-        # Without forks each process has its own copy of frozen tensors too.
+        # Without forks, each process also has its own copy of the frozen tensors.
         held = sum(p.numel() for p in model.parameters()) if self._forks is None and hasattr(model, "parameters") else values
         are_few = session.centres <= SITES_MAX and session.centres * held <= VALUES_MAX and not _fork.uses_gpu()
         self._leftovers = None
@@ -41,7 +41,7 @@ class Sites:
         return self._forks.fork(text)
 
     def end_task(self) -> bool:
-        """Whether the task has left nothing in this process that the site's next task needs."""
+        """Returns whether the task left no state in this process that the site's next task needs."""
         if self._forks is not None:
             self._forks.note_imports()
         return self._leftovers is not None and not session.keeps_process and not self._leftovers.exist()
@@ -52,7 +52,7 @@ def is_of_site() -> bool:
 
 
 def announce_examples(data: Any) -> dict[str, Any]:
-    """The sizes of the sites' data, and whether a task may count more. Then FedActors leaves room for that in its sums."""
+    """Returns the sites' data sizes, and whether a task may report more, in which case FedActors reserves room in its sums."""
     if data is None and session.features:
         return {"examples": [], "counts_later": _calls_count()}
     if session.is_shared and not is_of_site():
@@ -66,7 +66,7 @@ def announce_examples(data: Any) -> dict[str, Any]:
 
 
 def _calls_count() -> bool:
-    """Whether the script's text calls task.count. If this misses a call, a count above the data's size is refused."""
+    """Whether the script's source calls task.count. If this misses a call, a count above the data's size is refused."""
     files = {frame.f_code.co_filename for frame in script_frames()} | {str(module.__file__) for module in script_modules()}
     for name in files:
         with contextlib.suppress(OSError), open(name, errors="replace") as file:

@@ -1,4 +1,4 @@
-"""`task.state` as bytes, which FedActors keeps for the site."""
+"""Serialises `task.state`, which FedActors stores for the site."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ LENGTH = struct.Struct("<Q")
 
 
 def dump(state: dict[Any, Any], model: Any) -> bytes:
-    """The model and its parameters are stored by name, so that a stored optimizer still trains them when it is loaded."""
+    """Pickles the state. The model and its parameters are stored by name, so that a restored optimizer still refers to them."""
     names = {id(part): name for name, part in _parts(model).items()}
 
     class Pickler(pickle.Pickler):
@@ -31,7 +31,7 @@ def dump(state: dict[Any, Any], model: Any) -> bytes:
             "task.state holds something that pickle cannot store. Keep numbers, tensors or the result of state_dict() there"
         ) from error
     size = file.tell() - LENGTH.size
-    # Frames carry whole float32 values.
+    # Pad to a multiple of four bytes, because payloads consist of whole float32 values.
     file.write(bytes(-size % 4))
     file.seek(0)
     file.write(LENGTH.pack(size))
@@ -51,7 +51,7 @@ def load(stored: Any, model: Any) -> dict[Any, Any]:
     except Exception as error:
         warn_once(f"task.state cannot be loaded: {type(error).__name__}: {error}")
         raise ShareableError(
-            "the stored task.state does not fit the script any more. Restore the earlier script, or start a new run"
+            "the stored task.state no longer matches the script. Restore the earlier script, or start a new run"
         ) from error
 
 

@@ -1,4 +1,4 @@
-"""Observes the backward passes, optimizer steps and loss scaling of PyTorch during a task, whoever's loop makes them."""
+"""Observes PyTorch's backward passes, optimizer steps and loss scaling during a task, in any training loop."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ _wrapped: set[Any] = set()
 
 
 def observe(observer: Observer | None, with_backward: bool = False) -> None:
-    """From now on PyTorch reports to this observer, or to nobody. Backward passes are wrapped only if a strategy needs them."""
+    """Sets or clears the observer. Backward passes are wrapped only if a strategy needs them."""
     global _observer
     _observer = observer
     torch = sys.modules.get("torch")
@@ -45,7 +45,7 @@ def observe(observer: Observer | None, with_backward: bool = False) -> None:
 
 @contextlib.contextmanager
 def unobserved() -> Iterator[None]:
-    """For calls within an observed one, such as the backward passes of gradient checkpointing."""
+    """Suspends observation for nested calls, such as the backward passes of gradient checkpointing."""
     global _observer
     observer, _observer = _observer, None
     try:

@@ -22,12 +22,12 @@ from .models import TorchModel
 
 
 class Task:
-    """One round's training at one site.
+    """One round of training at one site.
 
-    round, rounds    this round, from 1, and how many the run has.
-    site, centre     the site's name, and its number from 0.
+    round, rounds    the current round, counted from 1, and the total number of rounds.
+    site, centre     the site's name, and its number, counted from 0.
     settings         the dict of `model.settings`.
-    state            a dict that this site keeps from round to round, also over restarts.
+    state            a dict that persists at this site across rounds and restarts.
     examples         the size of the site's data; 0 if it is not known before training.
 
     The run's `training` settings are attributes too: epochs, batch_size, learning_rate, optimizer, momentum, weight_decay,
@@ -40,12 +40,12 @@ class Task:
         self._training = Training(model, options, lambda: self.progress(self._steps_taken()))
         self._reports = Reports()
         self._batches = self._passes = self._rows_skipped = 0
-        # The examples of all batches and of the first pass; None after a batch whose size is unknown.
+        # The number of examples in all batches and in the first pass; None after a batch of unknown size.
         self._rows_seen: int | None = 0
         self._rows_of_pass: int | None = 0
         self._counted: tuple[int, int | None] | None = None
         self._loss, self._losses, self._told = 0.0, 0, time.monotonic()
-        # When the task began and when its first batch ended; the answer's fields if it was told to stop.
+        # The start of the task, the end of its first batch, and the response fields that say whether it was stopped.
         self._began = self._warmed_up = self._told
         self._stopped: dict[str, Any] = {"stopped": False}
         self._last_step: int | None = None
@@ -59,19 +59,22 @@ class Task:
             return session.settings
         if name.startswith("_") or name not in self._options:
             known = ", ".join(sorted([*self._options, "settings", "state", "examples"]))
-            raise AttributeError(f"a task has no {name}; it has {known}. Values of your own are in task.settings")
+            raise AttributeError(f"a task has no {name}; it has {known}. Custom values are in task.settings")
         self._read.add(name)
         value = self._options[name]
         is_tensor = name == "class_weights" and value and isinstance(self._model, TorchModel)
         return self._model.torch.tensor(value) if is_tensor else value
 
     def batches(self) -> Batches:
-        """The batches of all epochs, instead of a data loader. They end early if the run wants fewer steps, or no result."""
+        """Returns the batches of all epochs; use it instead of a data loader.
+
+        Iteration ends early if the run limits the number of steps or cancels the task.
+        """
         self._read.add("batches")
         return Batches(self._all_batches(), self._count_batches, self._data.size)
 
     def backward(self, loss: Any) -> None:
-        """`loss.backward()`, which also reports the loss. The parts of an accumulated loss are added up."""
+        """Calls `loss.backward()` and reports the loss. With gradient accumulation, the parts of the loss are summed."""
         training = self._training
         with training.around_backward():
             loss.backward()
@@ -84,13 +87,13 @@ class Task:
         self._add_loss(float(loss.detach() if hasattr(loss, "detach") else loss), is_new=True)
 
     def report(self, metrics: Mapping[str, Any] | None = None, /, **named: Any) -> None:
-        """Reports metrics of training by name: numbers, or fedactors.Mean and the like. Several calls are averaged."""
+        """Reports training metrics by name, as numbers or objects such as fedactors.Mean. Repeated calls are averaged."""
         self._reports.add({**(metrics or {}), **named}, self._training.rows or 0)
 
     def count(self, examples: Any, steps: int | None = None) -> None:
-        """States the site's weight: how many examples it has trained on, each counted once. Call it once in a task.
+        """Sets the site's weight: the number of distinct examples that it trained on. Call this at most once per task.
 
-        `steps` is the number of SGD steps, which FedNova needs of a loop that uses no PyTorch optimizer.
+        `steps` is the number of SGD steps, which FedNova needs if the loop uses no PyTorch optimizer.
         """
         if self._counted is not None:
             self.flaw = "task.count was called twice in one task. Add up the examples, and call it once after training"
@@ -103,7 +106,7 @@ class Task:
             self.flaw = "task.count takes a whole number of examples, such as task.count(len(dataset))"
 
     def progress(self, steps: int) -> None:
-        """Reports that the task goes on, at most once a second, so that `trainer.silence-max` does not end it."""
+        """Reports progress, at most once a second, so that `trainer.silence-max` does not end the task."""
         if self._pipe is not None and time.monotonic() - self._told > 1:
             self._told = time.monotonic()
             self._pipe.write(PROGRESS, {"steps": steps})
@@ -147,7 +150,7 @@ class Task:
                     return
 
     def _seconds_left(self) -> float | None:
-        """Estimates the time of the remaining batches. The first batch is slower than the others, and counts only if alone."""
+        """Estimates the time for the remaining batches. The slow first batch is used only if there is no other."""
         try:
             left = max(0, self._count_batches() - self._batches)
         except TypeError:
@@ -178,7 +181,7 @@ class Task:
             self._start = checksums(tensor for _, tensor in self._model.tensors)
 
     def _end(self) -> tuple[dict[str, Any], Any]:
-        """The text and the numbers of the answer."""
+        """Returns the JSON fields and the payload of the response."""
         _steps.observe(None)
         options, training, steps = self._options, self._training, self._steps_taken()
         if self.flaw or training.flaw:
@@ -186,19 +189,19 @@ class Task:
         if self._turn.get("keep") is False:
             raise ShareableError("the task was cancelled")
         if (training.has_terms or options["gradient_only"]) and not training.backwards:
-            raise ShareableError("the run's strategy needs gradients, and the script made none: call task.backward(loss)")
+            raise ShareableError("the run's strategy needs gradients, but the script computed none: call task.backward(loss)")
         if training.counts_steps and not steps:
             raise ShareableError(
-                f"{training.strategy} needs the number of steps, and the script uses neither task.batches() nor an optimizer "
-                "of PyTorch. State them with task.count(examples, steps=n)"
+                f"{training.strategy} needs the number of steps, but the script uses neither task.batches() nor a PyTorch "
+                "optimizer. Report it with task.count(examples, steps=n)"
             )
         check_settings(options, self._read, training.used, steps, self._passes, self._data)
         numbers = training.mean_gradient(self._batches, self._rows_seen) if options["gradient_only"] else self._model.save()
         if self._batches and self._start is not None and not options["gradient_only"]:
             if self._start == checksums(tensor for _, tensor in self._model.tensors):
                 warn_once(
-                    "training has left the model as it was. Does the script call optimizer.step(), "
-                    "of an optimizer for this model's parameters?"
+                    "training did not change the model. Does the script call optimizer.step() on an optimizer for this model's "
+                    "parameters?"
                 )
         weight, loss = self._weight(), self._loss / self._losses if self._losses else None
         return {"examples": weight, "steps": steps or 1, "loss": loss, **self._stopped, **self._reports.answer(weight)}, numbers

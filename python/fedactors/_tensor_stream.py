@@ -1,4 +1,4 @@
-"""Moves PyTorch tensors to and from a stream of float32 values in pieces, so that no copy of a model is made."""
+"""Streams PyTorch tensors to and from float32 values in pieces, so that the model is never copied whole."""
 
 from __future__ import annotations
 
@@ -18,17 +18,17 @@ def read_into(tensor: Any, source: Any) -> None:
     for piece in pieces(tensor.detach()):
         size = 4 * piece.numel()
         if source.readinto(memoryview(buffer)[:size]) != size:
-            raise EOFError(f"the values end within a tensor of shape {list(tensor.shape)}")
+            raise EOFError(f"the data ends within a tensor of shape {list(tensor.shape)}")
         piece.copy_(torch.frombuffer(buffer, dtype=torch.float32, count=piece.numel()).view(piece.shape))
 
 
 def outgoing(values: int, tensors: Iterable[Any]) -> Outgoing:
-    """The tensors as float32, one after the other. They are read while the frame is written."""
+    """Returns a payload of the tensors as float32, in order. They are read while the frame is written."""
     return Outgoing(4 * values, _buffers(tensors))
 
 
 def checksums(tensors: Iterable[Any]) -> list[int]:
-    """Numbers that almost certainly change if a bit of the tensors does."""
+    """Returns a checksum for each tensor, which almost certainly changes if any bit does."""
     torch = sys.modules["torch"]
     integers = {1: torch.int8, 2: torch.int16, 4: torch.int32, 8: torch.int64}
     bits = (tensor.detach().view(integers[tensor.element_size()]) for tensor in tensors)
@@ -36,7 +36,7 @@ def checksums(tensors: Iterable[Any]) -> list[int]:
 
 
 def pieces(tensor: Any) -> Iterator[Any]:
-    """Views of at most PIECE_VALUES values that cover a tensor in C order."""
+    """Yields views of at most PIECE_VALUES values that cover a tensor in C order."""
     if tensor.numel() <= PIECE_VALUES:
         yield from [tensor] if tensor.numel() else []
     elif rows := PIECE_VALUES // tensor[0].numel():

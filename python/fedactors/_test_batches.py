@@ -8,12 +8,12 @@ from typing import Any, Callable, Iterator, Mapping
 from ._batches import SiteData, rows_of
 from ._errors import ShareableError
 
-#: Rows of a batch if the data are arrays, and if they are a data set without a loader.
+#: The batch size for arrays, and for a data set without a loader.
 BATCH_SIZE, DATASET_BATCH_SIZE = 256, 16
 
 
 def moved(batch: Any, device: Any) -> Any:
-    """The same structure with its tensors on a device. NumPy's arrays of numbers become tensors."""
+    """Moves the tensors in a nested structure to a device. Numeric NumPy arrays become tensors."""
     if getattr(getattr(batch, "dtype", None), "kind", None) in ("b", "i", "u", "f") and hasattr(batch, "__array_interface__"):
         batch = sys.modules["torch"].as_tensor(batch)
     if hasattr(batch, "to"):
@@ -26,12 +26,12 @@ def moved(batch: Any, device: Any) -> Any:
 
 
 class TestBatches:
-    """One pass over a site's test data each time it is iterated. It counts the examples that it gives out."""
+    """An iterable over a site's test batches that counts the examples it yields. Each iteration is one pass."""
 
     def __init__(self, data: Any, centre: int, device: Any, progress: Callable[[int], None]) -> None:
-        #: The number of the site whose data these are.
+        #: The number of the site that owns the data.
         self.centre = centre
-        #: The examples of the longest pass so far.
+        #: The number of examples in the longest pass so far.
         self.examples = 0
         torch = sys.modules.get("torch")
         if torch is not None and (isinstance(data, torch.utils.data.Dataset) or hasattr(data, "column_names")):
@@ -41,7 +41,7 @@ class TestBatches:
 
     @property
     def dataset(self) -> Any:
-        """As that of a data loader, for `len(batches.dataset)`."""
+        """The underlying data set, so that `len(batches.dataset)` works as with a data loader."""
         return self._given().dataset if self._rows is None else range(self._rows)
 
     def __len__(self) -> int:
@@ -64,13 +64,13 @@ class TestBatches:
             yield batch if self._device is None else moved(batch, self._device)
         if not step:
             raise ShareableError(
-                "the test data have no batch. Check test= of fedactors.tasks; "
-                "a generator is used up after one pass, so give a loader, a list or a function"
+                "the test data has no batch. Check test= of fedactors.tasks; a generator is exhausted after one pass, so pass a "
+                "loader, a list or a function"
             )
 
     def _given(self) -> Any:
         if self._data is None:
-            raise ShareableError("evaluate reads its batches, but there are no test data. Give fedactors.tasks(..., test=loader)")
+            raise ShareableError("evaluate reads its batches, but there is no test data. Call fedactors.tasks(..., test=loader)")
         return self._data
 
     def _batches(self) -> Any:

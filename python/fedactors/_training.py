@@ -1,4 +1,4 @@
-"""The site's half of a strategy: what it adds to gradients, and what it needs to know about the script's steps."""
+"""The site's side of a strategy: the terms that it adds to gradients, and what it needs to know about the script's steps."""
 
 from __future__ import annotations
 
@@ -25,13 +25,13 @@ class Training:
         self.strategy: str = options.get("strategy") or ("fedsgd" if options["gradient_only"] else "")
         self.counts_steps = self.strategy in COUNTING
         self.has_terms = bool(options["proximal"] or options["has_correction"])
-        #: Why the result would not be the strategy's; None while it is.
+        #: The reason why the script's training violates the strategy's assumptions, or None.
         self.flaw: str | None = None
-        #: The learning rates and other values with which the script's optimizers took their first step.
+        #: The hyperparameters, such as learning rates, of the first step of each of the script's optimizers.
         self.used: dict[str, set[Any]] = collections.defaultdict(set)
-        #: Backward passes, and those of them that began a new gradient.
+        #: The number of backward passes, and the number of those that started a new gradient.
         self.backwards = self.gradients = 0
-        #: The examples of the present batch of task.batches(); None in a loop of the script's own.
+        #: The size of the current batch of task.batches(); None if the script uses its own loop.
         self.rows: int | None = None
         self._steps: collections.Counter[int] = collections.Counter()
         self._rates: dict[int, float] = {}
@@ -42,12 +42,12 @@ class Training:
 
     @property
     def steps(self) -> int:
-        """Steps of PyTorch's optimizers. Optimizers of different parameters take the same step together."""
+        """The number of PyTorch optimizer steps. Optimizers of different parameters count as stepping together."""
         return max(self._steps.values(), default=0)
 
     @property
     def scale(self) -> float:
-        """What a GradScaler multiplies losses with."""
+        """The factor by which a GradScaler multiplies losses."""
         return 1.0 if self._scaler is None else float(self._scaler.get_scale())
 
     def begin(self, numbers: Incoming, task: Any) -> None:
@@ -55,8 +55,8 @@ class Training:
         needs_gradients = self.has_terms or self._options["gradient_only"]
         if needs_gradients and not isinstance(self._model, TorchModel):
             raise ShareableError(
-                "the run's strategy needs gradients, which only PyTorch models have here (task.backward). "
-                "Use a strategy whose centres simply train, such as fedavg or fedadam"
+                "the run's strategy needs gradients, which are available only for PyTorch models (task.backward). Use a "
+                "strategy that needs only trained weights, such as fedavg or fedadam"
             )
         self._model.load(numbers, task)
         if self.has_terms:
@@ -109,17 +109,17 @@ class Training:
                     parameter.grad = None
 
     def mean_gradient(self, batches: int, rows: int | None) -> Any:
-        """The mean gradient over the examples, as the numbers of a frame. `batches` and `rows` are those of task.batches()."""
+        """Returns the mean gradient over the examples as a payload. `batches` and `rows` are the totals of task.batches()."""
         if not batches and self.backwards > 1:
             raise ShareableError(
-                f"{self.strategy} needs the mean gradient over the examples, and the batches of the script's own loop are "
-                "unknown. Loop over task.batches(), or use a strategy whose sites train, such as fedavg"
+                f"{self.strategy} needs the mean gradient over the examples, but the batch sizes of the script's own loop are "
+                "unknown. Loop over task.batches(), or use a strategy that needs only trained weights, such as fedavg"
             )
         if batches and not rows:
-            raise ShareableError(f"{self.strategy} weighs batches by their size, which these batches do not tell")
+            raise ShareableError(f"{self.strategy} weights batches by their size, which cannot be determined for these batches")
         if self.steps < batches and (self.steps or self._has_optimizer()):
             raise ShareableError(
-                f"{self.strategy} averages the gradients of batches itself, and the script does not step after each batch: it "
+                f"{self.strategy} averages the gradients of batches itself, but the script does not step after each batch: it "
                 "accumulates gradients, or a GradScaler has overflowed. Step after each batch, or use a strategy such as fedavg"
             )
         total = rows if batches else 1
@@ -140,7 +140,8 @@ class Training:
                     tensor.grad.add_(correction.to(tensor.device), alpha=scale)
 
     def _collect(self) -> None:
-        """Takes the gradients away, so that no optimizer takes a step. A GradScaler needs them to exist until the step."""
+        """Accumulates and clears the gradients, so that optimizer steps have no effect. For a GradScaler they are zeroed instead.
+        """
         weight = (self.rows or 1) / self.scale
         for name, tensor in self._model.tensors:
             if tensor.grad is not None:
@@ -152,23 +153,23 @@ class Training:
         return any(issubclass(type(found), kind) for found in gc.get_objects())
 
     def _formula_flaw(self, optimizer: Any, group: dict[str, Any], key: int) -> str | None:
-        """How a step differs from the SGD that the strategy's formula assumes."""
+        """Describes how a step differs from the SGD that the strategy's formula assumes, or returns None."""
         rate, momentum = float(group.get("lr") or 0), self._options["momentum"]
         needs_rate = self.has_terms and rate != self._options["learning_rate"]
         is_moving = momentum and any(optimizer.state.get(p, {}).get("momentum_buffer") is not None for p in group["params"])
         if not isinstance(optimizer, sys.modules["torch"].optim.SGD) or group["nesterov"] or group["dampening"]:
             found, fix = "another optimizer", "Use torch.optim.SGD without nesterov and dampening"
         elif group["momentum"] != momentum:
-            found, fix = "another momentum than training.momentum", "Pass task.momentum to the optimizer"
+            found, fix = "a momentum other than training.momentum", "Pass task.momentum to the optimizer"
         elif self._rates.setdefault(key, rate) != rate:
             found, fix = "a learning rate that changes within a round", "Remove the scheduler, or use strategy.schedule"
         elif needs_rate:
-            found, fix = "another learning rate than training.learning-rate", "Pass task.learning_rate to the optimizer"
+            found, fix = "a learning rate other than training.learning-rate", "Pass task.learning_rate to the optimizer"
         elif is_moving and key not in self._steps:
-            found, fix = "momentum from an earlier round", "Make the optimizer inside the loop over tasks"
+            found, fix = "momentum from an earlier round", "Create the optimizer inside the loop over tasks"
         else:
             return None
-        return f"the formula of {self.strategy} holds for the run's SGD only, and the script steps with {found}. {fix}"
+        return f"the formula of {self.strategy} is valid only for the run's SGD, but the script steps with {found}. {fix}"
 
 
 def _has_gradient(tensor: Any) -> bool:

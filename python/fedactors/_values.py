@@ -11,7 +11,7 @@ from typing import Any, Iterator
 
 from ._tensor_stream import outgoing, pieces
 
-#: The type names of safetensors, and those of PyTorch and NumPy.
+#: Maps safetensors dtype names to those of PyTorch and NumPy.
 TYPES = {
     "BOOL": "bool",
     "U8": "uint8",
@@ -44,7 +44,7 @@ def shape_of(value: Any) -> list[int]:
 
 
 def type_of(value: Any) -> str:
-    """Its type as safetensors names it, or as its framework does if safetensors has no such type."""
+    """Returns the safetensors name of the dtype, or the framework's name if safetensors has no such dtype."""
     if not hasattr(value, "dtype"):
         kind = "F" if value.typecode in "fd" else "U" if value.typecode.isupper() else "I"
         return f"{kind}{8 * value.itemsize}"
@@ -57,7 +57,7 @@ def is_float(value: Any) -> bool:
 
 
 def size_of(dtype: str) -> int:
-    """Bytes of one value."""
+    """Returns the size of one value in bytes."""
     return 1 if dtype == "BOOL" else int(dtype.split("_")[0].lstrip("BFUIC")) // 8
 
 
@@ -68,7 +68,7 @@ def has_infinity(value: Any) -> bool:
 
 
 def file_type(value: Any) -> str:
-    """The type in which files hold it: float32, unless that would change an integer or lose an imaginary part."""
+    """Returns the dtype used in files: float32, unless that would change an integer or lose an imaginary part."""
     dtype = type_of(value)
     if is_float(value) or size_of(dtype) < 4:
         return "F32"
@@ -79,7 +79,7 @@ def file_type(value: Any) -> str:
 
 
 def buffers(value: Any, dtype: str = "F32") -> Iterator[Any]:
-    """Its bytes in C order, as float32 or in its own type."""
+    """Yields the tensor's bytes in C order, as float32 or in its own dtype."""
     if is_torch(value) and dtype == "F32":
         yield from outgoing(value.numel(), [value]).pieces
     elif is_torch(value):
@@ -93,7 +93,7 @@ def buffers(value: Any, dtype: str = "F32") -> Iterator[Any]:
 
 
 def fill(value: Any, source: Any, dtype: str = "F32") -> None:
-    """Overwrites it with the next values of an Incoming or a binary file."""
+    """Overwrites the tensor with the next values from an Incoming or a binary file."""
     rounds = dtype == "F32" and not is_float(value)
     if is_torch(value):
         torch = sys.modules["torch"]
@@ -124,7 +124,7 @@ def assign(value: Any, other: Any) -> None:
 
 
 def equal(value: Any, other: Any) -> bool:
-    """Whether `value` has the values of `other`, as far as its type can hold them."""
+    """Whether `value` equals `other` after conversion to the dtype of `value`."""
     if shape_of(value) != shape_of(other):
         return False
     if is_torch(value):
@@ -136,5 +136,5 @@ def equal(value: Any, other: Any) -> bool:
 def _read(source: Any, count: int, dtype: str) -> bytearray:
     data = bytearray(count * size_of(dtype))
     if source.readinto(data) != len(data):
-        raise EOFError("the values end within a tensor")
+        raise EOFError("the data ends within a tensor")
     return data

@@ -1,4 +1,4 @@
-"""Lets `import fedactors` work if the folder of `fedactors.__file__` is put on sys.path, as when the package was one file."""
+"""Makes `import fedactors` work if the package's own folder is on sys.path, as scripts for earlier releases arrange."""
 
 import importlib.util
 import os

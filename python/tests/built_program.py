@@ -32,7 +32,7 @@ def command(*arguments: object) -> str:
 
 
 def write_table(path: str | Path, rows: int, seed: int) -> None:
-    """Columns a and b, and a class y that follows from a with noise."""
+    """Writes a table with columns a and b, and a class y that depends on a with noise."""
     draw = random.Random(seed)
     with open(path, "w", newline="") as file:
         values = [(draw.gauss(50, 10), draw.gauss(0, 1)) for _ in range(rows)]
@@ -40,12 +40,12 @@ def write_table(path: str | Path, rows: int, seed: int) -> None:
 
 
 def records(table) -> list[dict]:
-    """The rows of a table of the client, with or without pandas."""
+    """Returns the rows of a client table, with or without pandas."""
     return table if isinstance(table, list) else table.to_dict("records")
 
 
 class InFolder(unittest.TestCase):
-    """Each test works in a new folder."""
+    """Runs each test in a new folder."""
 
     def setUp(self) -> None:
         folder = tempfile.TemporaryDirectory(prefix="fedactors-test-")

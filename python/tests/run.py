@@ -23,7 +23,7 @@ def matches(name: str, patterns: list[str]) -> bool:
 
 
 class Result(unittest.TestResult):
-    """Counts successes itself: testsRun leaves out failed or skipped class set-ups, and a test may fail in several subtests."""
+    """Counts successes directly, because testsRun omits failed or skipped class set-ups and a test may fail several subtests."""
 
     succeeded = 0
 

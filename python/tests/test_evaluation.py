@@ -153,7 +153,7 @@ class BuiltInEvaluationTests(unittest.TestCase):
     def test_sequences_need_known_padding(self):
         model, x, y = nn.Embedding(9, 9), torch.randint(9, (6, 5)), torch.randint(9, (6, 5))
         self.assert_asks("padding", model, (x, y))
-        self.assert_asks("labels are the inputs", model, (x, x))
+        self.assert_asks("labels equal the inputs", model, (x, x))
         y[0, 2:] = -100
         loss = functional.cross_entropy(model(x).transpose(1, 2), y)
         self.assert_close(measured(model, unequal(x, y)), loss=loss, perplexity=loss.exp())

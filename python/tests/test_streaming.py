@@ -13,7 +13,7 @@ from unittest import mock
 
 from fedactors import _pipe, _tensor_stream
 
-# Reads the first `take` bytes of each question, and returns them `times` times.
+# Reads the first `take` bytes of each request, and returns them `times` times.
 ECHO = """
 from fedactors import _pipe
 _pipe.BUFFERED_BYTES_MAX, _pipe.WRITE_BYTES_MIN = 64, 100

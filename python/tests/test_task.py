@@ -32,7 +32,7 @@ def rows(count):
 
 
 def run(model, data, body, **options):
-    """The answer to one task, in which the script does `body(task)`."""
+    """Runs `body(task)` as one task and returns the response."""
     trained = TorchModel(model)
     task = Task(trained, {**TRIAL_TASK, **options}, SiteData(data, 0), {}, None)
     try:
@@ -127,7 +127,7 @@ class StepTests(unittest.TestCase):
         train(self.model, moving, self.batches)
         for optimizer, momentum, reason in [
             (torch.optim.Adam(parameters), 0, "another optimizer"),
-            (torch.optim.SGD(parameters, lr=0.1, momentum=0.9), 0, "another momentum"),
+            (torch.optim.SGD(parameters, lr=0.1, momentum=0.9), 0, "a momentum other than"),
             (moving, 0.5, "momentum from an earlier round"),
             (slowing, 0, "a learning rate that changes"),
         ]:

@@ -1,4 +1,4 @@
-"""Tensor roles within the trainer: what travels, what stays, and how files are loaded."""
+"""Tensor roles within the trainer: which tensors are sent, which stay, and how files are loaded."""
 
 from __future__ import annotations
 
@@ -170,7 +170,7 @@ class TensorRolesTests(InFolder):
         Path("cut").write_bytes(Path("older").read_bytes()[:-1])
 
         self.assertRaisesRegex(ValueError, r"the model has base.bias\[3\]", fedactors.load, network(), "partial")
-        self.assertRaisesRegex(ValueError, "cut is cut off", fedactors.load, network(), "cut")
+        self.assertRaisesRegex(ValueError, "cut is truncated", fedactors.load, network(), "cut")
         self.assertWarnsRegex(UserWarning, "older has no order", fedactors.load, network(), "older")
 
     def test_load_warns_if_the_base_that_a_file_omits_is_another_one(self):

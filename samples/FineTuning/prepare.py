@@ -1,4 +1,4 @@
-"""Makes the inputs of the example: a pretrained network in net.pt, and images for another task in pictures/."""
+"""Creates the sample's inputs: a pretrained network in net.pt, and images for a new task in pictures/."""
 import math
 import os
 import struct
@@ -9,7 +9,7 @@ from torch.nn import functional
 
 
 class Net(nn.Module):
-    """Tells in which of eight directions a bar lies."""
+    """Classifies the direction of a bar into eight classes."""
 
     def __init__(self):
         super().__init__()
@@ -23,7 +23,7 @@ class Net(nn.Module):
 
 
 class Adapted(nn.Module):
-    """A dense layer as it is, and beside it a change of low rank that can be trained (LoRA)."""
+    """A frozen dense layer plus a trainable low-rank correction (LoRA)."""
 
     def __init__(self, base, rank):
         super().__init__()
@@ -36,7 +36,7 @@ class Adapted(nn.Module):
 
 
 def draw(count):
-    """Noisy pictures of 16 x 16 pixels, and the direction of the bar in each."""
+    """Generates noisy 16 x 16 images, and the direction of the bar in each."""
     direction = torch.randint(8, (count,))
     angle = (direction * math.pi / 8).view(-1, 1, 1)
     y, x = torch.meshgrid(torch.linspace(-1, 1, 16), torch.linspace(-1, 1, 16), indexing="ij")
@@ -45,7 +45,7 @@ def draw(count):
 
 
 def write(name, values):
-    """An IDX file, as MNIST has them."""
+    """Writes an IDX file, the format of MNIST."""
     with open(os.path.join("pictures", name), "wb") as file:
         file.write(struct.pack(f">BBBB{values.dim()}I", 0, 0, 8, values.dim(), *values.shape) + bytes(values.flatten().tolist()))
 
@@ -59,7 +59,7 @@ for _ in range(400):
     functional.cross_entropy(net(pictures.unsqueeze(1)), direction).backward()
     optimizer.step()
 
-# The new question has four answers: the network gets a new head, and room for a small change before it.
+# The new task has four classes, so the network gets a new head, with a LoRA adapter in front of it.
 net.hidden, net.head = Adapted(net.hidden, rank=2), nn.Linear(32, 4)
 torch.jit.script(net).save("net.pt")
 os.makedirs("pictures", exist_ok=True)

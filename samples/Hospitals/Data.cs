@@ -1,6 +1,6 @@
 #:property RestorePackagesWithLockFile=false
-// Writes made-up heart patients for four hospitals, as their systems would: the column order, spellings, separators and decimals
-// differ, and some values are missing. The patients in new-patients.csv have no diagnosis yet.
+// Writes synthetic heart patients for four hospitals. As in real exports, the column order, spellings, separators and decimal
+// marks differ, and some values are missing. The patients in new-patients.csv have no diagnosis yet.
 using System.Globalization;
 
 CultureInfo.CurrentCulture = CultureInfo.InvariantCulture;

@@ -9,7 +9,7 @@ public sealed class KMeansMethod : IAnalysisMethod
     public string Kind => "k-means";
 
     public IReadOnlyList<AnalysisSetting> Settings =>
-        [new("columns", "Numeric columns."), new("centres", "The coordinates of the first centres.")];
+        [new("columns", "Numeric columns."), new("centres", "The coordinates of the initial centres.")];
 
     public AnalysisNeeds Needs(AnalysisSettings settings) =>
         (settings.Texts("columns"), settings.Numbers("centres")) is ([_, ..] columns, [_, ..] c) && c.Count % columns.Count == 0

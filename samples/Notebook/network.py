@@ -1,4 +1,4 @@
-"""The network, and made-up data: points inside or outside a circle. Each site sees its own part of the plane."""
+"""The network and its synthetic data: points inside or outside a circle. Each site samples its own part of the plane."""
 
 import math
 

@@ -1,5 +1,6 @@
 #:property RestorePackagesWithLockFile=false
-// Writes messages.csv: what 300 phones have typed, a row for each word with the two before it. Each phone prefers some subjects. In typed.csv the next word is missing.
+// Writes messages.csv: the text typed on 300 phones, with one row for each word and the two words before it. Each phone prefers
+// some subjects. typed.csv has rows without the next word, for prediction.
 string[][] subjects =
 [
     ["see you at the office", "the meeting is at nine", "please send me the report", "the report is on the table", "can we move the meeting to noon"],

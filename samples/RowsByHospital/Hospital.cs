@@ -5,7 +5,7 @@ using Microsoft.Extensions.Hosting;
 
 namespace RowsByHospital;
 
-/// <summary>A hospital: it takes part in training, and an actor of its own answers questions.</summary>
+/// <summary>A hospital's node: it takes part in training and hosts a custom actor that answers queries.</summary>
 internal static class Hospital
 {
     public static IHost Create(string kit)

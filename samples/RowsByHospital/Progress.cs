@@ -6,7 +6,9 @@ using Microsoft.Extensions.Logging;
 
 namespace RowsByHospital;
 
-/// <summary>Follows the training, whichever seed leads it, and logs every tenth model and each hospital that is late or lost.</summary>
+/// <summary>
+/// Follows the training across failovers, and logs every tenth model and each hospital that is late or drops out.
+/// </summary>
 internal sealed class Progress : ReceiveActor
 {
     public Progress(ILogger<Progress> log)
@@ -27,6 +29,6 @@ internal sealed class Progress : ReceiveActor
         ReceiveAny(_ => { });
     }
 
-    /// <summary>Asks for the last round that it has heard of.</summary>
+    /// <summary>Asks for the last committed round that this actor has seen.</summary>
     public sealed record CountRounds;
 }

@@ -2,7 +2,7 @@ using Akka.Actor;
 
 namespace RowsByHospital;
 
-/// <summary>Counts the rows of a hospital's table, which stays where it is.</summary>
+/// <summary>Counts the rows of a hospital's table. Only the count leaves the hospital.</summary>
 internal sealed class RowCounter : ReceiveActor
 {
     public RowCounter(string kit) => Receive<CountRows>(_ =>

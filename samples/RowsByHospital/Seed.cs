@@ -4,7 +4,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace RowsByHospital;
 
-/// <summary>The seed: it leads the training. One actor of its own talks to all hospitals, and another follows the rounds.</summary>
+/// <summary>
+/// The seed node, which leads the training. It hosts two custom actors: one queries the hospitals, and one follows the rounds.
+/// </summary>
 internal static class Seed
 {
     public static IHost Create(string kit)

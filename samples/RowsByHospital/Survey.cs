@@ -4,7 +4,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RowsByHospital;
 
-/// <summary>Asks each hospital as soon as it is a member.</summary>
+/// <summary>Queries each hospital as soon as it joins the cluster.</summary>
 internal sealed class Survey : ReceiveActor
 {
     private readonly HashSet<string> _answered = [];

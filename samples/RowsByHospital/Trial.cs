@@ -8,7 +8,9 @@ using Microsoft.Extensions.Hosting;
 
 namespace RowsByHospital;
 
-/// <summary>A federation on this machine: kits and made-up patients, then each member as a host of its own, in one process for once.</summary>
+/// <summary>
+/// Runs a whole federation in one process: creates kits and synthetic patients, then starts one host for each member.
+/// </summary>
 internal static class Trial
 {
     private const int RoundsMin = 20;
@@ -17,7 +19,7 @@ internal static class Trial
 
     public static async Task RunAsync(string directory)
     {
-        // Of what all members log, only what the sample's own actors find.
+        // Show only warnings and the output of the sample's own actors.
         Environment.SetEnvironmentVariable("Logging__LogLevel__Default", "Warning");
         Environment.SetEnvironmentVariable("Logging__LogLevel__RowsByHospital", "Information");
         int port = FreePort();
@@ -53,7 +55,7 @@ internal static class Trial
         }
         catch (OperationCanceledException) when (stopping.IsCancellationRequested)
         {
-            // Ctrl-C, or a member has said why it ends.
+            // Ctrl-C was pressed, or a member stopped and has logged the reason.
         }
 
         await Task.WhenAll(hospitals.Select(hospital => hospital.StopAsync()));
@@ -62,7 +64,7 @@ internal static class Trial
         Directory.Delete(directory, recursive: true);
     }
 
-    /// <summary>Starts the hospitals once the seed's actors are there, and waits for all answers and some rounds.</summary>
+    /// <summary>Starts the hospitals once the seed node's actors exist, then waits for all replies and some rounds.</summary>
     private static async Task TrainAndSurveyAsync(IHost seed, List<IHost> hospitals, CancellationToken stopping)
     {
         await seed.StartAsync(stopping);

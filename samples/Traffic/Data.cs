@@ -1,5 +1,5 @@
 #:property RestorePackagesWithLockFile=false
-// Writes counts.csv: how many vehicles pass 40 junctions, hour by hour for five weeks, with what was known an hour before.
+// Writes counts.csv: hourly vehicle counts at 40 junctions over five weeks, with the features known an hour earlier.
 var random = new Random(1);
 string[] weather = ["dry", "rain", "snow"];
 using var file = new StreamWriter("counts.csv");

@@ -25,7 +25,7 @@ public sealed class SimulateCommandTests : IDisposable
         Assert.Equal(json.GetRawText(), summary.RootElement.GetRawText());
         Assert.Equal(6, json.GetProperty("committedRounds").GetInt32());
         Assert.True(json.GetProperty("stragglers").GetInt64() > 0);
-        Assert.Contains("still at work", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
+        Assert.Contains("still working", File.ReadAllText(_directory["report/index.html"]), StringComparison.Ordinal);
     }
 
     [Fact]

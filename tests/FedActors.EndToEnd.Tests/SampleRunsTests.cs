@@ -45,7 +45,7 @@ public sealed class SampleRunsTests : IDisposable
         using (var taken = new TcpListener(IPAddress.Loopback, FreePorts.Take()))
         {
             taken.Start();
-            Assert.Contains("name another: PORT=", await RunAsync($"PORT={((IPEndPoint)taken.LocalEndpoint).Port} samples/Hospitals/run", code: 1), StringComparison.Ordinal);
+            Assert.Contains("choose another: PORT=", await RunAsync($"PORT={((IPEndPoint)taken.LocalEndpoint).Port} samples/Hospitals/run", code: 1), StringComparison.Ordinal);
         }
 
         string output = await RunAsync($"PORT={FreePorts.Take()} samples/Hospitals/run");

@@ -4,7 +4,7 @@ metadata:
   name: {{ .Release.Name | quote }}
   labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name | quote }} }
 spec:
-  # A kit is for one process: a second one would end the first.
+  # A kit identifies one process. A second replica would evict the first.
   replicas: 1
   serviceName: {{ .Release.Name | quote }}
   selector:
@@ -13,7 +13,7 @@ spec:
     metadata:
       labels: { app.kubernetes.io/name: fedactors, app.kubernetes.io/instance: {{ .Release.Name | quote }} }
     spec:
-      # As clusters with the restricted Pod Security Standard want it.
+      # Required by the restricted Pod Security Standard.
       securityContext: { runAsNonRoot: true, runAsUser: 1654, runAsGroup: 1654, fsGroup: 1654, seccompProfile: { type: RuntimeDefault } }
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -21,8 +21,8 @@ spec:
       nodeSelector: {{ .Values.nodeSelector | toJson }}
       tolerations: {{ .Values.tolerations | toJson }}
       initContainers:
-        # A secret cannot be written to, and others could read the key there: the kit is a copy.
-        # Its certificates and its revocation list are links, so that a changed secret comes into force without a restart.
+        # Copy the kit, because a secret is read-only and its files are readable by other users.
+        # Link the certificates and the revocation list, so that a changed secret takes effect without a restart.
         - name: kit
           image: {{ .Values.image | quote }}
           imagePullPolicy: {{ .Values.imagePullPolicy }}
@@ -61,7 +61,7 @@ spec:
           readinessProbe: { tcpSocket: { port: https } }
           livenessProbe: { tcpSocket: { port: https }, periodSeconds: 20, failureThreshold: 6 }
           {{- else }}
-          # A node is ready while a seed answers it. One without a seed dials on, and needs no restart.
+          # A node is ready while a seed node responds. Otherwise it keeps reconnecting and needs no restart.
           ports: [{ name: probes, containerPort: 8080 }]
           startupProbe: { httpGet: { path: /livez, port: probes }, periodSeconds: 2, failureThreshold: 60 }
           readinessProbe: { httpGet: { path: /readyz, port: probes }, timeoutSeconds: 5 }
@@ -77,7 +77,7 @@ spec:
             {{- end }}
       volumes:
         - name: secret
-          secret: { secretName: {{ required "kit names no secret. Make one: kubectl create secret generic NAME --from-file=kits/NAME" .Values.kit | quote }} }
+          secret: { secretName: {{ required "kit must name a secret. Create one: kubectl create secret generic NAME --from-file=kits/NAME" .Values.kit | quote }} }
         {{- if .Values.data }}
         - name: data
           persistentVolumeClaim: { claimName: {{ .Values.data | quote }}, readOnly: true }

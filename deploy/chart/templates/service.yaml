@@ -7,7 +7,7 @@ metadata:
   annotations: {{ .Values.service.annotations | toJson }}
 spec:
   type: {{ .Values.service.type }}
-  # Data centres elsewhere dial this name: the seed's certificate has to have it, and traffic has to arrive as it was sent (no TLS in between).
+  # The seed node's certificate must include the name that sites connect to. TLS must be passed through, not terminated.
   selector: { app.kubernetes.io/instance: {{ .Release.Name | quote }} }
   ports: [{ name: https, port: 7443, targetPort: https{{ if .Values.service.nodePort }}, nodePort: {{ .Values.service.nodePort }}{{ end }} }]
 {{- end }}

@@ -10,16 +10,16 @@ from .._errors import warn_once
 
 
 class AdapterError(Exception):
-    """The client cannot be run. The text has cause and fix, so no traceback is shown."""
+    """The client cannot be run. The message gives the cause and the fix, so no traceback is shown."""
 
 
 def missing_module(error: ImportError) -> str:
-    # The node looks for "needs the module" to tell that waiting can help.
+    # The node matches "needs the module" to recognise that retrying later can help.
     frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename.startswith(os.getcwd() + os.sep)]
     place = f" ({os.path.basename(frames[-1].filename)}, line {frames[-1].lineno})" if frames else ""
     return (
-        f"the client needs the module {error.name or error}{place}, which {sys.executable} does not have. "
-        "Install it there, or name the Python that has it in trainer.python"
+        f"the client needs the module {error.name or error}{place}, which {sys.executable} does not have. Install it there, or "
+        "set trainer.python to a Python that has it"
     )
 
 

@@ -15,7 +15,7 @@ from ._tensors import Tensors
 
 @dataclass
 class Turn:
-    """What a client is told about a task. An evaluation has the round that this process has trained last."""
+    """The task information passed to a client. An evaluation gets the round that this process trained last."""
 
     round: int = 1
     rounds: int = 1
@@ -35,7 +35,7 @@ def serve_client(tensors: Tensors, software: str, train: Callable[[Turn], Result
     def evaluate(batches: Any) -> dict[str, Any]:
         assert test is not None
         if session.centre != batches.centre:
-            # A simulated site that has no process of its own is evaluated in a shared one.
+            # A simulated site without its own process is evaluated in a shared one.
             session.enter({"centre": batches.centre})
         try:
             result = test(turn)
@@ -57,10 +57,10 @@ def serve_client(tensors: Tensors, software: str, train: Callable[[Turn], Result
 
 
 def for_site(text: str) -> str:
-    """Fills in the placeholders by which simulated sites get different arguments and paths."""
+    """Substitutes the placeholders that give simulated sites different arguments and paths."""
     return text.replace("{SITE_NAME}", site_name()).replace("{SITE_INDEX}", str(session.centre)) if "{SITE_" in text else text
 
 
 def site_name() -> str:
-    """Parts of one data set are named as in NVFlare's simulator, because scripts take their part from the name."""
+    """Returns the site's name. Simulated sites are named as in NVFlare's simulator, because scripts select data by that name."""
     return f"site-{session.centre + 1}" if session.centres > 1 else session.site

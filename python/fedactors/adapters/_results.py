@@ -25,7 +25,7 @@ def weight_of(value: Any, name: str) -> int:
 
 
 def numbers_of(metrics: Mapping[Any, Any], prefix: str = "") -> dict[str, float]:
-    """Metrics as single numbers. Entries of lists and dicts are named `name.0` and `name.key`."""
+    """Flattens metrics to single numbers. Entries of lists and dicts are named `name.0` and `name.key`."""
     found: dict[str, float] = {}
     for key, value in metrics.items():
         name = f"{prefix}{key}"

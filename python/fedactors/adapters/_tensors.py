@@ -1,4 +1,4 @@
-"""A client's tensors in its own order and types, and the part of them that travels."""
+"""A client's tensors in its own order and dtypes, and the subset that is sent to the seed node."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ class Tensors:
             for name, value in first.items()
         }
         if others := [name for name, value in self._values.items() if value.dtype.kind not in "fiub"]:
-            raise AdapterError(f"the first model's {_listed(others)} is no array of real numbers, so it cannot be averaged")
+            raise AdapterError(f"the first model's {_listed(others)} is not an array of real numbers, so it cannot be averaged")
         self.shared = {
             name: value
             for name, value in self._values.items()
@@ -55,7 +55,7 @@ class Tensors:
             not_carried_over(f"averaging of {_listed(kept)} (integers or infinite values)", "Each site keeps its own values")
 
     def _buffers(self, layouts: Iterable[Any]) -> set[str]:
-        """Matches by name or, for a plain list of arrays, by position."""
+        """Returns the names of the buffers, matched by name or, for a plain list of arrays, by position."""
         found = {name for name in self._values if name.endswith(("running_mean", "running_var"))}
         shapes = [value.shape for value in self._values.values()]
         for layout in layouts:
@@ -65,7 +65,7 @@ class Tensors:
         return found
 
     def current(self, copy: bool) -> dict[str, Any]:
-        """The values in the order and types of the first model."""
+        """Returns the values in the order and dtypes of the first model."""
         return {name: self._typed(name, copy) for name in self._values}
 
     def _typed(self, name: str, copy: bool) -> Any:
@@ -75,16 +75,16 @@ class Tensors:
         return sys.modules["torch"].from_numpy(value).to(kind, copy=copy)
 
     def take(self, sent: Mapping[str, Any], is_difference: bool = False) -> None:
-        """Takes a client's result. A tensor that it leaves out has a zero update."""
+        """Stores a client's result. A tensor that it omits gets a zero update."""
         if unknown := [str(name) for name in sent if name not in self._values]:
-            # The client may have made these names from its data.
+            # Log the names only locally, because the client may have derived them from its data.
             warn_once(f"the client sent {_listed(unknown)}, which the first model does not have.")
             raise ShareableError(
-                f"the client sent tensors that the first model does not have; that has {_listed(self._values)}. "
-                "Give the first model the names that the client sends"
+                f"the client sent tensors that the first model does not have; it has {_listed(self._values)}. Give the first "
+                "model the names that the client sends"
             )
         if missing := [name for name in self.shared if name not in sent]:
-            not_carried_over(f"averaging by tensor: the client did not send {_listed(missing)}", "Its update of those is zero")
+            not_carried_over(f"averaging by tensor: the client did not send {_listed(missing)}", "Their update is zero")
         for name, value in sent.items():
             own, new = self._values[name], _to_numpy(value)
             if new.shape != own.shape and (new.size, own.size) != (1, 1):
@@ -96,13 +96,16 @@ class Tensors:
             if is_difference:
                 own[...] = own + new
             else:
-                # Adding the change keeps the digits of the global model that a 16-bit copy has lost.
+                # Add the change instead of copying, to keep the precision of the global model that a 16-bit copy loses.
                 own[...] = own + (new - _to_numpy(self._typed(name, False)).astype("f4")) if name in self._narrow else new
 
 
 @contextlib.contextmanager
 def watching_state_dicts() -> Iterator[list[Any]]:
-    """Notes name, shape and role of the entries of each PyTorch state dict made meanwhile: plain arrays have no roles."""
+    """Records the name, shape and role of each entry of the PyTorch state dicts created in this context.
+
+    Plain arrays do not show which of them are buffers.
+    """
     layouts: list[Any] = []
     module = getattr(getattr(sys.modules.get("torch"), "nn", None), "Module", None)
     if module is None:

@@ -1,4 +1,4 @@
-"""Starts and follows runs from Python, in a notebook or a script (docs/PYTHON.md). It calls the command line to do so."""
+"""Starts and follows runs from a notebook or a script by calling the command line (docs/PYTHON.md)."""
 
 from ._cluster import Cluster, ClusterRun, connect
 from ._local import LocalRun, check, run, start

@@ -1,4 +1,4 @@
-"""Runs on a cluster, seen with an operator's kit."""
+"""Runs on a cluster, accessed with an operator's kit."""
 
 from __future__ import annotations
 
@@ -15,34 +15,34 @@ from ._tables import figures, flat, headline, named, table
 
 ROUNDS_PER_REQUEST = 1000
 
-# A change of leader takes less than this.
+# A failover takes less than this.
 OUTAGE_SECONDS = 60
 
-# How long metrics() waits for further sites once it has figures.
+# How long metrics() waits for more sites once it has results.
 STRAGGLER_SECONDS = 20
 
 
 class Cluster:
-    """The seed nodes that an operator's kit names."""
+    """A connection to the seed nodes listed in an operator's kit."""
 
     def __init__(self, program: Program, options: list[str]) -> None:
         self._program, self._options = program, options
 
     def status(self) -> dict[str, Any]:
-        """What fedactors status --json prints: "run" is the current run of the queue, and "runs" also has the concurrent ones."""
+        """Returns the output of fedactors status --json. "run" is the queue's current run; "runs" includes concurrent runs."""
         status: dict[str, Any] = self._ask("status")
         return status
 
     def members(self, run: str | None = None) -> Any:
-        """A table of the sites that have joined, with what they do in a run: by default the current one of the queue."""
+        """Returns a table of the sites that have joined, with their state in a run (by default the queue's current run)."""
         return table([flat(row) for row in self._ask("members", *(["--run", run] if run else []))["members"]], ["name"])
 
     def runs(self) -> Any:
-        """A table of the runs in the cluster's store."""
+        """Returns a table of the runs in the cluster's store."""
         return table([flat(row) for row in self._ask("runs")["runs"]], ["run_id"])
 
     def start(self, config: FilePath, settings: Mapping[str, Any] | None = None, *, now: bool = False) -> ClusterRun:
-        """Starts a run. It begins when those before it have ended, or with now=True at once, beside them.
+        """Starts a run. It begins when the runs ahead of it have ended, or concurrently with now=True.
 
         Each run needs a new name: settings={"name": ...}.
         """
@@ -50,7 +50,7 @@ class Cluster:
         return ClusterRun(self, self._ask("start", os.fspath(config), *options)["runId"])
 
     def get_run(self, name: str | None = None) -> ClusterRun:
-        """A run that has been started, by default the current one of the queue."""
+        """Returns an existing run; by default the queue's current run."""
         rows = self._ask("runs")["runs"]
         names = [row["runId"] for row in rows]
         current = (self.status().get("run") or {}).get("runId")
@@ -64,7 +64,7 @@ class Cluster:
 
 
 class ClusterRun(Run):
-    """A run on a cluster. It does not depend on this Python process."""
+    """A run on a cluster. It continues even if this Python process exits."""
 
     _poll_seconds = 1.5
 
@@ -77,16 +77,16 @@ class ClusterRun(Run):
         return f"<ClusterRun {self.name}>"
 
     def metrics(self, timeout: float = 60) -> dict[str, Any]:
-        """The metrics of the run's model over all sites, by name.
+        """Returns the metrics of the run's model over all sites, by name.
 
-        Waits for the end of the run, and then up to timeout seconds for the sites to evaluate the model.
+        Waits for the run to end, and then up to timeout seconds for the sites to evaluate the model.
         """
         self.wait()
         began = time.monotonic()
         while True:
             centres, waited = self._centres(), time.monotonic() - began
             found = _final_metrics(centres)
-            # Masked sums come at once. Otherwise each site reports in its own time, and some policies allow no report.
+            # Masked sums arrive together. Otherwise each site reports separately, and some policies allow no report.
             reported = [row.get("round") for row in centres.get("rows") or [] if row["counted"]]
             is_complete = not any(reported) or all(each == centres.get("exportedRound") for each in reported)
             if found and (is_complete or waited >= min(timeout, STRAGGLER_SECONDS)):
@@ -103,12 +103,15 @@ class ClusterRun(Run):
             time.sleep(self._poll_seconds)
 
     def results(self, to: FilePath | None = None) -> dict[str, Any]:
-        """What fedactors results --json prints. Waits for the end of the run; to is a folder for the report and the models."""
+        """Waits for the run to end and returns the output of fedactors results --json.
+
+        to: a folder to write the report and the models to.
+        """
         results: dict[str, Any] = self._ask("results", "--wait", *(["--to", os.fspath(to)] if to else []))
         return results
 
     def pause(self) -> None:
-        """Lets the open round finish and starts no other."""
+        """Pauses the run after the open round."""
         self._ask("pause")
 
     def resume(self) -> None:
@@ -120,7 +123,7 @@ class ClusterRun(Run):
         self._ask("stop", "--yes")
 
     def _measured_by_seed(self, round: int | None) -> dict[str, Any]:
-        """The metrics on a seed node's own test examples, if it has any."""
+        """Returns the metrics on the seed node's own test examples, if it has any."""
         rows = self._ask("rounds", *(["--from", str(round)] if round else []), "--count", "1")["rounds"]
         if not rows or rows[0].get("evaluatedLoss") is None:
             return {}
@@ -134,15 +137,15 @@ class ClusterRun(Run):
                 current = next((run for run in status.get("runs") or [] if run["runId"] == self.name), current)
             runs = self._cluster._ask("runs")["runs"] if current and current["runId"] != self.name else []
             if any(row["runId"] == self.name and row.get("isConcurrent") for row in runs):
-                # The leader has yet to take it up, or it ended a while ago.
+                # The leader has not started the concurrent run yet, or it ended a while ago.
                 current, runs = self._ask("status")["run"], []
         except FedActorsError:
             if time.monotonic() - self._answered_at > OUTAGE_SECONDS:
                 raise
-            return self._last._replace(text="no seed node answers")
+            return self._last._replace(text="no seed node responds")
         self._answered_at = time.monotonic()
         if current is None:
-            return self._last._replace(text="no seed node leads")
+            return self._last._replace(text="there is no leader")
         self._last = self._progress_among(runs, current) if runs else self._progress_of(current)
         return self._last
 
@@ -154,7 +157,7 @@ class ClusterRun(Run):
         return Progress(run["committed"], run["roundsMax"], text or headline(run), is_over)
 
     def _progress_among(self, runs: list[dict[str, Any]], current: dict[str, Any]) -> Progress:
-        """Another run is the current one. The store lists runs in the order in which they are led."""
+        """Returns the progress while another run is current. The store lists runs in queue order."""
         names = [row["runId"] for row in runs]
         if self.name not in names:
             return Progress(0, 0, f"queued behind {current['runId']}")
@@ -186,7 +189,7 @@ class ClusterRun(Run):
 
 
 def _final_metrics(centres: dict[str, Any]) -> dict[str, Any]:
-    """The metrics that are of the exported model. Until the sites have evaluated it, the seed shows those of an earlier one."""
+    """Returns the exported model's metrics. Until the sites have evaluated it, the seed node reports an earlier model's."""
     final = {
         name: centres.get(name)
         for name in ("metrics", "namedMetrics")
@@ -197,22 +200,22 @@ def _final_metrics(centres: dict[str, Any]) -> dict[str, Any]:
 
 
 def _as_local(rows: list[dict[str, Any]]) -> list[dict[str, Any]]:
-    """Adds the columns that local runs have under other names. loss is the training loss only if no round has a test loss."""
+    """Adds the column names that local runs use. loss is the training loss only if no round has a test loss."""
     is_tested = any(row.get("evaluatedLoss") is not None or "loss" in named(row) for row in rows)
     loss = "evaluatedLoss" if is_tested else "trainLoss"
     return [{**row, "counted": row["accepted"], "loss": row.get(loss), "accuracy": row.get("evaluatedAccuracy")} for row in rows]
 
 
 def connect(kit: FilePath | None = None, *, seed: str | None = None, program: FilePath | None = None) -> Cluster:
-    """Connects to a cluster, and raises FedActorsError if no seed node answers.
+    """Connects to a cluster, and raises FedActorsError if no seed node responds.
 
     kit      the folder of an operator's kit; by default the variable FEDACTORS_KIT.
     seed     the https address of a seed node, instead of those in the kit.
-    program  the command fedactors, if it is neither on the PATH nor in the variable FEDACTORS_PROGRAM.
+    program  the path of the fedactors command, if it is neither on the PATH nor in the variable FEDACTORS_PROGRAM.
     """
     kit = kit or os.environ.get("FEDACTORS_KIT")
     if not kit:
-        raise ValueError("name the folder of an operator's kit: fedactors.connect('kits/olga')")
+        raise ValueError("pass the folder of an operator's kit: fedactors.connect('kits/olga')")
     options = ["--kit", os.path.abspath(os.path.expanduser(kit)), *(["--seed", seed] if seed else [])]
     cluster = Cluster(Program(program), options)
     cluster.status()

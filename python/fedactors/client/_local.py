@@ -21,7 +21,7 @@ from ._tables import figures, headline
 
 
 class LocalRun(Run):
-    """A process of fedactors run. It is stopped when this Python process exits."""
+    """A fedactors run process. It is stopped when this Python process exits."""
 
     _poll_seconds = 0.1
 
@@ -29,7 +29,7 @@ class LocalRun(Run):
         super().__init__(program)
         #: The folder with the run's rounds and model.safetensors.
         self.out = out
-        #: The page with charts, once the run has ended.
+        #: The HTML report, written when the run ends.
         self.report = out.with_name(f"{out.name}-report") / "index.html"
         self._files = tempfile.TemporaryDirectory(prefix="fedactors-")
         self._summary, self._log, self._progress = (Path(self._files.name, name) for name in ("summary", "log", "progress"))
@@ -38,7 +38,7 @@ class LocalRun(Run):
         self._offset = 0
         places = ["--out", str(out), "--report", str(self.report.parent), "--progress", str(self._progress)]
         with self._summary.open("wb") as summary, self._log.open("wb") as log:
-            # In a session of its own, interrupting a notebook's cell does not end the run.
+            # Use a new session, so that interrupting a notebook cell does not end the run.
             self._process = subprocess.Popen(
                 [*program.command, "run", *arguments, *places, "--json"],
                 stdin=subprocess.DEVNULL,
@@ -54,20 +54,20 @@ class LocalRun(Run):
         return f"<LocalRun {self.out}: {'running' if code is None else 'finished' if code == 0 else f'exit code {code}'}>"
 
     def summary(self) -> dict[str, Any]:
-        """What fedactors run --json prints. Waits for the end of the run."""
+        """Waits for the run to end and returns the output of fedactors run --json."""
         self.wait()
         summary: dict[str, Any] = json.loads(self._summary.read_text("utf-8") or "{}")
         return summary
 
     def results(self) -> dict[str, Any]:
-        """The result of a run of analyses, with "analysis", "analyses" and "participants". Waits for the end of the run."""
+        """Waits for an analysis run to end and returns its result, with "analysis", "analyses" and "participants"."""
         summary = self.summary()
         if "analyses" not in summary:
-            raise FedActorsError("the run trains a model and has no analyses; metrics() says how good the model is.")
+            raise FedActorsError("the run trains a model and has no analyses; use metrics() instead.")
         return summary
 
     def metrics(self) -> dict[str, Any]:
-        """The metrics of the run's model over all sites, by name. Waits for the end of the run."""
+        """Waits for the run to end and returns the metrics of its model over all sites, by name."""
         summary = self.summary()
         measured = {name: summary.get(name) for name in ("loss", "accuracy", "measuredOn", "metrics", "namedMetrics")}
         return figures(measured)
@@ -78,7 +78,7 @@ class LocalRun(Run):
         return super().export(to, format)
 
     def log(self) -> str:
-        """Warnings, errors and what the script has printed so far."""
+        """Returns the warnings, errors and script output so far."""
         return self._log.read_text("utf-8", errors="replace")
 
     def stop(self) -> None:
@@ -144,11 +144,11 @@ def start(
 ) -> LocalRun:
     """Starts fedactors run in the background.
 
-    config    the run's configuration file.
-    settings  changes to it, such as {"run.rounds": 5}.
+    config    the run file.
+    settings  overrides, such as {"run.rounds": 5}.
     out       the folder for rounds and model; by default a new one under runs/.
     resume    continues the run in out.
-    program   the command fedactors, if it is neither on the PATH nor in the variable FEDACTORS_PROGRAM.
+    program   the path of the fedactors command, if it is neither on the PATH nor in the variable FEDACTORS_PROGRAM.
     """
     if resume and out is None:
         raise ValueError("resume=True needs the folder of the run to continue: pass out=...")
@@ -169,7 +169,7 @@ def run(
     program: FilePath | None = None,
     progress: bool = True,
 ) -> LocalRun:
-    """Starts a run as start does, and follows it to its end with a progress bar. An interrupt stops it."""
+    """Starts a run like start, and shows a progress bar until it ends. An interrupt stops it."""
     started = start(config, settings, out=out, resume=resume, program=program)
     try:
         return started.follow(progress=progress)
@@ -185,7 +185,7 @@ def check(
     seconds: float | None = None,
     program: FilePath | None = None,
 ) -> dict[str, Any]:
-    """The report of fedactors check --json, whose options these are. Its list "problems" is empty if the check has passed."""
+    """Runs fedactors check --json with these options and returns its report. "problems" is empty if the check passed."""
     options = [*(["--run", os.fspath(run)] if run else []), *(["--seconds", str(seconds)] if seconds else [])]
     report: dict[str, Any] = Program(program).ask("check", os.fspath(config), *set_options(settings), *options, accepted=(0, 1))
     return report

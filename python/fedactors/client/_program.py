@@ -18,7 +18,7 @@ ERROR, WARNING = "fedactors: error: ", "fedactors: warning: "
 
 
 class FedActorsError(RuntimeError):
-    """A command or a run has failed. exit_code is that of the command line, or None if no command has failed."""
+    """A command or a run failed. exit_code is the command's exit code, or None if no command failed."""
 
     def __init__(self, message: str, exit_code: int | None = None) -> None:
         super().__init__(message)
@@ -31,18 +31,18 @@ class Program:
         found = next(filter(None, map(_command, [named] if named else _usual_places())), None)
         if found is None:
             raise FedActorsError(
-                f"{named} is not a program. Name the command fedactors, or the launcher ./fedactors of a clone."
+                f"{named} is not a program. Specify the fedactors command, or the ./fedactors launcher of a clone."
                 if named
-                else "the command fedactors is not on the PATH. Install it (dotnet tool install --global FedActors.Tool), "
-                "or name it with program=... or in the variable FEDACTORS_PROGRAM."
+                else "the command fedactors is not on the PATH. Install it (dotnet tool install --global FedActors.Tool), or "
+                     "specify it with program=... or the variable FEDACTORS_PROGRAM."
             )
         self.command: list[str] = found
-        # The default of trainer.python is python3: a notebook's scripts get the notebook's environment.
+        # trainer.python defaults to python3. Put this interpreter first, so that scripts use the notebook's environment.
         path_variable = os.pathsep.join([os.path.dirname(sys.executable), os.environ.get("PATH", os.defpath)])
         self.environment = {**os.environ, "PATH": path_variable, "NO_COLOR": "1"}
 
     def ask(self, *arguments: str, accepted: tuple[int, ...] = (0,)) -> Any:
-        """Runs a command with --json and returns its answer."""
+        """Runs a command with --json and returns its parsed output."""
         done = subprocess.run(
             [*self.command, *arguments, "--json"],
             stdin=subprocess.DEVNULL,
@@ -58,7 +58,7 @@ class Program:
 
 
 def failure(output: str, exit_code: int) -> FedActorsError:
-    """The command's own message, followed by its last other lines, which hold the traceback of a script."""
+    """Builds an error from the command's message and its last lines of output, which include any script traceback."""
     before, marker, message = output.rpartition(ERROR)
     if not marker:
         before, message = output, f"fedactors ended with exit code {exit_code}"
@@ -73,7 +73,7 @@ def warn_of(output: str) -> None:
 
 
 def set_options(settings: Mapping[str, Any] | None) -> list[str]:
-    """Settings as --set options. JSON is valid HOCON, and a mapping is merged into its section."""
+    """Converts settings to --set options. JSON is valid HOCON, and a mapping is merged into its section."""
     return [
         word
         for path, value in (settings or {}).items()
@@ -86,11 +86,11 @@ def _plain(value: Any) -> Any:
         return os.path.abspath(value)
     if hasattr(value, "tolist"):
         return value.tolist()
-    raise TypeError(f"a setting is a number, text, path, list or dict, not a {type(value).__name__}")
+    raise TypeError(f"a setting must be a number, string, path, list or dict, not a {type(value).__name__}")
 
 
 def _usual_places() -> list[FilePath]:
-    """A program that this package lies beside, the launcher of its clone, and the installed tool."""
+    """Returns the default locations: next to this package, the launcher of its clone, and the installed tool."""
     home = Path(__file__).resolve().parents[2].parent
     return [home / "FedActors.Cli.dll", home / "fedactors", "fedactors", os.path.expanduser("~/.dotnet/tools/fedactors")]
 

@@ -1,4 +1,4 @@
-"""A progress bar: that of tqdm if it is installed, else one line of text."""
+"""A progress bar that uses tqdm if it is installed, and otherwise one line of text."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ WIDTH = 24
 
 
 class Progress(NamedTuple):
-    """How far a run is. text has the latest metrics, or says what the run waits for."""
+    """A run's progress. text holds the latest metrics, or what the run is waiting for."""
 
     done: int
     total: int
@@ -24,7 +24,7 @@ class ProgressBar:
         self._length = 0
         try:
             with warnings.catch_warnings():
-                # tqdm warns if a notebook lacks ipywidgets, and then draws text.
+                # tqdm warns if a notebook lacks ipywidgets, and falls back to text.
                 warnings.simplefilter("ignore")
                 from tqdm.auto import tqdm
             self._bar: Any = tqdm(unit="round")

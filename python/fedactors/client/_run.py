@@ -1,4 +1,4 @@
-"""What local runs and runs on a cluster have in common."""
+"""The base class of local runs and cluster runs."""
 
 from __future__ import annotations
 
@@ -43,26 +43,27 @@ class Run(abc.ABC):
                 if now.is_over:
                     return self
                 if timeout is not None and time.monotonic() - began >= timeout:
-                    raise TimeoutError(f"the run continues, with {now.done} rounds done after {timeout} s. {now.text}".strip())
+                    raise TimeoutError(f"the run is still active after {timeout} s, with {now.done} rounds done. "
+                                       f"{now.text}".strip())
                 time.sleep(self._poll_seconds)
         finally:
             if bar is not None:
                 bar.close()
 
     def wait(self: AnyRun, timeout: float | None = None) -> AnyRun:
-        """The same without a progress bar."""
+        """Like follow, but without a progress bar."""
         return self.follow(progress=False, timeout=timeout)
 
     def rounds(self) -> Any:
-        """A table with one row for each committed round and a column for each metric."""
+        """Returns a table with one row for each committed round and a column for each metric."""
         return table([flat(row) for row in self._rounds()], ["round"])
 
     def sites(self) -> Any:
-        """A table with one row for each site: how often it took part, and the metrics that it disclosed."""
+        """Returns a table with one row for each site: how often it took part, and the metrics that it disclosed."""
         return table([flat(row) for row in self._centres().get("rows") or []], ["centre"])
 
     def terms(self, analysis: str | None = None) -> Any:
-        """A table with one row for each term of a fitted analysis: by default the first that has terms."""
+        """Returns a table of the terms of a fitted analysis; by default the first analysis that has terms."""
         results = self.results()
         fitted = {each["name"]: each["terms"] for each in results["analyses"] if each.get("terms")}
         name = analysis or next(iter(fitted), None)
@@ -71,18 +72,18 @@ class Run(abc.ABC):
         return table([flat(term) for term in fitted[name]], ["name"])
 
     def export(self, to: FilePath, format: str | None = None) -> Path:
-        """Writes the run's model, its best one with run.best-by, as fedactors model export does: safetensors, onnx or peft."""
+        """Writes the run's model (its best one, with run.best-by) as safetensors, onnx or peft, like fedactors model export."""
         chosen = ["--format", format] if format else []
         self._program.ask("model", "export", *self._model_options(), "--to", os.fspath(to), *chosen)
         return Path(to)
 
     def load(self, model: Any) -> Any:
-        """Gives a model the run's weights, as fedactors.load does, and returns it."""
+        """Loads the run's weights into a model, like fedactors.load, and returns the model."""
         with self._fetched() as path:
             return load(model, path)
 
     def weights(self) -> dict[str, Any]:
-        """The tensors of the run's model as NumPy arrays, by name. bfloat16 becomes float32."""
+        """Returns the tensors of the run's model as NumPy arrays, by name. bfloat16 becomes float32."""
         import numpy
 
         with self._fetched() as path:
@@ -99,11 +100,11 @@ class Run(abc.ABC):
 
     @abc.abstractmethod
     def metrics(self) -> dict[str, Any]:
-        """The metrics of the run's model over all sites, by name."""
+        """Returns the metrics of the run's model over all sites, by name."""
 
     @abc.abstractmethod
     def results(self) -> dict[str, Any]:
-        """The result of a run of analyses, with "analysis", "analyses" and "participants". Waits for the end of the run."""
+        """Waits for an analysis run to end and returns its result, with "analysis", "analyses" and "participants"."""
 
     @abc.abstractmethod
     def stop(self) -> None:
@@ -111,7 +112,7 @@ class Run(abc.ABC):
 
     @abc.abstractmethod
     def _poll(self) -> Progress:
-        """Raises FedActorsError if the run has failed."""
+        """Returns the current progress. Raises FedActorsError if the run has failed."""
 
     @abc.abstractmethod
     def _rounds(self) -> list[dict[str, Any]]: ...

@@ -1,4 +1,4 @@
-"""Turns the command line's JSON into flat rows with Python's spelling of names."""
+"""Converts the command line's JSON to flat rows with snake_case names."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ from typing import Any
 
 
 def flat(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """The plain values of an object and of its metrics."""
+    """Returns the scalar fields of an object and of its metrics."""
     row = {
         re.sub("[A-Z]", r"_\g<0>", name).lower(): value for name, value in fields.items() if not isinstance(value, (dict, list))
     }
@@ -19,7 +19,7 @@ def flat(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def named(fields: Mapping[str, Any]) -> dict[str, Any]:
-    """A script's own metrics, under the names that it gave them."""
+    """Returns a script's metrics under their original names."""
     return {re.sub("^test_(?=loss$|accuracy$)", "", name): value for name, value in (fields.get("namedMetrics") or {}).items()}
 
 
@@ -28,13 +28,13 @@ def figures(fields: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def headline(fields: Mapping[str, Any]) -> str:
-    """The main metrics, for a progress bar."""
+    """Formats the main metrics for a progress bar."""
     values = {"loss": fields.get("loss"), "accuracy": fields.get("accuracy"), **named(fields)}
     return ", ".join(f"{name} {value:.4g}" for name, value in list(figures(values).items())[:4])
 
 
 def table(rows: list[dict[str, Any]], columns: list[str]) -> Any:
-    """A pandas data frame, or the rows themselves without pandas. It has the given columns first, then those with any value."""
+    """Returns a pandas data frame, or a list of dicts without pandas. The given columns come first; empty ones are dropped."""
     names = list(dict.fromkeys([*columns, *(name for row in rows for name, value in row.items() if value is not None)]))
     rows = [{name: row.get(name) for name in names} for row in rows]
     try:

@@ -1,4 +1,4 @@
-"""One class for each kind of model: it moves the model's tensors to and from FedActors."""
+"""One class for each kind of model, which transfers the model's tensors to and from FedActors."""
 
 from .arrays import ArrayModel
 from .linear import LinearModel

@@ -17,9 +17,9 @@ def _row(values: Any) -> list[float]:
 
 
 class ArrayModel(TensorSet):
-    """Tensors by name: NumPy arrays, PyTorch tensors or array.array. They are written to in place.
+    """A dict of NumPy arrays, PyTorch tensors or array.array objects, which are updated in place.
 
-    An attribute `buffers` of the dict names the entries that are averaged and never take a strategy's step.
+    If the dict has a `buffers` attribute, it names the entries that are only averaged and never take a strategy's step.
     """
 
     def __init__(self, model: Any, predict: Any) -> None:
@@ -49,7 +49,7 @@ class ArrayModel(TensorSet):
     def answers(self, x: Any, y: Any) -> tuple[list[Any], list[Any]]:
         if self.predict is None:
             raise ValueError(
-                "nobody says how this model answers: give fedactors.tasks a function predict(x) that "
-                "returns a row of probabilities, or of values, for each example"
+                "this model cannot be evaluated: pass fedactors.tasks a function predict(x) that returns a row of "
+                "probabilities, or of values, for each example"
             )
         return [_row(row) for row in self.predict(x)], [int(true) if isinstance(true, Integral) else _row(true) for true in y]

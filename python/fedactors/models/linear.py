@@ -21,8 +21,8 @@ class LinearModel:
         if hasattr(model, "predict_proba") or hasattr(model, "decision_function"):
             if not labels:
                 raise ValueError(
-                    "scikit-learn has no weights before it has seen every class: "
-                    "name those of all centres, fedactors.tasks(..., labels=[0, 1])"
+                    "scikit-learn needs every class before it can create weights: pass the classes of all sites, as in "
+                    "fedactors.tasks(..., labels=[0, 1])"
                 )
             model.classes_ = self.numpy.array(labels)
         self.labels = labels if hasattr(model, "classes_") else None
@@ -40,7 +40,7 @@ class LinearModel:
         return {"parameters": [{"name": name, "shape": shape} for name, shape in self._shapes]}
 
     def arrange(self, request: dict[str, Any]) -> Any:
-        raise ShareableError("a model of scikit-learn cannot be trained in part. Remove training.parameters")
+        raise ShareableError("a scikit-learn model cannot be trained in part. Remove training.parameters")
 
     def finish(self) -> dict[str, Any]:
         return {}
@@ -51,7 +51,7 @@ class LinearModel:
             count = math.prod(shape)
             setattr(self.model, name, flat[at : at + count].astype("f8").reshape(shape))
             at += count
-        # SGD's step follows from how many examples it has seen, which no other process knows.
+        # SGD derives its step size from the number of examples seen. Compute that from the round, so it survives a restart.
         self.model.t_ = 1.0 + (0 if task is None else (task.round - 1) * task.epochs * task.examples)
 
     def save(self) -> bytes:
@@ -59,8 +59,8 @@ class LinearModel:
             found = self.numpy.shape(getattr(self.model, name))
             if math.prod(found) != math.prod(shape):
                 raise ShareableError(
-                    f"{name} has the shape {list(found)} after training, and had {shape}: "
-                    "fit forgets the classes that this centre lacks. Use a model with partial_fit"
+                    f"{name} has the shape {list(found)} after training, but had {shape}: fit drops the classes that this site "
+                    "lacks. Use a model with partial_fit"
                 )
         return (
             self.numpy.concatenate([self.numpy.reshape(getattr(self.model, name), -1) for name, _ in self._shapes])
@@ -73,7 +73,7 @@ class LinearModel:
         return made.astype("i8") if is_class else made.reshape(-1, width)
 
     def take(self, rows: Any, chosen: list[int]) -> Any:
-        # Recent versions train in the type of the features, which must be that of the weights.
+        # Recent versions train in the dtype of the features, which must match that of the weights.
         return rows[chosen].astype("f8") if getattr(rows, "dtype", None) == "f4" else rows[chosen]
 
     def answers(self, x: Any, y: Any) -> tuple[list[Any], list[Any]]:

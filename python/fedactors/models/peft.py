@@ -1,4 +1,4 @@
-"""What peft needs to load a model's trained tensors as an adapter."""
+"""The metadata that peft needs to load a model's trained tensors as an adapter."""
 
 from __future__ import annotations
 
@@ -13,7 +13,8 @@ _PREFIX = "base_model.model."
 
 
 def describe_adapter(model: Any, entries: list[Entry]) -> str | None:
-    """Sets the entries' names in peft's file, and returns the text of adapter_config.json. None if there is no single adapter."""
+    """Sets the entries' adapter names and returns the text of adapter_config.json, or None unless there is exactly one adapter.
+    """
     peft = sys.modules.get("peft")
     owner = next((module for module in model.modules() if isinstance(_configs(module), dict)), None) if peft else None
     if peft is None or owner is None:
@@ -37,7 +38,7 @@ def describe_adapter(model: Any, entries: list[Entry]) -> str | None:
 
 
 def _configs(module: Any) -> Any:
-    # Wrappers such as torch.compile's forward attributes to the module within; its names are the ones that count.
+    # Wrappers such as torch.compile forward attributes to the inner module. Skip them, because their names have a prefix.
     is_own = "peft_config" in vars(module) or hasattr(type(module), "peft_config")
     return module.peft_config if is_own and hasattr(module, "active_adapters") else None
 

@@ -14,14 +14,14 @@ from .peft import describe_adapter
 from .roles import BUFFER, FROZEN, KEPT, PARAMETER, Entry, TensorSet, identity
 from .unfreezing import unfreezes_in_loop
 
-# This many values of each frozen tensor are compared after a task; reading a whole base would take too long.
+# The number of values of each frozen tensor that are compared after a task. Comparing a whole base would be too slow.
 _SAMPLED_VALUES = 1024
-# A larger base stays in the trainer whatever the loop does.
+# A larger frozen base is never sent, even if the loop unfreezes parameters.
 _UNFROZEN_VALUES_MAX = 100_000_000
 
 
 class TorchModel(TensorSet):
-    """A torch.nn.Module. Its tensors have the roles that they have when fedactors.tasks begins."""
+    """A torch.nn.Module. The roles of its tensors are fixed when fedactors.tasks begins."""
 
     def __init__(self, model: Any) -> None:
         self.torch, self.model = sys.modules["torch"], model
@@ -31,7 +31,7 @@ class TorchModel(TensorSet):
         frozen = sum(tensor.numel() for tensor in model.parameters() if not tensor.requires_grad)
         self._unfreezes = 0 < frozen <= _UNFROZEN_VALUES_MAX and unfreezes_in_loop()
         if self._unfreezes:
-            warn_once("the loop over tasks sets requires_grad, so the parameters that are frozen now travel too")
+            warn_once("the loop over tasks sets requires_grad, so the parameters that are frozen now are sent too")
         super().__init__()
         self.adapter = describe_adapter(model, self.entries)
         self._samples: dict[Entry, Any] = {}
@@ -43,7 +43,7 @@ class TorchModel(TensorSet):
 
     @property
     def tensors(self) -> list[tuple[str, Any]]:
-        """The present tensors of the vector. The script may replace them at any time."""
+        """The current tensors of the vector. The script may replace them at any time."""
         self.refresh()
         return [(entry.name, entry.value) for entry in self.vector]
 
@@ -52,7 +52,7 @@ class TorchModel(TensorSet):
         return next((tensor.device for tensor in self.model.parameters()), "cpu")
 
     def named(self) -> dict[str, Any]:
-        # The step counter of batch normalisation does not affect the model's answers, and each site has its own.
+        # Skip batch normalisation's step counter: it does not affect predictions, and each site has its own.
         state = self.model.state_dict(keep_vars=True).items()
         return {name: value for name, value in state if self.torch.is_tensor(value) and not name.endswith("num_batches_tracked")}
 
@@ -60,8 +60,8 @@ class TorchModel(TensorSet):
         if value.is_meta or value.is_sparse or (value.is_complex() and (value.requires_grad or value.element_size() != 8)):
             found = "on the meta device" if value.is_meta else "sparse" if value.is_sparse else "complex"
             raise ValueError(
-                f"{name} is {found}, and only dense real tensors with values can be federated. "
-                "Convert it, or register it as a buffer with persistent=False"
+                f"{name} is {found}, but only dense, real tensors with values can be federated. Convert it, or register it as a "
+                "buffer with persistent=False"
             )
         if not value.is_floating_point():
             return KEPT
@@ -76,7 +76,7 @@ class TorchModel(TensorSet):
         return {**super().describe(), "adapter": self.adapter}
 
     def may_change(self, entry: Entry) -> bool:
-        # Quantised weights are parameters of integers.
+        # Quantised weights are integer parameters.
         return super().may_change(entry) and not isinstance(entry.value, self.torch.nn.Parameter)
 
     def restrict(self, trains: bool) -> None:
@@ -89,7 +89,7 @@ class TorchModel(TensorSet):
         for entry in self.vector:
             if entry.role in (PARAMETER, FROZEN):
                 entry.value.requires_grad_(True)
-        # Batch normalisation whose statistics do not travel uses them as they are.
+        # Freeze batch normalisation layers whose statistics are not sent.
         still = {id(entry.value) for entry in self.rest if entry.role == BUFFER}
         for module in self.model.modules():
             if any(id(buffer) in still for buffer in module.buffers(recurse=False)):
@@ -109,7 +109,7 @@ class TorchModel(TensorSet):
         known = {identity(value) for entry in self.entries for value in entry.values}
         for name, tensor in named.items():
             if identity(tensor) not in known and tensor.numel() and tensor.is_floating_point():
-                late = f"{name} was added to the model after fedactors.tasks began, so it does not travel. Add it before the loop"
+                late = f"{name} was added to the model after fedactors.tasks began, so it is not sent. Add it before the loop"
                 if tensor.requires_grad:
                     raise ShareableError(late)
                 warn_once(late)
@@ -118,14 +118,14 @@ class TorchModel(TensorSet):
             now, types = self._sample(entry.value), (sample.dtype, self.torch.bfloat16, self.torch.float16)
             if not any(_values.equal(now, sample.to(dtype)) for dtype in types):
                 raise ShareableError(
-                    f"{entry.name} is frozen and does not travel, but the script has changed it. To train it, name it in "
+                    f"{entry.name} is frozen and is not sent, but the script has changed it. To train it, list it in "
                     "training.parameters, or freeze it only inside the loop over tasks. To average it, make it a buffer"
                 )
         self._warn_of_moved_constants()
         return super().finish()
 
     def read_vector(self, numbers: Incoming) -> list[Any]:
-        """The next vector, as float32 tensors with the shapes and devices of the model's."""
+        """Reads the next vector as float32 tensors with the same shapes and devices as the model's."""
         parts = [self.torch.empty(tensor.shape, dtype=self.torch.float32, device=tensor.device) for _, tensor in self.tensors]
         for part in parts:
             read_into(part, numbers)
@@ -140,8 +140,8 @@ class TorchModel(TensorSet):
         self._changed |= {name for name, checksum in self._buffer_checksums().items() if checksum != received.get(name)}
         if moved := [name for name in before if before[name] != received[name] and name not in self._changed]:
             warn_once(
-                f"the buffer {moved[0]} never changes in training here, but the run changes it. If it is a constant, keep "
-                "noise and compression away from it: leave it out of training.parameters, or register it with persistent=False"
+                f"the buffer {moved[0]} never changes in training here, but the run changes it. If it is a constant, protect it "
+                "from noise and compression: leave it out of training.parameters, or register it with persistent=False"
             )
 
     def _sample(self, tensor: Any) -> Any:
@@ -149,18 +149,18 @@ class TorchModel(TensorSet):
         return tensor.detach().reshape(-1)[::step].clone()
 
     def sees(self) -> bool:
-        """Whether the model takes images as such, and not as rows. Warns if it fails on one example."""
+        """Whether the model takes images in their original shape instead of as flat rows. Warns if it fails on one example."""
         flaws = []
         for shape in ([session.picture] if session.picture else []) + ([[session.features]] if session.features else []):
             try:
                 made = self.predict(self.torch.zeros(1, *shape))
                 if not isinstance(made, self.torch.Tensor) or made.dim() not in (1, 2):
                     found = list(getattr(made, "shape", [type(made).__name__]))
-                    wrong = f"it answers with {found}, and not with a row for each example"
-                    raise ValueError("its forward lacks a return" if made is None else wrong)
+                    wrong = f"it returns {found} instead of a row for each example"
+                    raise ValueError("its forward method returns None" if made is None else wrong)
             except Exception as error:
                 flaws.append(
-                    f"the model fails when it is asked with a float32 tensor {[1, *shape]}, as the node's examples are: "
+                    f"the model fails on a float32 tensor {[1, *shape]}, the format of the node's examples: "
                     f"{type(error).__name__}: {error}"
                 )
                 continue
@@ -172,17 +172,17 @@ class TorchModel(TensorSet):
         return False
 
     def doubt(self, made: Any) -> None:
-        """Says what is odd about the answer to one example."""
+        """Warns if the output for one example looks wrong."""
         width, wanted = made.numel(), session.classes or session.targets
         if width < wanted and (width, session.classes) != (1, 2):
             warn_once(
-                f"the model answers with {width} values for each example; "
-                f"the data have {wanted} {'classes' if session.classes else 'values'}"
+                f"the model returns {width} values for each example; the data has {wanted} "
+                f"{'classes' if session.classes else 'values'}"
             )
         elif session.classes and width > 1 and made.min() >= 0 and abs(float(made.sum()) - 1) < 1e-4:
             warn_once(
-                "the model's answers add up to 1, as after a softmax. cross_entropy applies one itself: "
-                "if that is the loss, return the values before it"
+                "the model's outputs add up to 1, as after a softmax. cross_entropy applies softmax itself: if that is the "
+                "loss, return the logits"
             )
 
     def rows(self, numbers: Any, width: int, is_class: bool) -> Any:
@@ -193,7 +193,7 @@ class TorchModel(TensorSet):
         return rows[self.torch.tensor(chosen)].to(self.device)
 
     def predict(self, x: Any) -> Any:
-        # Some modules may be held in the mode for answers: each goes back to its own.
+        # Some modules may be held in evaluation mode, so restore each module's own mode.
         training = [module for module in self.model.modules() if module.training]
         self.model.eval()
         try:

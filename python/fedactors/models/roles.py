@@ -1,4 +1,4 @@
-"""The tensors of a model with their roles, and which of them travel."""
+"""The tensors of a model, their roles, and which of them are sent."""
 
 from __future__ import annotations
 
@@ -10,10 +10,10 @@ from .. import _safetensors, _values
 from .._errors import ShareableError, warn_once
 from .._pipe import Incoming, Outgoing
 
-#: Parameters take the strategy's step and buffers are averaged. Frozen and kept tensors do not travel.
+#: Parameters take the strategy's step, and buffers are averaged. Frozen and kept tensors are not sent.
 PARAMETER, BUFFER, FROZEN, KEPT = "parameter", "buffer", "frozen", "kept"
 
-# A kept tensor above this size is taken to be constant, so that it needs no copy.
+# A kept tensor above this size is assumed to be constant, so that it needs no copy.
 _COPIED_VALUES_MAX = 1 << 20
 
 
@@ -24,9 +24,9 @@ class Entry:
     names: list[str]
     shape: list[int]
     role: str
-    #: Its name in a peft adapter file.
+    #: The tensor's name in a peft adapter file.
     adapter_name: str | None = None
-    #: The tensor under each name when it was last looked up.
+    #: The tensor that each name referred to at the last lookup.
     values: list[Any] = field(default_factory=list)
 
     @property
@@ -43,7 +43,7 @@ class Entry:
 
     @property
     def distinct(self) -> list[Any]:
-        """Usually one tensor; more if the script has replaced a tied tensor and so untied it."""
+        """The distinct tensors: usually one, but more if the script has untied a tied tensor by replacing it."""
         return list({identity(value): value for value in self.values}.values())
 
     def describe(self) -> dict[str, Any]:
@@ -52,14 +52,14 @@ class Entry:
 
 
 def identity(value: Any) -> Any:
-    """Equal for the names of one tied tensor."""
+    """Returns a key that is equal for tensors that are tied."""
     if _values.is_torch(value) and not value.is_sparse and value.data_ptr():
         return value.device, value.data_ptr(), value.dtype, value.shape, value.stride()
     return id(value)
 
 
 class TensorSet:
-    """What all models with named tensors share. Subclasses say where the tensors are and what their roles are."""
+    """The base class of models with named tensors. Subclasses supply the tensors and their roles."""
 
     def __init__(self) -> None:
         tied: dict[Any, Entry] = {}
@@ -70,21 +70,21 @@ class TensorSet:
                 entry.names.append(name)
                 entry.values.append(value)
         self.entries = list(tied.values())
-        #: The tensors that travel, in the order of the vector.
+        #: The tensors that are sent, in vector order.
         self.vector = [entry for entry in self.entries if entry.role in (PARAMETER, BUFFER)]
         self._first: dict[Entry, Any] = {}
         self._own: dict[Entry, Any] = {}
         self._loaded_types: dict[Entry, str] = {}
 
     def named(self) -> dict[str, Any]:
-        """The model's present tensors under all their names."""
+        """Returns the model's current tensors under all their names."""
         raise NotImplementedError
 
     def role_of(self, name: str, value: Any) -> str:
         raise NotImplementedError
 
     def restrict(self, trains: bool) -> None:
-        """Called when the run has chosen the vector. With `trains`, the run's setting decides which tensors are trained."""
+        """Called once the run has chosen the vector. If `trains` is true, the run's setting decides which tensors are trained."""
 
     @property
     def rest(self) -> list[Entry]:
@@ -95,19 +95,19 @@ class TensorSet:
         return [(entry.name, entry.shape) for entry in self.vector]
 
     def describe(self) -> dict[str, Any]:
-        """The fields of the ready frame."""
+        """Returns the model's fields of the `ready` frame."""
         return {"parameters": [entry.describe() for entry in self.vector], "others": [entry.describe() for entry in self.rest]}
 
     def refresh(self) -> dict[str, Any]:
-        """Follows tensors that the script has replaced. Returns the model's present tensors."""
+        """Picks up tensors that the script has replaced, and returns the model's current tensors."""
         named = self.named()
         for entry in self.entries:
-            # Pruning and parametrisation move a tensor to another name, and it stays the same object.
+            # Pruning and parametrisation rename a tensor but keep the same object.
             entry.values = [named.get(name, value) for name, value in zip(entry.names, entry.values)]
         return named
 
     def arrange(self, request: dict[str, Any]) -> tuple[dict[str, Any], Outgoing]:
-        """Answers a part frame: sets the vector, loads or saves the other tensors, and returns their digests and the vector."""
+        """Handles a `part` frame: sets the vector, loads or saves the other tensors, and returns their digests and the vector."""
         self.refresh()
         by_name = {name: entry for entry in self.entries for name in entry.all_names}
         if request.get("save_to"):
@@ -134,7 +134,7 @@ class TensorSet:
         }
 
     def load(self, numbers: Incoming, task: Any = None) -> None:
-        """Takes the global model, for a task or else for evaluation."""
+        """Loads the global model for a training task, or for evaluation if `task` is None."""
         self.refresh()
         self._require_shapes()
         for entry in self.vector:
@@ -149,7 +149,7 @@ class TensorSet:
             self._use_own_values()
 
     def finish(self) -> dict[str, Any]:
-        """Checks the model after a task, and returns its fields of the trained frame."""
+        """Validates the model after a task, and returns its fields of the `trained` frame."""
         self.refresh()
         self._require_shapes()
         rounded = {}
@@ -157,8 +157,8 @@ class TensorSet:
             first, *others = entry.distinct
             if not all(_values.equal(other, first) for other in others):
                 raise ShareableError(
-                    f"{' and '.join(entry.names)} were one tied tensor when fedactors.tasks began, and differ now. "
-                    "Tie them again after the script replaces them"
+                    f"{' and '.join(entry.names)} were one tied tensor when fedactors.tasks began, but now differ. Tie them "
+                    "again after the script replaces them"
                 )
             types = {self._loaded_types.get(entry), _values.type_of(first)}
             if narrow := next((name for name in ("BF16", "F16") if name in types), None):
@@ -166,7 +166,7 @@ class TensorSet:
         return {"rounded": rounded} if rounded else {}
 
     def save(self, of: Callable[[Any], Any] = lambda value: value) -> Outgoing:
-        """The vector. `of` replaces each tensor that is not a buffer, for example by its gradient."""
+        """Returns the vector as a payload. `of` maps each tensor that is not a buffer, for example to its gradient."""
         self.refresh()
         values = (entry.value if entry.role == BUFFER else of(entry.value) for entry in self.vector)
         size = 4 * sum(math.prod(entry.shape) for entry in self.vector)
@@ -177,8 +177,8 @@ class TensorSet:
             for name, value in zip(entry.names, entry.values):
                 if _values.shape_of(value) != entry.shape:
                     raise ShareableError(
-                        f"{name} had the shape {entry.shape} when fedactors.tasks began, and has another one now. "
-                        "Give the model its final shape before the loop"
+                        f"{name} had the shape {entry.shape} when fedactors.tasks began, but its shape has changed. Give the "
+                        "model its final shape before the loop"
                     )
 
     def _load_rest(self, file: _safetensors.TensorFile) -> None:
@@ -188,12 +188,12 @@ class TensorSet:
                     file.fill(name, value)
 
     def _use_first_values(self) -> None:
-        """Evaluation sees the kept tensors as the run's files hold them."""
+        """Resets kept tensors to their initial values, so that evaluation matches the run's model files."""
         for entry, first in self._first.items():
             if _values.shape_of(entry.value) == entry.shape and not _values.equal(entry.value, first):
                 warn_once(
                     f"{entry.name} changes in training and cannot be averaged, because it holds integers or infinite values. "
-                    "Each site trains with its own; evaluation and model files use its first values"
+                    "Each site trains with its own values; evaluation and model files use the initial values"
                 )
                 self._own.setdefault(entry, _values.clone(entry.value))
                 _values.assign(entry.value, first)

@@ -1,4 +1,4 @@
-"""Finds scripts that unfreeze parameters in their loop over tasks. What travels is fixed before the first task."""
+"""Detects scripts that unfreeze parameters in their task loop, since the set of sent tensors is fixed before the first task."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from .._leftovers import script_frames
 
 
 def unfreezes_in_loop() -> bool:
-    """Whether the loop, or a function of its file that it names, may set requires_grad. If this misses one, the task says so."""
+    """Whether the loop, or a function in its file that it references, may set requires_grad. A missed case fails the task."""
     for frame in script_frames():
         try:
             tree = ast.parse("".join(linecache.getlines(frame.f_code.co_filename)))

@@ -1,4 +1,4 @@
-"""The built-in evaluation. It runs only if the meaning of outputs and labels is certain, and otherwise says what to write."""
+"""The built-in evaluation. It runs only if outputs and labels are unambiguous, and otherwise explains what to specify."""
 
 from .modules import score_module
 from .rows import score_rows

@@ -1,4 +1,4 @@
-"""Scores a PyTorch module: finds input and label in a batch, runs the module, and chooses what its outputs mean."""
+"""Scores a PyTorch module: finds the input and label in a batch, runs the module, and interprets its outputs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from .scores import Scores, unclear
 
 LABEL_KEYS = ("labels", "label", "target", "targets", "y", "mask", "seg")
 INPUT_KEYS = ("x", "input", "inputs", "image", "images", "img", "features")
-# Operations between the last layer and the output that leave the values as they are.
+# Operations between the last layer and the output that do not change the values.
 _RESHAPES = re.compile("View|Squeeze|Unsqueeze|Reshape|Permute|Transpose|Select|Slice|Clone|ToCopy|Alias")
 
 
@@ -37,7 +37,7 @@ def score_module(module: Any, batches: Iterable[Any], outputs: str | None, wants
             found = f"the model returns a {type(made).__name__}" if logits is None else f"a label is a {type(labels).__name__}"
             raise unclear(f"{found}, not a tensor")
         if any(_is_same(each, labels) for each in _parts(inputs)) and not labels.is_floating_point():
-            raise unclear("the labels are the inputs, and it is not known how the loss shifts them")
+            raise unclear("the labels equal the inputs, and it is not known how the loss shifts them")
         readings.add(logits, labels, is_logits=hasattr(made, "logits"))
     if not readings.has_batches:
         return own
@@ -47,7 +47,7 @@ def score_module(module: Any, batches: Iterable[Any], outputs: str | None, wants
 
 
 def _split(module: Any, batch: Any) -> tuple[Any, Any]:
-    """The module's input, as a dict if it is passed by name, and the labels."""
+    """Returns the module's input (a dict if it is passed by keyword) and the labels."""
     if isinstance(batch, (tuple, list)):
         if len(batch) != 2:
             raise unclear(f"a test batch is not a pair of input and label: its length is {len(batch)}")
@@ -56,7 +56,7 @@ def _split(module: Any, batch: Any) -> tuple[Any, Any]:
     if not isinstance(batch, Mapping):
         raise unclear(f"a test batch is a {type(batch).__name__}, not a pair (x, y) or a dict")
     taken = _taken(module, batch)
-    # A mask that the module takes is an input.
+    # A mask that the module accepts as an argument is an input, not a label.
     keys = [key for key in LABEL_KEYS if key in batch and (key != "mask" or key not in taken)]
     if keys and ("labels" in keys or len(keys) == 1):
         labels = batch[keys[0]]
@@ -79,7 +79,7 @@ def _names(module: Any) -> list[str]:
 
 
 def _taken(module: Any, batch: Mapping[str, Any]) -> list[str]:
-    """The keys of a batch that the module's forward has parameters for."""
+    """Returns the keys of a batch that are parameters of the module's forward method."""
     return [name for name in _names(module) if name in batch]
 
 
@@ -99,7 +99,7 @@ def _call(module: Any, inputs: Any) -> Any:
 
 def _logits(made: Any) -> Any:
     if isinstance(made, Mapping):
-        # torchvision's segmentation models call theirs "out".
+        # torchvision's segmentation models return their logits under "out".
         made = made.get("logits", made.get("out"))
     made = getattr(made, "logits", made)
     return made if isinstance(made, sys.modules["torch"].Tensor) else None
@@ -112,11 +112,11 @@ def _has_row_classes(logits: Any, labels: Any) -> bool:
 
 
 def _add_own_loss(scores: Scores, module: Any, loss: Any, logits: Any, labels: Any) -> None:
-    """The loss of a model that computes it from `labels`, as those of Hugging Face do."""
+    """Adds the loss of a model that computes it from `labels`, as Hugging Face models do."""
     if logits is None or logits.dim() != 3 or labels.is_floating_point() or logits.shape[:2] != labels.shape:
         scores.add(loss=Mean(loss.mean(), len(labels)))
         return
-    # Whether the model predicts the next token or the one in place shows in its loss.
+    # Infer from the model's loss whether it predicts the next token or the current one.
     torch, own = sys.modules["torch"], float(loss.mean())
     in_place, next_token = labels, torch.nn.functional.pad(labels[:, 1:], (0, 1), value=IGNORED)
     found = [_token_loss(logits, targets) for targets in (in_place, next_token)]
@@ -124,7 +124,7 @@ def _add_own_loss(scores: Scores, module: Any, loss: Any, logits: Any, labels: A
     targets, mean = (next_token, found[1]) if is_causal else (in_place, found[0])
     count = int((targets != IGNORED).sum())
     if count and abs(mean - own) > 0.02 * max(1.0, abs(own)):
-        # The loss has other terms than the cross-entropy.
+        # The loss has terms other than the cross-entropy.
         scores.add(loss=Mean(own, len(labels)))
         return
     scores.add(loss=Mean(mean, count))
@@ -138,7 +138,7 @@ def _add_own_loss(scores: Scores, module: Any, loss: Any, logits: Any, labels: A
 
 
 def _token_loss(logits: Any, targets: Any) -> float:
-    """One sequence at a time, because a float32 copy of all logits can be larger than the model."""
+    """Returns the mean token loss, one sequence at a time, because a float32 copy of all logits can exceed the model's size."""
     cross_entropy = sys.modules["torch"].nn.functional.cross_entropy
     count = int((targets != IGNORED).sum())
     total = sum(float(cross_entropy(row.float(), target, reduction="sum")) for row, target in zip(logits, targets))
@@ -146,7 +146,7 @@ def _token_loss(logits: Any, targets: Any) -> float:
 
 
 def _last_operation(module: Any, inputs: Any) -> str:
-    """The name of the operation that makes the output, from the graph of one forward pass; empty if there is no graph."""
+    """Returns the name of the operation that produces the output, from the autograd graph; empty if there is no graph."""
     with sys.modules["torch"].enable_grad():
         node = _logits(_call(module, inputs)).grad_fn
     while node is not None and _RESHAPES.search(node.name()):

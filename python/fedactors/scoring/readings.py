@@ -1,4 +1,4 @@
-"""The ways to read a module's outputs against its labels. Each batch can rule some out; one is chosen at the end."""
+"""The possible interpretations of a module's outputs and labels. Each batch can rule some out; one is chosen at the end."""
 
 from __future__ import annotations
 
@@ -12,12 +12,12 @@ from .scores import Scores, unclear
 
 #: The label that PyTorch's losses skip by default.
 IGNORED = -100
-#: FedActors computes figures by class for at most so many classes or values.
+#: The maximum number of classes or values for which FedActors computes per-class metrics.
 ANSWERS_MAX = 1000
 
 
 class Readings:
-    """Scores every reading that the batches so far allow, so that one pass over the data is enough."""
+    """Scores every interpretation that is still possible, so that one pass over the data is enough."""
 
     def __init__(self, outputs: str | None, wants_answers: bool) -> None:
         self._torch = sys.modules["torch"]
@@ -25,7 +25,7 @@ class Readings:
         self._wants_answers = wants_answers
         self._open: dict[str, Scores] = {}
         self.has_batches = False
-        # What all batches have in common.
+        # Properties that hold for all batches so far.
         self._labels_are_shares = self._labels_are_one_hot = self._are_logits = self._outputs_are_shares = True
         self._are_tokens = self._has_ignored = self._has_float_labels = self._has_255 = self._has_foreground = False
         self._shapes = ""
@@ -34,7 +34,7 @@ class Readings:
         self._shapes = f"outputs {list(made.shape[1:])} and {_kind(labels)} labels {list(labels.shape[1:])} for an example"
         tolerance = max(1e-4, 2 * self._torch.finfo(made.dtype).eps) if made.is_floating_point() else 1e-4
         if labels.shape[:1] == (1,) and made.shape[:1] != (1,):
-            made = made.unsqueeze(0)  # The model has squeezed a batch of one.
+            made = made.unsqueeze(0)  # The model squeezed a batch of one.
         if made.dim() == 0 or labels.dim() == 0 or len(made) != len(labels):
             raise unclear("outputs and labels do not have one row for each example")
         made, labels = made.detach().float().cpu(), labels.cpu()
@@ -49,7 +49,7 @@ class Readings:
             found = {}
         else:
             found = self._class_wise(made, labels.long(), tolerance)
-            # Masks of class numbers often come as floats.
+            # Segmentation masks of class numbers are often floats.
             if labels.is_floating_point() and self._stated is None and made.dim() < 4:
                 found = {}
         if self._stated is not None:
@@ -58,13 +58,13 @@ class Readings:
             self._open, self.has_batches = {name: Scores() for name in found}, True
         self._open = {name: scores for name, scores in self._open.items() if name in found}
         if not self._open:
-            stated = f' do not fit outputs="{self._stated}"' if self._stated else " have no certain meaning"
+            stated = f' do not fit outputs="{self._stated}"' if self._stated else " are ambiguous"
             raise unclear(self._shapes + stated)
         for name, scores in self._open.items():
             found[name](scores)
 
     def choose(self, last_operation: Callable[[], str]) -> Scores:
-        """The only reading that fits, or an error that says how to state one."""
+        """Returns the scores of the only consistent interpretation, or raises an error that says how to specify one."""
         found = self._open
         if self._has_255 and not self._has_foreground and set(found) != {"values"}:
             raise unclear("the only label above 0 is 255, which may mean foreground or ignored")
@@ -96,7 +96,7 @@ class Readings:
         return found[name]
 
     def _element_wise(self, made: Any, labels: Any, tolerance: float) -> dict[str, Callable[[Scores], None]]:
-        """Each output has a label of its own: regression, binary and multi-label classes, or one-hot rows."""
+        """Handles one label per output: regression, binary and multi-label classification, or one-hot rows."""
         is_whole, labels = not labels.is_floating_point(), labels.float()
         kept = labels != IGNORED
         if is_whole and self._stated != "values":
@@ -106,7 +106,7 @@ class Readings:
         # -1 often stands for the negative class, or for a missing label.
         self._labels_are_shares &= are_shares or bool(((labels == 0) | (labels.abs() == 1) | ~kept).all())
         if is_whole and not is_binary and self._stated is None:
-            raise unclear(f"there are {self._shapes}, with other labels than 0 and 1", "values")
+            raise unclear(f"there are {self._shapes}, with labels other than 0 and 1", "values")
         found: dict[str, Callable[[Scores], None]] = {"values": lambda scores: self._values(scores, made, labels)}
         if is_binary or (are_shares and self._stated is not None):
             found["binary-logits"] = lambda scores: self._binary(scores, made, labels, kept, is_logits=True)
@@ -118,7 +118,7 @@ class Readings:
         return found
 
     def _class_wise(self, made: Any, labels: Any, tolerance: float) -> dict[str, Callable[[Scores], None]]:
-        """One label for the outputs of all classes: of an example, a pixel or a token."""
+        """Handles one class label per example, pixel or token."""
         if labels.dim() == made.dim() and labels.shape[1:2] == (1,):
             labels = labels.squeeze(1)
         axes = [axis for axis in {1, made.dim() - 1} if axis and made.shape[:axis] + made.shape[axis + 1 :] == labels.shape]
@@ -150,7 +150,7 @@ class Readings:
         count = len(true)
         losses = -logs.gather(1, true[:, None]) if soft is None else -(soft.movedim(1, -1)[kept] * logs)
         best = made.topk(2, -1)
-        # A tie is no answer.
+        # A tie counts as wrong.
         answer = best.indices[:, 0].masked_fill(best.values[:, 0] == best.values[:, 1], -1)
         right, loss = answer == true, losses.double().sum().item()
         scores.add(loss=Ratio(loss, count), accuracy=Ratio(right.sum(), count))

@@ -1,4 +1,4 @@
-"""Scores models that answer with a row of numbers for each example: scikit-learn, and arrays with `predict`."""
+"""Scores models that return a row of numbers for each example: scikit-learn models, and arrays with `predict`."""
 
 from __future__ import annotations
 
@@ -16,13 +16,13 @@ def score_rows(trained: Any, batches: Iterable[Any], outputs: str | None, wants_
             raise unclear("a test batch is not a pair (x, y)")
         made, truth = trained.answers(*batch)
         if len(made) != len(truth):
-            raise unclear("the model does not give one row for each example")
+            raise unclear("the model does not return one row for each example")
         loss, right = 0.0, 0
         for row, true in zip(made, truth):
             if outputs == "values" or (isinstance(true, list) and outputs is None):
                 true = true if isinstance(true, list) else [true]
                 if len(row) != len(true):
-                    raise unclear(f"the model gives {len(row)} values for an example, and the label has {len(true)}")
+                    raise unclear(f"the model returns {len(row)} values for an example, but the label has {len(true)}")
                 loss += sum((a - b) * (a - b) for a, b in zip(row, true)) / len(row)
             else:
                 row = _probabilities(row, outputs)
@@ -55,7 +55,7 @@ def _probabilities(row: list[float], outputs: str | None) -> list[float]:
         total = sum(row)
         return [value / total for value in row]
     if len(row) == 1 and outputs is None:
-        raise unclear("predict gives one number for an example with a class", "probabilities", "logits", "values")
+        raise unclear("predict returns one number for an example with a class label", "probabilities", "logits", "values")
     row = [1 - row[0], row[0]] if len(row) == 1 else row
     if min(row) < 0 or abs(sum(row) - 1) > 1e-3:
         raise unclear("the rows of predict are not probabilities that add up to 1", "logits")

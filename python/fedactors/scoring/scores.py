@@ -1,4 +1,4 @@
-"""What the built-in evaluation finds."""
+"""The results of the built-in evaluation."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ import array
 from .._errors import ShareableError
 from .._metrics import Metric
 
-#: What `outputs=` of `fedactors.tasks` may say.
+#: The allowed values of the `outputs` argument of `fedactors.tasks`.
 OUTPUTS = ("logits", "log-probabilities", "probabilities", "binary-logits", "binary-probabilities", "values")
 
 
 class Scores:
-    """Metrics by name, and the answers from which FedActors computes AUC and figures by class."""
+    """Metrics by name, and the predictions from which FedActors computes AUC and per-class metrics."""
 
     def __init__(self) -> None:
         self.metrics: dict[str, Metric] = {}
@@ -25,7 +25,7 @@ class Scores:
 
 
 def unclear(found: str, *outputs: str) -> ShareableError:
-    """Asks the script to say what FedActors cannot know."""
+    """Returns an error that asks the script to specify what FedActors cannot infer."""
     choices = " or ".join(f'outputs="{name}"' for name in outputs)
     fix = f"{choices}, or evaluate=your_function," if outputs else "evaluate=your_function"
     return ShareableError(f"the built-in evaluation does not apply: {found}. Pass {fix} to fedactors.tasks (docs/EVALUATION.md)")

@@ -110,8 +110,8 @@ public sealed class AdapterTests : IDisposable
 
     [Theory]
     [InlineData("nvflare", "import absent_module\n", "", "needs the module absent_module (app.py, line 1)")]
-    [InlineData("nvflare", "", "model.class = null", "the first model is not named")]
-    [InlineData("nvflare", "", "model.class = model.first", "Give its arguments in brackets")]
+    [InlineData("nvflare", "", "model.class = null", "no initial model is set")]
+    [InlineData("nvflare", "", "model.class = model.first", "Pass its arguments in parentheses")]
     [InlineData("flower", "import absent_module\n", "", "needs the module absent_module (app.py, line 1)")]
     public void A_client_that_cannot_start_gets_one_message(string client, string before, string settings, string reason) =>
         Assert.Contains(reason, Assert.Throws<MalformedInputException>(() => Run(before + AdaptedApps.Named(client), settings)).Message);

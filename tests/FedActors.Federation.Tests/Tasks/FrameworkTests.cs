@@ -100,7 +100,7 @@ public sealed class FrameworkTests : IDisposable
             Outcome.Of(options, task: task);
         }
 
-        string[] doubts = ["its forward lacks a return", "call model.float()", "answers with 2 values for each example; the data have 3 classes", "mat1 and mat2 shapes", "as after a softmax", "optimizer.step()"];
+        string[] doubts = ["its forward method returns None", "call model.float()", "returns 2 values for each example; the data has 3 classes", "mat1 and mat2 shapes", "as after a softmax", "optimizer.step()"];
         Assert.Equal(doubts.Length, said.Distinct().Count(line => line.StartsWith("fedactors:", StringComparison.Ordinal)));
         Assert.All(doubts, doubt => Assert.Contains(said, line => line.Contains(doubt, StringComparison.Ordinal)));
     }
@@ -116,7 +116,7 @@ public sealed class FrameworkTests : IDisposable
 
     /// <summary>It has no weights that could be added up, and would answer by what it has learnt itself.</summary>
     [Fact]
-    public void A_forest_of_scikit_learn_is_refused() => Assert.Contains("a RandomForestClassifier is nothing that can be trained here", Assert.Throws<MalformedInputException>(() => Run(
+    public void A_forest_of_scikit_learn_is_refused() => Assert.Contains("cannot train a RandomForestClassifier", Assert.Throws<MalformedInputException>(() => Run(
         Blobs, "import fedactors\nfrom sklearn.ensemble import RandomForestClassifier\nfor task in fedactors.tasks(RandomForestClassifier()): pass", "sklearn")).Message, StringComparison.Ordinal);
 
     [Fact]

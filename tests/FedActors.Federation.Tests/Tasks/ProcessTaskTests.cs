@@ -173,7 +173,7 @@ public sealed class ProcessTaskTests : IDisposable
 
     [Theory]
     [InlineData("import fedactors\nfor task in fedactors.tasks({}): pass", "the model has no parameters to train")]
-    [InlineData("import fedactors\nfor task in fedactors.tasks(7): pass", "a int is nothing that can be trained here")]
+    [InlineData("import fedactors\nfor task in fedactors.tasks(7): pass", "cannot train a int")]
     [InlineData("import no_such_module", "No module named 'no_such_module'")]
     [InlineData("print('hello')", "ended before its task did")]
     public void A_script_that_trains_nothing_is_refused_at_the_start(string script, string reason)

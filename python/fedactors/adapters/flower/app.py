@@ -22,7 +22,7 @@ from .messages import Messages, arrays_of, content_of
 from .project import Project, flattened
 from .server import RUN_ID, Plan, plan_of, tell_differences
 
-# Flower keeps the numbers below this one for its server.
+# Flower reserves lower node ids for its server.
 _FIRST_NODE = 2
 
 
@@ -31,7 +31,7 @@ class App:
         project = Project(path)
         self._node_config = flattened(options["own_settings"])
         self._run_config = project.run_config(flattened(session.settings), self._node_config)
-        # Newer releases make no message without the identity that their runtime sets.
+        # Newer Flower releases cannot create messages without the identity that their runtime sets.
         with contextlib.suppress(ImportError, AttributeError):
             identity = importlib.import_module("flwr.supercore.task_identity").TaskIdentity
             identity.run_id, identity.task_id, identity.node_id = RUN_ID, 1, 1
@@ -53,7 +53,8 @@ class App:
             context = Context(run_id=RUN_ID, node_id=1, node_config={}, state=RecordDict(), run_config=dict(self._run_config))
             return plan_of(server, context)
         if getattr(self._client, "_registered_funcs", None):
-            raise AdapterError('the first arrays come from the server app. Add serverapp = "module:app" to the project')
+            raise AdapterError('the initial arrays come from the server app, but there is none. Add serverapp = "module:app" to '
+                               "the project")
         return Plan(flwr.server.strategy.FedAvg(), is_legacy=True)
 
     def _context(self, state: Any) -> Any:
@@ -69,7 +70,7 @@ class App:
         message = Message(content, dst_node_id=_FIRST_NODE + session.centre, message_type="get_parameters")
         reply = content_of(self._client(message, self._context(RecordDict())))
         if not (arrays := arrays_of(reply["getparametersres.parameters"])):
-            raise AdapterError("there are no first arrays. Give the strategy initial_parameters, or the client get_parameters")
+            raise AdapterError("there are no initial arrays. Give the strategy initial_parameters, or the client get_parameters")
         return arrays
 
     def _call(self, kind: str, turn: Turn, context: Any) -> tuple[Result, Any]:
@@ -89,7 +90,7 @@ class App:
         result, records = self._call("train", turn, context)
         if context.state or "context" in session.state:
             session.state["context"] = context.state
-            # Evaluation finds the state only in the process that has trained.
+            # Evaluation can see the state only in the process that trained.
             session.keeps_process = True
         if len(records) != 1:
             raise ShareableError(f"the train reply has {len(records)} ArrayRecords. Exactly one can be averaged: the model")
@@ -101,5 +102,5 @@ class App:
         context = self._context(copy.deepcopy(before))
         result, _ = self._call("evaluate", turn, context)
         if dict(context.state) != dict(before):
-            not_carried_over("what evaluate writes to context.state", "The state that train leaves is kept")
+            not_carried_over("what evaluate writes to context.state", "Only the state that train writes is kept")
         return result

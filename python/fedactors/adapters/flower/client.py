@@ -20,8 +20,8 @@ def _without_masks(message: Any, context: Any, call_next: Any) -> Any:
 
 
 def load_client(project: Project) -> Any:
-    """The ClientApp. A bare NumPyClient, its class or a client_fn is wrapped in one."""
-    # These two mods expect a handshake with Flower's server. All others run as they are.
+    """Returns the ClientApp. A bare NumPyClient, its class or a client_fn is wrapped in one."""
+    # Replace these two mods, which expect a handshake with Flower's server. All other mods run unchanged.
     for module in [module for name, module in sys.modules.items() if name.startswith("flwr.")]:
         for name in ("secaggplus_mod", "secagg_mod"):
             if callable(vars(module).get(name)):
@@ -48,5 +48,8 @@ def evaluates(app: Any) -> bool:
 
 
 def noise_mod() -> str | None:
-    """The name of a mod that adds noise, if the app has made one. Mods of single functions are not listed anywhere."""
+    """Returns the name of a noise-adding mod if the app has created one.
+
+    It scans the heap, because Flower does not list the mods of individual functions.
+    """
     return "LocalDpMod" if any(type(each).__name__ == "LocalDpMod" for each in gc.get_objects()) else None

@@ -1,4 +1,4 @@
-"""The messages between a strategy and its client, in the Message API's form and in the older form of NumPyClient."""
+"""The messages between a strategy and its client, for the Message API and for the older NumPyClient API."""
 
 from __future__ import annotations
 
@@ -31,7 +31,7 @@ def arrays_of(record: Any) -> dict[str, Any]:
 
 @contextlib.contextmanager
 def _quietly() -> Iterator[None]:
-    """A strategy's sampling of stand-in nodes must show neither in the log nor in the client's random numbers."""
+    """Keeps a strategy's sampling of placeholder nodes out of the log and out of the client's random state."""
     logger, state = logging.getLogger("flwr"), random.getstate()
     was_disabled, logger.disabled = logger.disabled, True
     try:
@@ -42,7 +42,7 @@ def _quietly() -> Iterator[None]:
 
 
 class Messages:
-    """Asks the app's own strategy for each round's configuration, so that schedules and FedProx's mu reach the client."""
+    """Gets each round's configuration from the app's own strategy, so that schedules and FedProx's mu reach the client."""
 
     def __init__(self, plan: Plan) -> None:
         self._plan = plan
@@ -59,16 +59,16 @@ class Messages:
         self._rounds: dict[str, list[tuple[str, str, dict[str, Any]] | None]] = {kind: [] for kind in _LEGACY}
 
     def first_arrays(self) -> dict[str, Any] | None:
-        """None if the strategy would ask a client."""
+        """Returns the initial arrays, or None if the strategy would request them from a client."""
         if not self._plan.is_legacy:
             return arrays_of(self._plan.arguments["initial_arrays"])
         parameters = self._plan.strategy.initialize_parameters(self._manager)
         return None if parameters is None else {str(at): array for at, array in enumerate(parameters_to_ndarrays(parameters))}
 
     def request(self, kind: str, round_number: int, arrays: Mapping[str, Any], node: int) -> Any:
-        """The message for `train` or `evaluate`."""
+        """Builds the message for `train` or `evaluate`."""
         rounds, record = self._rounds[kind], record_of(arrays)
-        # A strategy may change its configuration step by step, so it is asked once for every round, also after a restart.
+        # A strategy may be stateful, so call it once for every round, including those before a restart.
         while len(rounds) < round_number:
             with _quietly():
                 rounds.append(self._configure(kind, len(rounds) + 1, arrays, record))
@@ -104,7 +104,7 @@ class Messages:
         return message.metadata.message_type, key, {name: each for name, each in message.content.items() if name != key}
 
     def result(self, kind: str, reply: Any) -> tuple[Any, dict[str, Any], Any]:
-        """The weight, the metrics, and the array records of a client's reply."""
+        """Returns the weight, the metrics and the array records of a client's reply."""
         content = content_of(reply)
         if self._plan.is_legacy:
             name = f"{_LEGACY[kind]}res"

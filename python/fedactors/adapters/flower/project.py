@@ -13,7 +13,7 @@ from .._errors import AdapterError
 
 
 def flattened(values: Mapping[str, Any], prefix: str = "") -> dict[str, Any]:
-    """Nested keys are joined by dots, as Flower does."""
+    """Flattens nested keys with dots, as Flower does."""
     flat: dict[str, Any] = {}
     for key, value in values.items():
         flat.update(flattened(value, f"{prefix}{key}.") if isinstance(value, Mapping) else {f"{prefix}{key}": value})
@@ -28,7 +28,8 @@ class Project:
             with open(path, "rb") as file:
                 app = toml.load(file).get("tool", {}).get("flwr", {}).get("app", {})
         except ValueError as error:
-            raise AdapterError(f"{self._name} is no TOML file: {error}. Name the app's pyproject.toml in model.script") from None
+            raise AdapterError(f"{self._name} is not a TOML file: {error}. Set model.script to the app's "
+                               "pyproject.toml") from None
         self._components, self._config = app.get("components", {}), flattened(app.get("config", {}))
         if "clientapp" not in self._components:
             raise AdapterError(f'{self._name} names no client. Add clientapp = "module:app" under [tool.flwr.app.components]')
@@ -36,7 +37,7 @@ class Project:
             sys.path.append(sources)
 
     def run_config(self, settings: Mapping[str, Any], own: Mapping[str, Any]) -> dict[str, Any]:
-        """The app's configuration, overridden by the settings. `own` are those of the site, which need no declaration."""
+        """Returns the app's configuration with the settings applied. `own` are the site's settings, which need no declaration."""
         config = dict(self._config)
         for key, value in settings.items():
             if key not in config and key not in own:

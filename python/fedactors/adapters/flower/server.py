@@ -1,4 +1,4 @@
-"""Runs a ServerApp until it starts its strategy, and keeps what it passes: first arrays and configuration."""
+"""Runs a ServerApp until it starts its strategy, and captures the initial arrays and the configuration."""
 
 from __future__ import annotations
 
@@ -28,17 +28,17 @@ _INSTEAD = {
 
 @dataclass
 class Plan:
-    """What the server app was about to do."""
+    """The strategy and arguments that the server app was about to run."""
 
     strategy: Any
-    #: Whether the strategy is one of flwr.server.strategy, for a NumPyClient.
+    #: Whether the strategy is from flwr.server.strategy, for a NumPyClient.
     is_legacy: bool
     rounds: int | None = None
     #: The arguments of a Message API strategy's `start`.
     arguments: dict[str, Any] = field(default_factory=dict)
 
     def layers(self) -> Iterator[Any]:
-        """The strategy and those that it wraps."""
+        """Yields the strategy and those that it wraps."""
         strategy = self.strategy
         while strategy is not None:
             yield strategy
@@ -50,11 +50,11 @@ class Plan:
 
 
 class _Started(BaseException):
-    """Ends the server app. It is no Exception, so that the app's own handlers let it pass."""
+    """Ends the server app. It does not derive from Exception, so the app's own handlers do not catch it."""
 
 
 class Grid:
-    """Stands in for the federation. It has enough nodes for any strategy to sample at once, and delivers nothing."""
+    """A placeholder for Flower's grid. It has enough nodes for any strategy to sample without waiting, and delivers nothing."""
 
     def __init__(self, nodes: int) -> None:
         self.nodes, self.run = list(range(2, nodes + 2)), SimpleNamespace(run_id=RUN_ID)
@@ -65,14 +65,14 @@ class Grid:
     def _refuse(self, *arguments: Any, **options: Any) -> None:
         raise AdapterError(
             "the server app sends messages itself instead of starting a strategy. Queries and hand-written rounds are not "
-            "carried over: give the first arrays to FedAvg().start(...), or use model.kind = python"
+            "carried over: pass the initial arrays to FedAvg().start(...), or use model.kind = python"
         )
 
     create_message = push_messages = pull_messages = send_and_receive = _refuse
 
 
 def family(base: Any) -> list[Any]:
-    """A class and all that derive from it."""
+    """Returns a class and all its subclasses."""
     return [base, *(each for subclass in base.__subclasses__() for each in family(subclass))]
 
 
@@ -107,7 +107,7 @@ def plan_of(server_app: Any, context: Any) -> Plan:
                 not_carried_over(f"{strategy_class.__name__}.start", "FedActors runs the rounds")
             stop(Plan(arguments[0], False, given.get("num_rounds"), given))
 
-        # An override such as start(self, *args) hides the names, so it runs on until it calls the base class.
+        # An override such as start(self, *args) hides the argument names, so let it run until it calls the base class.
         return start if "initial_arrays" in signature.parameters else strategy_class.start
 
     for server_class in family(flwr.server.Server):
@@ -122,11 +122,12 @@ def plan_of(server_app: Any, context: Any) -> Plan:
     except _Started:
         _stop_polling()
         return plans[0]
-    raise AdapterError("the server app ended without starting a strategy, so there are no first arrays. Call strategy.start(...)")
+    raise AdapterError("the server app ended without starting a strategy, so there are no initial arrays. Call "
+                       "strategy.start(...)")
 
 
 def _stop_polling() -> None:
-    """Ends the thread in which an older server polls for nodes. With it, simulated sites could not be forks."""
+    """Stops the thread in which an older server polls for nodes. That thread would prevent forking for simulated sites."""
     for thread in threading.enumerate():
         if getattr(getattr(thread, "_target", None), "__name__", "") == "_update_client_manager":
             for event in getattr(thread, "_args", ()):

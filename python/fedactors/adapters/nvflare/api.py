@@ -1,4 +1,4 @@
-"""The Client API. Scripts import this module as nvflare.client.api, so its names are NVFlare's."""
+"""The Client API. Scripts import this module as nvflare.client.api, so it uses NVFlare's names."""
 
 from __future__ import annotations
 
@@ -35,7 +35,7 @@ def get_context(ctx: Any = None) -> _Context:
 
 def init(rank: Any = None, config_file: str | None = None) -> _Context:
     if config_file is not None:
-        not_carried_over("config_file of flare.init", "The node's own file says where the federation is")
+        not_carried_over("config_file of flare.init", "The node's configuration has the federation's address")
     return default_context
 
 
@@ -57,7 +57,7 @@ def send(model: Any, clear_cache: bool = True, ctx: Any = None) -> None:
     if request.received is None or request.is_sent:
         raise ShareableError("the script calls flare.send without a task. Call flare.receive() before each flare.send(...)")
     if not hasattr(model, "params"):
-        raise ShareableError(f"the script gives flare.send a {type(model).__name__}. Give it flare.FLModel(params=...)")
+        raise ShareableError(f"the script passes a {type(model).__name__} to flare.send. Pass flare.FLModel(params=...)")
     request.close(model)
     request.is_sent, request.received = True, None
 
@@ -91,7 +91,7 @@ def is_evaluate(ctx: Any = None) -> bool:
 
 
 def is_submit_model(ctx: Any = None) -> bool:
-    """A site's own model never leaves it."""
+    """Always False, because a site's personal model never leaves the site."""
     return False
 
 
@@ -105,18 +105,18 @@ def log(key: str, value: Any, data_type: Any = "SCALAR", ctx: Any = None, **opti
 
 
 def clear(ctx: Any = None) -> None:
-    """`send` has released the received model already."""
+    """Does nothing: `send` has already released the received model."""
 
 
 def shutdown(ctx: Any = None) -> None:
-    """There is no connection to close."""
+    """Does nothing: there is no connection to close."""
 
 
 _measured: list[Any] = []
 
 
 def _decorator(finish: Callable[[Any], None]) -> Any:
-    """The older decorators pass the received model as the function's first argument."""
+    """Builds one of the older decorators, which pass the received model as the function's first argument."""
 
     def decorate(function: Any = None, **ignored: Any) -> Any:
         if function is None:

@@ -1,4 +1,4 @@
-"""Runs a script in a thread and takes turns with it: either the script runs or the task loop, never both."""
+"""Runs a script in a thread that alternates with the task loop, so that only one of them runs at a time."""
 
 from __future__ import annotations
 
@@ -16,16 +16,16 @@ from .._errors import AdapterError
 class Request:
     """One task of the script."""
 
-    #: NVFlare's name of it: train or validate.
+    #: NVFlare's name for the task: train or validate.
     name: str
     site: str
-    #: Makes the FLModel, when the script first asks for it.
+    #: Builds the FLModel when the script first receives it.
     open: Callable[[], Any]
-    #: Takes the FLModel that the script sends.
+    #: Consumes the FLModel that the script sends.
     close: Callable[[Any], None]
     received: Any = None
     is_sent: bool = False
-    #: The numbers that tracking writers were given, by name.
+    #: The values passed to tracking writers, by name.
     logged: dict[str, list[float]] = field(default_factory=dict)
 
 
@@ -38,11 +38,11 @@ class Exchange:
         self._request: Request | None = None
 
     def ask(self, request: Request) -> None:
-        """Returns once the script has answered and asks for the next task, or has ended. Raises what the script raises."""
+        """Runs a task. Returns when the script has responded and waits for the next task, or has exited; re-raises its errors."""
         if self._is_running:
             self._requests.put(request)
         else:
-            # A script without a loop serves one task and is started again, as NVFlare does.
+            # A script without a loop serves one task and is restarted for the next, as in NVFlare.
             self._is_running, self._request = True, request
             threading.Thread(target=self._run, name="script", daemon=True).start()
         if (error := self._outcomes.get()) is not None:
@@ -50,16 +50,16 @@ class Exchange:
 
     @property
     def request(self) -> Request:
-        """The task that the script works on, or has just answered."""
+        """The task that the script is working on or has just responded to."""
         if self._request is None:
             raise AdapterError(
-                "a module of the script uses the Client API while it is imported, before there is a task. "
-                "Move the call into the script itself or into a function"
+                "a module of the script uses the Client API at import time, before there is a task. Move the call into the "
+                "script itself or into a function"
             )
         return self._request
 
     def pending(self) -> Request:
-        """The task that has no answer yet. The script waits here between tasks."""
+        """Returns the task that awaits a response. The script blocks here between tasks."""
         if self.request.is_sent:
             self._outcomes.put(None)
             self._request = self._requests.get()

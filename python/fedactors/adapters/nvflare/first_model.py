@@ -1,4 +1,4 @@
-"""The first model of a script, which NVFlare takes from the job's recipe."""
+"""The initial model of a script, which NVFlare takes from the job's recipe."""
 
 from __future__ import annotations
 
@@ -15,11 +15,11 @@ from .types import NPConstants
 
 
 def first_model(expression: str | None, checkpoint: str | None) -> dict[str, Any]:
-    """The `params` of the first task. With both, the class gives names and types, and the file the values."""
+    """Returns the `params` of the first task. If both are set, the class supplies names and dtypes, and the file the values."""
     if expression is None and checkpoint is None:
         raise AdapterError(
-            'the first model is not named. NVFlare\'s recipe has it; here set model.class = "model.Net" (module and class), '
-            "or model.checkpoint = a .pt, .npy, .npz or .safetensors file"
+            'no initial model is set. NVFlare takes it from the recipe; here, set model.class = "model.Net" (module and class), '
+            "or set model.checkpoint to a .pt, .npy, .npz or .safetensors file"
         )
     made = None if expression is None else _make(expression)
     if checkpoint is None:
@@ -28,7 +28,8 @@ def first_model(expression: str | None, checkpoint: str | None) -> dict[str, Any
     if made is None:
         return saved
     if not hasattr(made, "load_state_dict"):
-        raise AdapterError("model.class makes no PyTorch module that could load model.checkpoint. Remove one of the two")
+        raise AdapterError("model.class does not create a PyTorch module, so it cannot load model.checkpoint. Remove one of the "
+                           "two")
     try:
         made.load_state_dict({name: sys.modules["torch"].as_tensor(value) for name, value in saved.items()})
     except RuntimeError as error:
@@ -54,12 +55,12 @@ def _make(expression: str) -> Any:
     try:
         return make(*arguments, **options)
     except TypeError as error:
-        raise AdapterError(f'{wrong}: {error}. Give its arguments in brackets: "{path}(name=value)"') from None
+        raise AdapterError(f'{wrong}: {error}. Pass its arguments in parentheses: "{path}(name=value)"') from None
 
 
 def _read(path: str) -> Any:
     if not os.path.isfile(path):
-        raise AdapterError(f"model.checkpoint: {path} is not there. Name it relative to the configuration")
+        raise AdapterError(f"model.checkpoint: {path} does not exist. The path is relative to the configuration file")
     extension = os.path.splitext(path)[1]
     if extension in (".npy", ".npz"):
         return numpy.load(path)
@@ -70,9 +71,9 @@ def _read(path: str) -> Any:
         saved = torch.load(path, map_location="cpu", weights_only=True)
     except Exception:
         raise AdapterError(
-            f"model.checkpoint: {os.path.basename(path)} is no state dict. Write it with torch.save(model.state_dict(), ...)"
+            f"model.checkpoint: {os.path.basename(path)} is not a state dict. Write it with torch.save(model.state_dict(), ...)"
         ) from None
-    # NVFlare's own checkpoints and Lightning's hold the tensors under a key.
+    # NVFlare and Lightning checkpoints nest the tensors under a key.
     inner = (saved.get(key) for key in ("model", "state_dict") if isinstance(saved, Mapping))
     return next((each for each in inner if isinstance(each, Mapping)), saved)
 
@@ -83,7 +84,7 @@ def _params(model: Any, setting: str) -> dict[str, Any]:
         if not model.built and hasattr(model, "_input_shape"):
             model.build(model._input_shape)
         params = {layer.name: layer.get_weights() for layer in model.layers}
-        # Keras numbers layers through the whole process; the script's model must get the same names.
+        # Keras numbers layers per process; reset it so that the script's model gets the same names.
         importlib.import_module("keras").backend.clear_session()
         return params
     if hasattr(model, "state_dict"):
@@ -93,4 +94,4 @@ def _params(model: Any, setting: str) -> dict[str, Any]:
     if isinstance(model, (list, numpy.ndarray)):
         is_float = isinstance(model, numpy.ndarray) and model.dtype.kind == "f"
         return {NPConstants.NUMPY_KEY: model if is_float else numpy.array(model, "float32")}
-    raise AdapterError(f"{setting} gives a {type(model).__name__}. Give a PyTorch or Keras model, an array or a dict of arrays")
+    raise AdapterError(f"{setting} produces a {type(model).__name__}. Use a PyTorch or Keras model, an array or a dict of arrays")

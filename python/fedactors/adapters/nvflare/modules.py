@@ -1,4 +1,4 @@
-"""Makes `import nvflare.client` give the adapter's API, with or without an installed nvflare."""
+"""Makes `import nvflare.client` return the adapter's API, whether or not nvflare is installed."""
 
 from __future__ import annotations
 
@@ -22,10 +22,10 @@ _CONTENTS: dict[str, dict[str, Any]] = {
 
 
 def install() -> Any:
-    """Returns the module nvflare.client. An installed nvflare keeps everything but the API's connection and the writers."""
+    """Installs and returns the module nvflare.client. Of an installed nvflare, only the API and the writers are replaced."""
     spec = importlib.util.find_spec("nvflare")
     sys.modules.update({"nvflare.client.api": api, "nvflare.client.tracking": tracking})
-    # A mere folder of that name beside the script has no origin.
+    # A plain folder named nvflare next to the script is a namespace package, which has no origin.
     if spec is None or spec.origin is None:
         for name, contents in _CONTENTS.items():
             vars(_module(name)).update(contents)

@@ -25,7 +25,7 @@ _KNOWN_META = {"current_round", "start_round", "total_rounds", "job_id", "site_n
 
 
 def _flat(params: Mapping[str, Any]) -> dict[str, Any]:
-    """Keras scripts have a list of arrays for each layer."""
+    """Flattens parameters. Keras scripts have a list of arrays for each layer."""
     flat: dict[str, Any] = {}
     for name, value in params.items():
         flat.update({f"{name}.{at}": part for at, part in enumerate(value)} if _is_layer(value) else {name: value})
@@ -39,13 +39,13 @@ def _is_layer(value: Any) -> bool:
 class Script:
     def __init__(self, path: str, options: dict[str, Any]) -> None:
         self._exchange = api.exchange = Exchange(path)
-        # Asking for the site now gives every simulated site a process of its own, for evaluation too.
+        # Reading the site's name now gives every simulated site its own process, for evaluation too.
         self._site = site_name()
         sys.argv[:] = [for_site(argument) for argument in list.__iter__(sys.argv)]
         self._flare = modules.install()
         with open(path, "rb") as file:
             self._tree = ast.parse(file.read(), path)
-        # The script itself starts with the first task, when its site is known. Its imports can fail now.
+        # The script starts with the first task, when its site is known. Run its imports now, so that they fail early.
         imports: list[Any] = [node for node in self._tree.body if isinstance(node, (ast.Import, ast.ImportFrom))]
         try:
             exec(compile(ast.Module(imports, []), path, "exec"), {"__name__": "__main__"})
@@ -65,7 +65,7 @@ class Script:
         names = {getattr(node, "attr", None) or getattr(node, "id", None) for node in ast.walk(self._tree)}
         if session.settings and not names & {"meta", "patch"}:
             warn_once("model.settings has no effect: the script does not read the received model's meta. Use model.arguments.")
-        # A script without such a branch would train when it is asked to evaluate.
+        # A script that never checks is_evaluate would train when asked to evaluate.
         has_tests = "is_evaluate" in names
         serve_client(self._tensors, "a script for NVFlare's Client API", self._train, self._evaluate if has_tests else None)
 
@@ -103,7 +103,7 @@ class Script:
             weight = 1 if steps is None else weight_of(steps, MetaKey.NUM_STEPS_CURRENT_ROUND)
             results.append(Result(weight, numbers_of(model.metrics or meta.get(MetaKey.INITIAL_METRICS) or {})))
 
-        # What the script draws while it starts, such as a split of its data, is the same after a restart.
+        # Make the script's start-up randomness, such as a data split, the same after a restart.
         seed_all((session.start["seed"] + session.centre) % 2**32)
         request = Request(name, self._site, receive, send)
         self._exchange.ask(request)

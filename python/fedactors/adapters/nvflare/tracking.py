@@ -1,4 +1,4 @@
-"""The writers of nvflare.client.tracking. Their numbers become named metrics of the round."""
+"""The writers of nvflare.client.tracking. Their values become named metrics of the round."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ class _Writer:
         pass
 
     def flush(self) -> None:
-        """Numbers leave with the task's result."""
+        """Does nothing: values are sent with the task's result."""
 
     close = flush
 

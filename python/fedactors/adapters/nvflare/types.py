@@ -1,4 +1,4 @@
-"""Stand-ins for the classes and constants that client scripts import, for a Python without nvflare."""
+"""Substitutes for the classes and constants that client scripts import, for environments without nvflare."""
 
 from __future__ import annotations
 
