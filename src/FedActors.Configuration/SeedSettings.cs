@@ -164,7 +164,7 @@ internal static class SeedSettings
         .Set("ask-all-centres", Flag, o => o.AskAllCentres,
             "Whether a region selects all of its sites in every round, regardless of run.cohort. Use it if the region shares "
             + "the parent's run file, whose cohort counts the parent's nodes. It can be changed during a run.")
-        .In(Regions)
+            .In(Regions)
         .Then((_, o) => o with { Lease = o.Store.StartsWith("postgres", StringComparison.Ordinal) ? new LeadershipOptions() : Embedded })
         .Section("lease", Lease, o => o.Lease)
         .Section("limits", SeedLimitSettings.Section, o => o.Limits,

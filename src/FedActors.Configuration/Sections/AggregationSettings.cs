@@ -8,19 +8,19 @@ internal static class AggregationSettings
     private static readonly SettingSection<SecAggOptions> Hidden = new SettingSection<SecAggOptions>()
         .Set("dropout-rate", Number(0, below: 1), o => o.DropoutRate,
             "The fraction of a cohort that may drop out without causing the round to fail.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("corruption-rate", Number(0, below: 1), o => o.CorruptionRate,
             "The fraction of a cohort that may collude with the aggregator without seeing any other site's update.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("stage-timeout", RunSettings.Wait, o => o.StageTimeout,
             "How long each short stage of secure aggregation (keys, shares, signatures, unmasking) waits for missing "
             + "responses. The last two stages wait longer if too few sites have responded: as long as the missing sites are "
             + "still present, and at most for run.deadline. The reason is that a site unmasks a given round at most twice.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("weight-max", Long(1, 1 << 24), o => o.WeightMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many. Larger "
             + "weights leave less precision for the masked values.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("paillier-key-bits",
             Whole(PaillierPublicKey.BitsMin, PaillierPublicKey.BitsMax).Unless(v => PaillierPublicKey.IsLength(v)
                 ? null
@@ -28,7 +28,7 @@ internal static class AggregationSettings
             o => o.KeyBits,
             "The length of Paillier keys in bits. 2048 gives about 112 bits of security; 3072 gives about 128 and takes three "
             + "times as long.")
-        .CountsWhen(o => o.Kind == SecAggKind.Paillier)
+            .CountsWhen(o => o.Kind == SecAggKind.Paillier)
             .In(When("aggregation.encryption = paillier", o => o.Run.Encryption?.Kind == SecAggKind.Paillier));
 
     private static readonly SettingSection<SecAggOptions?> Encryption = new SettingSection<SecAggOptions?>()
@@ -41,7 +41,6 @@ internal static class AggregationSettings
                 EncryptionKind.Paillier => new SecAggOptions { Kind = SecAggKind.Paillier },
                 _ => new SecAggOptions { Kind = SecAggKind.SecaggPlus },
             },
-
             "How updates are hidden from the aggregator. none: they are not hidden. secagg: sites mask their updates so that "
             + "only the cohort's sum can be unmasked, and every site shares secrets with every other. secagg-plus: the same "
             + "over a sparse random graph, for cohorts of more than a few dozen sites (smaller cohorts use the complete "

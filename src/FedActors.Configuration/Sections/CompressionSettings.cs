@@ -10,23 +10,23 @@ internal static class CompressionSettings
             "The encoding of update values. float32: uncompressed. float16, bfloat16: half the size, rarely with any loss of "
             + "accuracy. int8, int4: a quarter or an eighth of the size, with unbiased stochastic rounding to multiples of a "
             + "per-block scale. sign: 1/32 of the size; without rotation it needs error feedback.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("top-k", Number(above: 0, max: 1), o => o.TopShare,
             "The fraction of an update's values to send, in (0, 1], chosen by largest magnitude. Each value needs four extra "
             + "bytes for its index. 1 sends all values.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("rotation", Flag, o => o.Rotation,
             "Applies a random rotation to each block before it is encoded as int8, int4 or sign, so that an outlier does not "
             + "dominate the block's scale. This reduces the error and takes more time. With sign this is DRIVE; with int4 it "
             + "is EDEN.")
-        .CountsAlways()
+            .CountsAlways()
         // Biased compression drops the same part of every update, so it converges only with error feedback.
         .Then((_, o) => o with { ErrorFeedback = o.TopShare < 1 || (o.Values == ValueCode.Sign && !o.Rotation) })
         .Set("error-feedback", Flag, o => o.ErrorFeedback,
             "Whether a site adds the compression error of each update to its next update. This needs memory and disk space for "
             + "one more model. null enables it if convergence requires it: with top-k below 1, and with sign without "
             + "rotation.", usual: "null")
-        .CountsAlways()
+            .CountsAlways()
             .In(When("compression.values other than float32, or top-k below 1", o => o.Run.Local.Compression is not { Values: ValueCode.Float32, TopShare: 1 }))
         .Set("block", Whole(UpdateCompression.BlockMin, UpdateCompression.BlockMax).Unless(v => int.IsPow2(v) ? null :
             $"found {v}; expected a power of two, for example block = 256."),
@@ -44,12 +44,11 @@ internal static class CompressionSettings
         .Set("download", OneOf<DownloadKind>(),
             o => o.Download.Values switch { ValueCode.Int8 => DownloadKind.Int8, ValueCode.Int4 => DownloadKind.Int4, _ => DownloadKind.Whole },
             (o, v) => o with { Download = v switch { DownloadKind.Int8 => ModelStep.Int8, DownloadKind.Int4 => ModelStep.Int4, _ => UpdateCompression.None } },
-
             "How nodes download each new model. whole: in full. int8, int4: the aggregator quantises each round's step, and "
             + "nodes that have the previous model download only that step, which is a quarter or an eighth of the size. This "
             + "helps if the same sites take part in every round. The aggregator needs memory for two more models while a round "
             + "closes.")
-        .CountsAlways();
+            .CountsAlways();
 
     /// <summary>
     /// Whether the section is part of the run identity. For compatibility, plain float16 appears in the identity as

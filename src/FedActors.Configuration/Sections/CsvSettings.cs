@@ -42,8 +42,7 @@ internal static class CsvSettings
         .Set("key", TextOrNull, o => o.Key,
             "The column that assigns each row to a site, for partition.kind = natural or continuous. It is not used as a "
             + "feature.")
-        .CountsAlways()
-            .In(OwnTable)
+            .CountsAlways().In(OwnTable)
         .Set("group", TextOrNull, o => o.Group,
             "The column that groups related rows, such as the visits of one patient. All rows of a group go to either the "
             + "training set or the test set, and test shares and partitions count groups instead of rows. It is not used as a "
@@ -52,8 +51,7 @@ internal static class CsvSettings
         .Set("categorical", Texts, o => o.Categorical,
             "Columns to treat as categories even if they look like numbers. List a column here also if it looks like a name or "
             + "row identifier, which would otherwise be excluded from the features.")
-        .CountsAlways()
-            .In(OwnTable)
+            .CountsAlways().In(OwnTable)
         .Set("numeric", Texts, o => o.Numeric,
             "Columns to treat as numbers even if they look like codes, such as 027 or 20240201.")
             .In(OwnTable)
@@ -94,27 +92,23 @@ internal static class CsvSettings
             "Declares the levels of columns and their order, such as [{ column = species, values = [setosa, versicolor] }]. "
             + "Other columns use the values in the file, in ordinal order. Declare the levels, including those of the label, "
             + "if a node's file may lack one; otherwise the nodes' models differ.")
-        .CountsAlways()
-            .In(OwnTable)
+            .CountsAlways().In(OwnTable)
         .Then((_, o) => o with { Table = o.Table with { Categories = o.Categories.ToDictionary(declared => declared.Column, declared => declared.Values, StringComparer.Ordinal) } })
         .Set("standardise", Flag, o => o.Standardise,
             "Scales numeric columns to mean 0 and standard deviation 1, so that columns with large values do not dominate. "
             + "Values are clipped at 5 standard deviations from the mean, which limits the effect of outliers. In one process, "
             + "the statistics come from the training rows of all sites. If the run has a schema or the sites agree on one, its "
             + "scaling is used instead.")
-        .CountsAlways()
-            .In(OwnTable)
+            .CountsAlways().In(OwnTable)
         .Set("test-share", Number(0, below: 1), o => o.TestShare,
             "The fraction of rows held out as the test set; 0 disables evaluation.")
-        .CountsAlways()
-            .In(OwnTable | SentToSites);
+            .CountsAlways().In(OwnTable | SentToSites);
 
     public static SettingSection<CsvOptions> Section { get; } = new SettingSection<CsvOptions>()
         .Set("file", Text, o => o.File,
             "The data file, relative to the configuration file; required with source = csv. It may be delimited text, an Excel "
             + "workbook or Parquet, optionally compressed with gzip or ZIP.")
-        .CountsAlways()
-            .In(Source(DataSource.Csv))
+            .CountsAlways().In(Source(DataSource.Csv))
         .Several(
             (section, o) => o with { Files = section.Strings("files") },
             (o, _) => o.Files.Count == 0 ? [] : new() { ["files"] = Texts.Json(o.Files) },

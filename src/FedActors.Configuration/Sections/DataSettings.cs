@@ -19,7 +19,7 @@ internal static class DataSettings
     private static readonly SettingSection<DeclaredOptions> Declared = new SettingSection<DeclaredOptions>()
         .Set("features", Whole(1, FeaturesMax), o => o.Features,
             "The number of features per example, after one-hot encoding of categories.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("picture", Wholes(1, 100_000), o => o.Picture,
             "For images, an alternative to features: the channels, height and width, such as [3, 32, 32].")
         .Then((section, o) => o.Picture.Count == 0 ? o
@@ -36,27 +36,26 @@ internal static class DataSettings
         .Set("alpha", Number(0, 1000), o => o.Alpha,
             "How much the sites' true models differ. As in the paper's generator, it shifts all classes equally, so the labels "
             + "hardly change.")
-        .CountsAlways().In(Unlike)
+            .CountsAlways().In(Unlike)
         .Set("beta", Number(0, 1000), o => o.Beta, "How much the sites' feature distributions differ.").CountsAlways().In(Unlike)
         .Set("iid", Flag, o => o.Iid,
             "Whether all sites have the same distribution. If true, alpha and beta are not used.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
         .Set("classes", Whole(2, ClassesMax), o => o.Classes, "The number of classes.").CountsAlways()
         .Set("examples-max", Whole(2, ExamplesPerCentreMax).OrNull(1000), o => o.ExamplesMax,
             "The maximum number of examples per site, at least 2. null keeps the heavy tail, in which one site in a thousand "
             + "has over 26,000 examples.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<IdxOptions> Idx = new SettingSection<IdxOptions>()
         .Set("directory", TextOrNull, o => o.Directory,
             "The directory with the IDX files. null looks for fashion-mnist in $FEDACTORS_DATA, then in data/ under the "
             + "current directory and its parents. If it is not found, fedactors run and simulate download it.")
-        .CountsNever()
+            .CountsNever()
         .Set("mirror", TextOrNull, o => o.Mirror,
             "An http or https address to download from instead of the official one. The contents are verified in either case.")
-        .CountsNever()
-            .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate))
+            .CountsNever().In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate))
         .Set("classes", Wholes(0, 9), o => o.Classes,
             "The classes to keep, renumbered in this order, for example [0, 2, 6]. An empty list keeps all ten.")
         .Then((section, o) => o.Classes.Count != 1 && o.Classes.Distinct().Count() == o.Classes.Count
@@ -67,51 +66,50 @@ internal static class DataSettings
         .Set("drawn-if-absent", Flag, o => o.DrawnIfAbsent,
             "Whether to generate synthetic images of ten classes if the files are not found, so that a trial runs on any "
             + "machine. If false, missing files are an error.")
-        .CountsNever()
+            .CountsNever()
         .Set("train-max", Whole(), o => o.TrainMax,
             "The maximum number of training images, taken from the start of the file; 0 uses all.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("test-max", Whole(), o => o.TestMax,
             "The maximum number of test images, taken from the start of the file; 0 uses all.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<LinearRegressionOptions> Linear = new SettingSection<LinearRegressionOptions>()
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
         .Set("examples", Whole(1, ExamplesPerCentreMax), o => o.TrainPerCentre,
             "The number of training examples per site.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("test-examples", Whole(0, ExamplesPerCentreMax), o => o.TestPerCentre,
             "The number of test examples per site.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("noise", Number(0, 1e6), o => o.NoiseDeviation,
             "The standard deviation of the noise on the targets. Its square is the lowest achievable loss.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<BlobOptions> Blobs = new SettingSection<BlobOptions>()
         .Set("features", Whole(1, FeaturesMax), o => o.Features, "The number of features per example.").CountsAlways()
         .Set("classes", Whole(2, ClassesMax), o => o.Classes, "The number of classes.").CountsAlways()
         .Set("examples", Whole(1, ExamplesPerCentreMax), o => o.TrainPerCentre,
             "The number of training examples per site.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("test-examples", Whole(0, ExamplesPerCentreMax), o => o.TestPerCentre,
             "The number of test examples per site.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("separation", Number(0, 1e6), o => o.Separation,
             "The distance between the blobs, in standard deviations of a blob. Lower values make the problem harder.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<ExampleCountOptions> None = new SettingSection<ExampleCountOptions>()
         .Set("examples", Long(1, 1_000_000_000), o => o.Examples, "The minimum number of examples per site.").CountsAlways()
         .Set("spread", Number(0, 2), o => o.Spread,
             "How much site sizes vary. 0 makes them equal; higher values, up to 2, give a power law with a heavier tail.")
-        .CountsAlways();
+            .CountsAlways();
 
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("source", OneOf<DataSource>(), o => o.Source,
             "Where the examples come from. csv, sql, pictures, text, idx: files or a database. synthetic, linear, blobs: "
             + "generated data. none: no data. declared: for a seed node, when the nodes hold the data.")
-        .CountsAlways()
-            .In(Everywhere)
+            .CountsAlways().In(Everywhere)
         .Set("centres", Whole(1, Roster.PopulationMax), o => o.Centres, "The number of sites that hold data.").CountsAlways()
             .In(Everywhere)
         .Section("csv", CsvSettings.Section, o => o.Csv, "A table in a file.")
@@ -130,8 +128,7 @@ internal static class DataSettings
             .In(WithSchema)
         .Set("agreed-schema", SchemaSetting.Type, o => o.AgreedSchema,
             "Written to the store by seed nodes: the schema that the sites agreed on.")
-        .CountsNever()
-            .In(WithSchema)
+            .CountsNever().In(WithSchema)
         .Section("idx", Idx, o => o.Idx, "An image set in the MNIST format: four IDX files.").In(Source(DataSource.Idx))
         .Section("pictures", ImageSettings.Section, o => o.Pictures, "Images in one folder per class.")
             .In(Source(DataSource.Pictures))
@@ -146,7 +143,7 @@ internal static class DataSettings
             .In(Source(DataSource.Linear))
         .Section("blobs", Blobs, o => o.Blobs,
             "A generated, easy classification problem with one Gaussian blob per class.")
-        .In(Source(DataSource.Blobs))
+            .In(Source(DataSource.Blobs))
         .Section("none", None, o => o.None,
             "For runs without data: the number of examples that each site reports, which is the weight of its synthetic update.")
             .In(Trainers & When("synthetic updates without examples", o => o is { DrawsUpdates: true, Data.Source: DataSource.None or DataSource.Declared }))
@@ -179,7 +176,7 @@ internal static class ImageSettings
         .Set("directory", ModelSettings.OwnFile, o => o.Directory,
             "The image directory, relative to the configuration file. It contains one folder of PNG and JPEG files per class, "
             + "optionally under train/ and test/, or the binary files of CIFAR-10 or CIFAR-100.")
-        .CountsNever()
+            .CountsNever()
         .Set("size", Wholes(1, SideMax), o => o.Size,
             "The height and width to which all images are scaled, such as [64, 64]. It may be empty if all images have the "
             + "same size.")
@@ -202,7 +199,7 @@ internal static class TextSettings
     public static SettingSection<TextOptions> Section { get; } = new SettingSection<TextOptions>()
         .Set("file", ModelSettings.OwnFile, o => o.File,
             "A text file or a folder of text files, relative to the configuration file. Files may be compressed with gzip.")
-        .CountsNever()
+            .CountsNever()
         .Set("length", Whole(1, 100_000), o => o.Length,
             "The number of characters that the model reads before it predicts the next one.")
         .Set("step", Whole(1, 1_000_000), o => o.Step,

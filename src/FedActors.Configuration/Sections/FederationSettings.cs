@@ -16,19 +16,16 @@ internal static class FederationSettings
             "The interval between heartbeats. It must be less than run.silence-max, or idle sites are considered lost. A "
             + "longer interval delays failure detection, which takes 4 to 5 s at an interval of 1 s (see run.suspicion). A "
             + "node keeps sending heartbeats while it trains. 0 sends only one heartbeat.")
-        .CountsAlways()
-            .In(OverNetwork)
+            .CountsAlways().In(OverNetwork)
         .Set("retry-delay", RunSettings.Wait, o => o.RetryDelay,
             "The initial delay before a failed download, upload or offer is retried. It doubles with each retry.")
-        .CountsAlways()
-            .In(Retries)
+            .CountsAlways().In(Retries)
         .Set("retry-delay-max", RunSettings.Wait, o => o.RetryDelayMax,
             "The maximum delay between retries.")
-        .CountsAlways().In(Retries)
+            .CountsAlways().In(Retries)
         .Set("retries-max", Whole(0, 1_000_000), o => o.RetriesMax,
             "The number of retries after which a site abandons the task.")
-        .CountsAlways()
-            .In(Retries);
+            .CountsAlways().In(Retries);
 
     public static FederationOptions Defaults { get; } = new() { Run = RunSettings.Defaults };
 
@@ -39,17 +36,14 @@ internal static class FederationSettings
             o => o.Name,
                 "The run's name in its journal and reports, 1 to 200 characters. A run can be resumed only under its original "
                 + "name.")
-            .CountsAlways()
-            .In(RunOrRegion | (Nodes & When("model.from", o => o.Model.From is not null)))
+            .CountsAlways().In(RunOrRegion | (Nodes & When("model.from", o => o.Model.From is not null)))
         .Set("description", Text, o => o.Description,
             "A free-text description of the run. It has no effect on the result.")
-        .CountsNever()
-            .In(Everywhere)
+            .CountsNever().In(Everywhere)
         .Set("seed", Long(), o => (long)o.Seed, (o, v) => o with { Seed = (ulong)v },
             "The random seed for generated data, partitions, the initial model, cohorts and batches. The same random seed and "
             + "settings give a bit-identical final model.")
-        .CountsAlways()
-            .In(Everywhere)
+            .CountsAlways().In(Everywhere)
         .Several(AnalysisAssembly.Read, (_, _) => [], () => [AnalysisAssembly.Entry]).In(Everywhere)
         .With(ValidationSettings.Section, o => o, (_, v) => v)
         .With(StudySettings.Section, o => o, (_, v) => v)
@@ -62,14 +56,13 @@ internal static class FederationSettings
         .Section("trainer", TrainerSettings.Section, o => o.Trainer,
             "The external process that trains models which FedActors does not train itself, such as model.kind = python, cnn, "
             + "module or torchscript.")
-        .CountsNever()
-            .In(Trainers)
+            .CountsNever().In(Trainers)
         .Section("run", RunSettings.Section, o => o.Run, "How rounds are scheduled, and when the run ends.")
         .Section("strategy", StrategySettings.Section, o => o.Strategy, "How updates are combined into the next model.")
         .Section("training", TrainingSettings.Section, o => o, (_, v) => v, "How each site trains locally.")
         .Section("compression", CompressionSettings.Section, o => o.Run,
             "How updates are compressed. The steps apply in this order: top-k selection, rotation, value encoding.")
-        .CountsWhen(o => CompressionSettings.Counts(o.Run))
+            .CountsWhen(o => CompressionSettings.Counts(o.Run))
             .In(TheRun)
         .Section("aggregation", AggregationSettings.Section, o => o.Run,
             "How a round's updates are combined, and whether the aggregator sees individual updates or only their sum. "
@@ -79,26 +72,24 @@ internal static class FederationSettings
             "How sites are selected for each round. All methods except auto, uniform and poisson favour some sites and so bias "
             + "the model towards their data; check the worst site in the report. The selection state is stored in the journal "
             + "and survives a failover.")
-        .CountsWhen(o => o.Run.Selection != new Core.Selection.SelectionOptions())
+            .CountsWhen(o => o.Run.Selection != new Core.Selection.SelectionOptions())
             .In(TheRun)
         .Section("privacy", PrivacySettings.Section, o => o.Run.Privacy, (o, v) => o with { Run = o.Run with { Privacy = v } },
             "Client-level differential privacy, which limits how much the models depend on whether any one site took part. "
             + "docs/PRIVACY.md describes the guarantee and its limits.")
-        .In(RunOrRegion)
+            .In(RunOrRegion)
         .Section("clients", Clients, o => o.Clients, "Heartbeats and retries of the sites.")
         .Section("export", ExportSettings.Section, o => o.Export,
             "Export of the run's metrics to other tools (docs/OPERATIONS.md).")
-        .CountsNever()
+            .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Simulate | SettingPlace.Seed | SettingPlace.Region))
         .Set("agreed-cell-min", Whole(1), o => o.CellMin,
             "Written to the store by seed nodes: the highest node.policy.cell-min among the sites that sum statistics or "
             + "scores.")
-        .CountsNever()
-            .In(Stored)
+            .CountsNever().In(Stored)
         .Set("threads", Whole(0, 1024), o => o.Threads,
             "The number of threads for training and evaluation; 0 uses one per core. It never affects results.")
-        .CountsNever()
-            .In(Everywhere);
+            .CountsNever().In(Everywhere);
 }
 
 internal static class ExportSettings

@@ -65,13 +65,12 @@ internal static class ModelSettings
             + "lstm (character-level text). Your own network (docs/TRAINERS.md): python, torchscript, module. An existing "
             + "client of another framework (docs/FLOWER-AND-NVFLARE.md): flower, nvflare. none: a flat vector with synthetic "
             + "updates, used with data.source = none.")
-        .CountsAlways()
-            .In(Everywhere)
+            .CountsAlways().In(Everywhere)
         .Set("script", OwnFile, o => o.Script,
             "The Python training script (kind = python or nvflare), the app's pyproject.toml (flower), or the network saved by "
             + "PyTorch (torchscript). Only nodes and single-process runs need it; seed nodes take the initial model from "
             + "model.from.")
-        .CountsNever()
+            .CountsNever()
             .In(SiteCode & Model(ModelKind.Python, ModelKind.Torchscript, ModelKind.Flower, ModelKind.Nvflare))
         .Set("settings", FreeSection, o => o.Settings,
             "Values for the script, with any keys and nesting. The script reads them from the dict fedactors.settings. A "
@@ -83,31 +82,27 @@ internal static class ModelSettings
             .In(ForScripts & Model(ModelKind.Python, ModelKind.Nvflare))
         .Set("assembly", OwnFile, o => o.Assembly,
             "The .dll with your TorchSharp module, for kind = module. Its code runs with the privileges of this program.")
-        .CountsNever()
-            .In(SiteCode & Model(ModelKind.Module))
+            .CountsNever().In(SiteCode & Model(ModelKind.Module))
         .Set("class", TextOrNull, o => o.Class,
             "With kind = module, the module's class, a torch.nn.Module<Tensor, Tensor>. With kind = nvflare, the Python class "
             + "or function that creates the initial model: \"model.Net\" or \"model.Net(classes=3)\".")
-        .CountsNever()
-            .In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
+            .CountsNever().In(SiteCode & Model(ModelKind.Module, ModelKind.Nvflare))
         .Set("checkpoint", OwnFile, o => o.Checkpoint,
             "The initial model for kind = nvflare, as a .pt, .npy, .npz or .safetensors file.").CountsNever()
             .In((SiteCode & Model(ModelKind.Nvflare)).Strictly)
         .Set("hidden", Wholes(1, 1_000_000), o => o.Hidden,
             "The number of units in each hidden layer of an mlp. The default is the 2NN of the FedAvg paper.")
-        .CountsAlways()
-            .In(Model(ModelKind.Mlp))
+            .CountsAlways().In(Model(ModelKind.Mlp))
         .Set("layers", Layers, o => o.Layers,
             $"The layers of a cnn, excluding the output layer: {NetworkLayer.Wanted}. The default is the CNN of the FedAvg "
             + "paper.")
             .In(Model(ModelKind.Cnn))
         .Set("activation", OneOf<Activation>(), o => o.Activation,
             "The activation function after each hidden layer.")
-        .CountsAlways()
-            .In(Model(ModelKind.Mlp))
+            .CountsAlways().In(Model(ModelKind.Mlp))
         .Set("initialisation", OneOf<InitialisationKind>(), o => o.Initialisation,
             "How the weights are initialised. auto uses zeros for models without hidden layers, and pytorch otherwise.")
-        .CountsAlways()
+            .CountsAlways()
             .In(Drawing & When("a built-in model without model.from", o => o.Model is { Design: not null, From: null }))
         .Set("normalisation", OneOf<Normalisation>(), o => o.Normalisation,
             "The normalisation between each hidden layer and its activation. batch: over the examples of a batch; the running "
@@ -116,12 +111,11 @@ internal static class ModelSettings
             .In(Model(ModelKind.Mlp))
         .Set("groups", Whole(1, 1_000_000), o => o.Groups,
             "The number of groups for normalisation = group. It must divide the size of every hidden layer.")
-        .CountsWhen(o => o.Normalisation == Normalisation.Group)
+            .CountsWhen(o => o.Normalisation == Normalisation.Group)
             .In(When("model.normalisation", o => o.Model.Normalisation, Normalisation.Group))
         .Set("whole", TextOrNull, o => o.Whole,
             "Written to the store by seed nodes: the complete initial model of a run that uses training.parameters.")
-        .CountsNever()
-            .In(Stored)
+            .CountsNever().In(Stored)
         .Set("parameters", Whole(1, Core.Vectors.ModelShape.DimensionMax), o => o.Parameters,
             "The length of the flat vector for kind = none.").CountsAlways()
             .In(Model(ModelKind.None))

@@ -12,46 +12,42 @@ internal static class PartitionSettings
             + "quantity. natural: one site per value of data.csv.key. continuous: by a number in that column, such as age or "
             + "year, with the lowest values at the first site. Example: { kind = pathological, classes-per-centre = 2 }. "
             + "\"fedactors partition FILE --svg who.svg\" plots the result.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("alpha", Number(above: 0, max: 1e6), o => o.Alpha,
             "The concentration parameter of both Dirichlet methods. 0.1 gives most sites only a few classes; 100 is nearly IID.")
-        .CountsAlways()
-            .In(Kind(PartitionKind.Dirichlet, PartitionKind.InnerDirichlet))
+            .CountsAlways().In(Kind(PartitionKind.Dirichlet, PartitionKind.InnerDirichlet))
         .Set("classes-per-centre", Whole(1, 100_000), o => o.ClassesPerCentre,
             "The exact number of classes per site, with kind = pathological. Fewer classes make the sites' models diverge more.")
-        .CountsWhen(IsPathological)
+            .CountsWhen(IsPathological)
             .In(Kind(PartitionKind.Pathological))
         .Set("assignment", OneOf<ClassAssignment>(), o => o.Assignment,
             "How classes are assigned with kind = pathological. random: at random. first-deterministic: site i gets class i "
             + "and random others. deterministic: site i gets consecutive classes starting at i, which spreads the classes most "
             + "evenly.")
-        .CountsWhen(IsPathological)
+            .CountsWhen(IsPathological)
             .In(Kind(PartitionKind.Pathological))
         .Set("shards-per-centre", Whole(1, 10_000), o => o.ShardsPerCentre,
             "The number of shards per site, with kind = shards. A site has about this many classes.")
-        .CountsAlways()
-            .In(Kind(PartitionKind.Shards))
+            .CountsAlways().In(Kind(PartitionKind.Shards))
         .Set("distribution", OneOf<SizeDistribution>(), o => o.Distribution,
             "The distribution of site sizes, with kind = quantity. log-normal: spread around a median size. power-law: a few "
             + "large sites and a long tail of small ones. linear, square, exponential: sizes grow with the site's index.")
-        .CountsAlways()
-            .In(Kind(PartitionKind.Quantity))
+            .CountsAlways().In(Kind(PartitionKind.Quantity))
         .Set("sigma", Number(0, 10), o => o.Sigma,
             "For log-normal sizes: the standard deviation of the logarithm of a site's size. 0 makes all sizes equal.")
-        .CountsAlways()
+            .CountsAlways()
             .In(Kind(PartitionKind.Quantity) & When("partition.distribution", o => o.Partition.Distribution, SizeDistribution.LogNormal))
         .Set("exponent", Number(0, 10), o => o.Exponent,
             "For power-law sizes: the k-th largest site is k^exponent times smaller than the largest. 0 makes all sizes equal; "
             + "1 is Zipf's law.")
-        .CountsAlways()
+            .CountsAlways()
             .In(Kind(PartitionKind.Quantity) & When("partition.distribution", o => o.Partition.Distribution, SizeDistribution.PowerLaw))
         .Set("examples-min", Whole(1, 1_000_000), o => o.ExamplesMin,
             "The minimum number of examples per site, with kind = dirichlet or quantity.")
-        .CountsAlways()
-            .In(Kind(PartitionKind.Dirichlet, PartitionKind.Quantity))
+            .CountsAlways().In(Kind(PartitionKind.Dirichlet, PartitionKind.Quantity))
         .Set("correlation", Number(0, 1), o => o.Correlation,
             "How strongly the key determines the site, with kind = continuous. 1 gives sites non-overlapping ranges; 0 is IID.")
-        .CountsWhen(o => o.Kind == PartitionKind.Continuous)
+            .CountsWhen(o => o.Kind == PartitionKind.Continuous)
             .In(Kind(PartitionKind.Continuous))
         .Set("test-share", Number(0, below: 1), o => o.TestShare,
             "The fraction of each site's examples held out to evaluate the model per site (worst, best and spread). These "

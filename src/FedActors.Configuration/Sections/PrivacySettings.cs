@@ -13,18 +13,16 @@ internal static class PrivacySettings
     private static readonly SettingSection<AdaptiveClipOptions> AdaptiveClip = new SettingSection<AdaptiveClipOptions>()
         .Set("enabled", Flag, o => o.Enabled,
             "Whether the clipping norm adapts. If false, it stays at clip-norm.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("quantile", Number(above: 0, below: 1), o => o.Quantile,
             "The target fraction of updates that are not clipped.")
-        .CountsAlways()
-            .In(Adaptive)
+            .CountsAlways().In(Adaptive)
         .Set("learning-rate", Number(above: 0, max: 10), o => o.LearningRate,
             "How quickly the clipping norm adapts.")
-        .CountsAlways()
-            .In(Adaptive)
+            .CountsAlways().In(Adaptive)
         .Set("count-noise", Number(above: 0, max: 1e9).OrNull(1), o => o.CountNoise,
             "The standard deviation of the noise on the count of unclipped updates; null uses cohort / 20.")
-        .CountsAlways().In(Adaptive);
+            .CountsAlways().In(Adaptive);
 
     private static readonly SettingSection<ClientPrivacy> Promise = new SettingSection<ClientPrivacy>()
         .Set("noise", OneOf<NoiseKind>(), o => o.Noise,
@@ -34,27 +32,27 @@ internal static class PrivacySettings
         .Set("population", Text, o => o.Population,
             "The name of the protected population. Runs in one store that use the same name share a privacy ledger and budget, "
             + "so use one name for all runs on the same sites' data.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("population-size", Whole(1).OrNull(30), o => o.PopulationSize == 0 ? null : o.PopulationSize, (o, v) => o with { PopulationSize = v ?? 0 },
             "The number of sites in the population; null uses data.centres. Each site takes part in a round with probability "
             + "run.cohort / population-size.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("clip-norm", Number(above: 0, max: 1e12), o => o.ClipNorm,
             "The maximum Euclidean norm of an update. Larger updates are scaled down to it. The noise is proportional to it.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("noise-multiplier", Number(above: 0, max: 1e6).OrNull(1), o => o.NoiseMultiplier == 0 ? null : o.NoiseMultiplier, (o, v) => o with { NoiseMultiplier = v ?? 0 },
             "The standard deviation of the noise, divided by the sensitivity to one site. null chooses the value that spends "
             + "epsilon in exactly run.rounds rounds.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("epsilon", Number(above: 0, max: 1e6), o => o.EpsilonMax,
             "The population's total privacy budget at the given delta, across all runs. The run ends before any round that "
             + "would exceed it.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
             "The probability that the guarantee fails. It must be below 1 / population-size.").CountsAlways()
         .Set("accountant", OneOf<AccountantKind>(), o => o.Accountant,
             "The privacy accountant: pld (tight) or rdp (faster, but overestimates epsilon by a few per cent).")
-        .CountsAlways()
+            .CountsAlways()
         .Section("adaptive-clip", AdaptiveClip, o => o.AdaptiveClip,
             "Adapts the clipping norm to a quantile of the update norms. Counting the unclipped updates uses part of the "
             + "privacy budget. With aggregation.encryption, the count is also visible only as a noisy sum.");
@@ -62,7 +60,6 @@ internal static class PrivacySettings
     public static SettingSection<ClientPrivacy?> Section { get; } = new SettingSection<ClientPrivacy?>()
         .Set("mechanism", OneOf<PrivacyMechanism>(), o => o?.Mechanism ?? PrivacyMechanism.None,
             (_, v) => v == PrivacyMechanism.None ? null : Usual with { Mechanism = v },
-
             "Who adds the noise. none: no differential privacy. central: the aggregator, which sees the updates, adds noise to "
             + "their exact sum. distributed: each site adds a share of the noise and only sums are visible; this requires "
             + "aggregation.encryption. With either mechanism all updates have equal weight, regardless of the number of "

@@ -13,7 +13,7 @@ internal static class RequestSettings
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Set("set", TextOrNull, o => o.Request.Set, (o, v) => o with { Request = o.Request with { Set = v } },
             "The name of the data set that the run requests from each site; null selects each site's default data set.")
-        .In(SentToSites.Strictly)
+            .In(SentToSites.Strictly)
         .Set("label", TextOrNull, o => o.Request.Label, (o, v) => o with { Request = o.Request with { Label = v } },
             "The column that the run predicts; null uses the table's own label. If the run predicts a different column, the "
             + "table's own label is a feature only if data.columns lists it.")
@@ -36,12 +36,11 @@ internal static class RequestSettings
             "How rows, images and texts are split into training and test sets. stable: an example stays in its set when other "
             + "examples are added. shuffled: all examples are shuffled once, as in earlier releases. A resumed run keeps its "
             + "original split.")
-        .CountsNever().In(Split)
+            .CountsNever().In(Split)
         .Set("sent-defaults", Texts, o => o.SentDefaults,
             "Written to the store: which of data.csv.regression and data.csv.test-share the run file explicitly sets to the "
             + "default, so that the value is still requested from the sites.")
-        .CountsNever()
-            .In(Stored)
+            .CountsNever().In(Stored)
         .Then(Complete);
 
     private static DataOptions Complete(ConfigSection section, DataOptions data)

@@ -19,58 +19,57 @@ internal static class RuleSettings
         .Set("trim", Number(above: 0, below: 0.5), o => o.Trim,
             "The fraction of each parameter's values that is discarded at each end, above 0 and below 0.5. The rule tolerates "
             + "the same fraction of attackers.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<Krum> OneKrum = new SettingSection<Krum>()
         .Set("attackers", Attackers, o => o.Attackers,
             "The number of attackers per round, f, that the rule tolerates. It needs 2f + 3 updates. null uses a fifth of the "
             + "cohort, or fewer if the cohort is too small for that.", usual: "null")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<MultiKrum> Several = new SettingSection<MultiKrum>()
         .Set("attackers", Attackers, o => o.Attackers,
             "The number of attackers per round, f, that the rule tolerates, as for krum.", usual: "null")
-        .CountsAlways()
+            .CountsAlways()
         .Set("chosen", Attackers.OrNull(1), o => o.Chosen,
             "The number of updates that are averaged, at most updates - f - 2; null uses that maximum. Fewer are more robust "
             + "but slow down learning.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<Bulyan> OneBulyan = new SettingSection<Bulyan>()
         .Set("attackers", Attackers, o => o.Attackers,
             "The number of attackers per round, f, that the rule tolerates. It needs 4f + 3 updates. Unlike krum, it also "
             + "limits how far any single parameter can be moved.", usual: "null")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<GeometricMedian> Geometric = new SettingSection<GeometricMedian>()
         .Set("iterations", Whole(1, 100_000), o => o.Iterations,
             "The number of iterations. More iterations approximate the median better and take little time.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("smoothing", Number(above: 0, max: 1), o => o.Smoothing,
             "The lower limit on distances in the iteration. Larger values move the result towards the mean.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<CenteredClipping> Centered = new SettingSection<CenteredClipping>()
         .Set("radius", Norm, o => o.Radius,
             "The maximum distance of an update from the previous round's result; larger differences are clipped. null uses the "
             + "median distance.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("iterations", Whole(1, 1000), o => o.Iterations,
             "The number of clipping iterations per round. More iterations follow the updates more quickly.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<NormClipping> Clipped = new SettingSection<NormClipping>()
         .Set("clip-norm", Norm, o => o.ClipNorm,
             "The maximum norm of an update; larger updates are scaled down. null uses the median norm.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("noise", Number(0, 1e6), o => o.Noise,
             "The standard deviation of noise added to each parameter of the mean, to weaken attacks that survive clipping. It "
             + "provides no privacy.")
-        .CountsAlways();
+            .CountsAlways();
 
     public static SettingSection<RunOptions> Section { get; } = new SettingSection<RunOptions>()
         .Set("rule", OneOf<RuleKind>(), o => Enum.GetValues<RuleKind>().First(kind => Kebab(kind) == (o.Rule?.Name ?? "mean")), (o, v) => o with { Rule = Usual(v, o.QuorumMax) },
-
             "How updates are combined. mean is exact and handles any number of updates. The other rules are robust against "
             + "malicious or faulty sites: median, trimmed-mean, krum, multi-krum, bulyan, geometric-median, centered-clipping, "
             + "norm-clipping. With a robust rule all sites have equal weight, and a round's updates are kept until it closes, "
@@ -91,7 +90,7 @@ internal static class RuleSettings
     private static SettingSection<RunOptions> Rule<TRule>(this SettingSection<RunOptions> section, RuleKind kind, SettingSection<TRule> settings)
         where TRule : class, IRobustRule => section
         .Section(Kebab(kind), settings, o => o.Rule as TRule ?? (TRule)Usual(kind, o.QuorumMax)!, (o, v) => o.Rule is TRule ? o with { Rule = v } : o)
-        .CountsWhen(o => o.Rule is TRule).In(Scopes.When($"aggregation.rule = {Kebab(kind)}", o => o.Run.Rule is TRule));
+            .CountsWhen(o => o.Rule is TRule).In(Scopes.When($"aggregation.rule = {Kebab(kind)}", o => o.Run.Rule is TRule));
 
     /// <summary>Creates a rule with its default settings.</summary>
     private static IRobustRule? Usual(RuleKind kind, int cohort) => kind switch

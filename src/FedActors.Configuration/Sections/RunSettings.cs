@@ -30,46 +30,41 @@ internal static class RunSettings
     private static readonly SettingSection<AdaptiveDeadlineOptions> AdaptiveDeadline = new SettingSection<AdaptiveDeadlineOptions>()
         .Set("enabled", Flag, o => o.Enabled,
             "Whether the deadline adapts. Real runs then depend on the sites' timing and are no longer bit-reproducible.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("percentile", Number(above: 0, max: 1), o => o.Percentile,
             "The percentile of recent update times that the deadline is based on, as a fraction. Lower values exclude more "
             + "slow sites.")
-        .CountsAlways()
-            .In(Adaptive)
+            .CountsAlways().In(Adaptive)
         .Set("factor", Number(1, 1000), o => o.Factor,
             "The deadline as a multiple of that percentile, which allows for variation between rounds.")
-        .CountsAlways()
-            .In(Adaptive)
+            .CountsAlways().In(Adaptive)
         .Set("at-least", Wait, o => o.AtLeast, "The minimum deadline, however fast the sites are.").CountsAlways().In(Adaptive)
         .Set("window", Whole(1, 1_000_000), o => o.Window,
             "The number of recent updates to consider. Smaller windows adapt sooner. run.deadline applies until ten updates "
             + "have been observed.")
-        .CountsAlways()
-            .In(Adaptive);
+            .CountsAlways().In(Adaptive);
 
     private static readonly SettingSection<TaskSizingOptions> TaskSizing = new SettingSection<TaskSizingOptions>()
         .Set("enabled", Flag, o => o.Enabled,
             "Whether task sizes adapt to observed training times. Real runs are then no longer bit-reproducible. Round records "
             + "list the sites that received smaller tasks.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("target", Number(above: 0, max: 1), o => o.Target,
             "The fraction of the deadline that a task should take. The remainder allows for variation between rounds.")
-        .CountsAlways()
-            .In(Sized)
+            .CountsAlways().In(Sized)
         .Set("steps-min", Whole(1), o => o.StepsMin,
             "The minimum number of steps per task. If even these take too long, the batch size is reduced.")
-        .CountsAlways()
-            .In(Sized);
+            .CountsAlways().In(Sized);
 
     private static readonly SettingSection<SuspicionOptions> Suspicion = new SettingSection<SuspicionOptions>()
         .Set("phi-max", Number(0, 1000), o => o.PhiMax,
             "The threshold of the phi accrual failure detector. 8 gives one false alarm in 10^8 heartbeats. Lower values "
             + "detect failures sooner, with more false alarms. 0 disables the detector, so that only silence-max applies.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("pause-min", Wait, o => o.PauseMin,
             "The extra delay between heartbeats that is always tolerated. With a heartbeat of 1 s, a failed site is detected "
             + "after 4 to 5 s.")
-        .CountsAlways();
+            .CountsAlways();
 
     public static RunOptions Defaults { get; } = new() { RunId = "quickstart", Seed = 1, RoundsMax = 20, CohortSize = 10, Receipts = ReceiptDemand.Accepted };
 
@@ -79,27 +74,25 @@ internal static class RunSettings
             "The number of committed rounds after which the run stops. The default for tables is 200, unless the run uses "
             + "differential privacy. A finished run can be extended later. 0 skips training and evaluates the model of "
             + "model.from at every site.")
-        .CountsWhen(o => o.IsEvaluation)
+            .CountsWhen(o => o.IsEvaluation)
             .In(TheRun)
         .Set("cohort", Whole(1, Roster.PopulationMax), o => o.CohortSize,
             "The number of updates per round; the round closes as soon as it has them. It must not exceed the number of sites. "
             + "In a region, the default is all of the region's sites.")
-        .CountsAlways()
-            .In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Set("over-selection", Number(1, 100), o => o.OverSelection,
             "The number of sites selected per required update. For example, 1.3 selects 13 sites for a cohort of 10, so that "
             + "the three slowest do not delay the round; their work is discarded. Real runs then depend on timing and are no "
             + "longer bit-reproducible.")
-        .CountsAlways().In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Set("uploads-min", Whole(1, Roster.PopulationMax), o => o.UploadsMin,
             "The quorum: a round with fewer updates is retried instead of committed. It must not exceed the cohort. If "
             + "omitted, it is raised to the minimum that a robust rule (aggregation.rule) needs, and to two in a region.")
-        .CountsAlways().In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Set("deadline", Wait, o => o.Deadline,
             "How long a round waits for slow sites. After the deadline, it closes with the updates received, provided that "
             + "they reach the quorum.")
-        .CountsAlways()
-            .In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Section("adaptive-deadline", AdaptiveDeadline, o => o.AdaptiveDeadline,
             "Derives the deadline from recent update times, so that a failed site delays a round by seconds instead of by "
             + "run.deadline. run.deadline remains the upper limit.")
@@ -112,36 +105,30 @@ internal static class RunSettings
         .Set("late", OneOf<LateUpdatePolicy>(), o => o.Late,
             "How to handle updates that arrive after their round has closed. refuse: the slow site is told to stop. carry: the "
             + "update counts in the next round, with less weight.")
-        .CountsAlways()
-            .In(TheRun)
+            .CountsAlways().In(TheRun)
         .Set("staleness-max", Whole(1, 1000), o => o.StalenessMax,
             "With late = carry, the maximum number of rounds by which an update may be late.")
-        .CountsAlways()
-            .In(TheRun & When("run.late", o => o.Run.Late, LateUpdatePolicy.Carry))
+            .CountsAlways().In(TheRun & When("run.late", o => o.Run.Late, LateUpdatePolicy.Carry))
         .Set("receipts", OneOf<ReceiptDemand>(), o => o.Receipts,
             "Whether updates have receipts, which the site signs and the aggregator countersigns. off: no receipts. accepted: "
             + "nodes sign receipts, and these are kept. required: updates without a receipt are also refused. A single-process "
             + "run creates receipts only with required; a simulation never does.")
-        .CountsNever()
+            .CountsNever()
             .In(SettingScope.Of(SettingPlace.Run | SettingPlace.Seed | SettingPlace.Start | SettingPlace.Region))
         .Set("attempts-max", Whole(1, 1000), o => o.AttemptsMax,
             "The number of consecutive failed attempts at one round after which the run fails.")
-        .CountsAlways()
-            .In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Set("retry-delay", Wait, o => o.RetryDelay,
             "The initial delay before a failed round is retried. It doubles with each attempt, up to the deadline. A "
             + "single-process run uses a shorter delay.")
-        .CountsAlways()
-            .In(OverNetwork)
+            .CountsAlways().In(OverNetwork)
         .Set("resend-interval", Wait, o => o.ResendInterval,
             "The interval after which an unacknowledged task is sent again.")
-        .CountsAlways()
-            .In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Set("silence-max", WaitOrNone, o => o.SilenceMax,
             "A site that sends nothing for this long is considered lost, and rounds continue without it. 0 disables the "
             + "timeout.")
-        .CountsAlways()
-            .In(OverNetwork)
+            .CountsAlways().In(OverNetwork)
         .Section("suspicion", Suspicion, o => o.Suspicion,
             "A failure detector that marks a site as lost before silence-max if its heartbeats (clients.heartbeat) are "
             + "unusually late.")
@@ -149,15 +136,14 @@ internal static class RunSettings
         .Set("reconvene-max", WaitOrNone, o => o.ReconveneMax,
             "How long to wait for the previous round's cohort after a failover or restart, so that its finished updates can be "
             + "used. 0 s starts with the sites that reconnect first.")
-        .CountsAlways().In(RunOrRegion & When("run.mode = rounds", o => o.Run.Versions is null))
+            .CountsAlways().In(RunOrRegion & When("run.mode = rounds", o => o.Run.Versions is null))
         .Set("reconnect-grace", WaitOrNone, o => o.ReconnectGrace,
             "How long a disconnected site keeps its place in the round; 0 removes it immediately.").CountsAlways()
             .In(OverNetwork)
         .Set("members-min", Whole(1, Roster.PopulationMax), o => o.MembersMin,
             "The minimum number of available sites needed to start a round. Raise it to make the first rounds of a cluster "
             + "wait for all sites.")
-        .CountsAlways()
-            .In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         // Written only if it is set, so that earlier releases can read the settings of training runs.
         .Several(
             (section, o) => section.Strings("sites") is var sites && sites.Distinct().Count() == sites.Count
@@ -174,39 +160,35 @@ internal static class RunSettings
             "Stops the run when the test loss falls to this value; null disables it. Without test examples, the unweighted "
             + "median of the losses that sites report with training.evaluate-first is used, so a minority of sites cannot end "
             + "the run with false reports.")
-        .CountsNever()
-            .In(TheRun)
+            .CountsNever().In(TheRun)
         .Set("time-budget", Duration(Millisecond, TimeSpan.FromDays(3650)).OrNull(default), o => o.TimeBudget,
             "Stops the run this long after its first round started; null disables it. An open round is finished, but a failed "
             + "round is not retried, and the run stops waiting for sites. The time keeps running across restarts of the "
             + "aggregator.")
-        .CountsNever().In(TheRun)
+            .CountsNever().In(TheRun)
         .Set("best-by", BestByName, o => o.BestMetric ?? o.BestBy?.Name(), WithBestBy,
             "The test metric that selects the best committed model: loss, accuracy, auc, precision, recall, f1, "
             + "mean-absolute-error, r2, or a metric that a script reports, such as dice or perplexity. The best model becomes "
             + "the run's result and is exported, whichever round produced it. A seed node without test examples uses the "
             + "median of the sites' test results. null keeps the last model.")
-        .CountsNever().In(TheRun)
+            .CountsNever().In(TheRun)
         .Set("best-direction", OneOf<MetricDirection>().OrNull(MetricDirection.Max), o => o.BestDirection,
             "Whether the highest (max) or lowest (min) value of best-by is best. It is required for a script's own metric, but "
             + "not for the built-in metrics, dice, micro-f1 or perplexity.")
-        .CountsNever().In(TheRun)
+            .CountsNever().In(TheRun)
         .Set("target", Number().OrNull(0), o => o.Target,
             "With best-by, stops the run when the best model reaches this value or a better one; null disables it.")
-        .CountsNever().In(TheRun)
+            .CountsNever().In(TheRun)
         .Set("patience", Whole(0), o => o.Patience,
             "With best-by, stops the run after this many rounds without improvement; 0 disables it.")
-        .CountsNever()
-            .In(TheRun)
+            .CountsNever().In(TheRun)
         .Set("update-value-max", Number(above: 0, max: 1e12), o => o.UpdateValueMax,
             "The maximum absolute change of any parameter in an update. An update that exceeds it is refused. It also "
             + "determines the fixed-point precision of sums: lower values are more precise.")
-        .CountsAlways()
-            .In(RunOrRegion)
+            .CountsAlways().In(RunOrRegion)
         .Set("examples-max", Long(1, (1L << 29) - 1), o => o.ExamplesMax,
             "The maximum weight of a site, in examples. A site with more examples is weighted as if it had this many.")
-        .CountsAlways()
-            .In(TheRun | (Nodes & When("synthetic updates", o => o.DrawsUpdates)))
+            .CountsAlways().In(TheRun | (Nodes & When("synthetic updates", o => o.DrawsUpdates)))
         .Set("started-by", TextOrNull, o => o.StartedBy,
             "Written to the store by seed nodes: the operator who started the run with \"fedactors start\".").CountsNever()
             .In(Stored)
@@ -238,20 +220,19 @@ internal static class VersionSettings
     private static readonly SettingSection<StalenessDiscount> Hinge = new SettingSection<StalenessDiscount>()
         .Set("slope", Number(above: 0, max: 1e6), o => o.HingeSlope,
             "With hinge, an update's weight is 1 / (slope x versions + 1), where versions is its staleness beyond delay.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("delay", Whole(0, 1000), o => o.HingeDelay,
             "With hinge, the staleness in versions up to which an update keeps its full weight.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<StalenessDiscount> Discount = new SettingSection<StalenessDiscount>()
         .Set("staleness", OneOf<StalenessFunction>(), o => o.Function,
             "How an update is discounted if it started from an older version: constant (no discount), polynomial ((1 + "
             + "versions)^-exponent) or hinge.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("exponent", Number(above: 0, max: 100), o => o.Exponent,
             "The exponent of the polynomial discount. Higher values give stale updates less weight.")
-        .CountsAlways()
-            .In(Staleness(StalenessFunction.Polynomial))
+            .CountsAlways().In(Staleness(StalenessFunction.Polynomial))
         .Section("hinge", Hinge, o => o, (_, v) => v).In(Staleness(StalenessFunction.Hinge));
 
     private static readonly SettingSection<VersionOptions> Any = new SettingSection<VersionOptions>()
@@ -259,19 +240,19 @@ internal static class VersionSettings
         .Set("staleness-max", Whole(1, 1000), o => o.StalenessMax,
             "The maximum staleness in versions. Older updates are refused, and their sites start again. If it is too low, slow "
             + "sites never contribute.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingSection<VersionOptions> Fedbuff = new SettingSection<VersionOptions>()
         .Set("buffer", Whole(1, 1 << 20), o => o.BufferSize,
             "The number of updates per version, at most the number of sites. Larger buffers give steadier learning but staler "
             + "updates. With aggregation.encryption, it is also the number of updates in each masked sum.")
-        .CountsAlways()
+            .CountsAlways()
         .With(Any, o => o, (_, v) => v);
 
     private static readonly SettingSection<VersionOptions> Fedasync = new SettingSection<VersionOptions>()
         .Set("alpha", Number(above: 0, max: 1), o => o.MixingRate,
             "The weight of a site's model in the next version, in (0, 1]. Higher values learn faster but oscillate more.")
-        .CountsAlways()
+            .CountsAlways()
         .With(Any, o => o, (_, v) => v);
 
     /// <summary>
@@ -281,7 +262,6 @@ internal static class VersionSettings
         .Set("mode", OneOf<RunMode>(),
             o => o is null ? RunMode.Rounds : o.Mixes ? RunMode.Fedasync : RunMode.Fedbuff,
             (_, v) => v switch { RunMode.Fedbuff => FedbuffDefaults, RunMode.Fedasync => FedasyncDefaults, _ => null },
-
             "rounds: synchronous rounds, each of which waits for its cohort. fedbuff: asynchronous; each full buffer of "
             + "updates creates a new model version, whichever versions the updates started from. fedasync: asynchronous; every "
             + "update creates a version. In the asynchronous modes, cohort is the number of sites that train at a time, rounds "

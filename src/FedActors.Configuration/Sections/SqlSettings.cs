@@ -28,13 +28,13 @@ internal static class SqlSettings
         .Set("connection", Private, o => o.Connection,
             "The driver's connection string, a postgresql:// address, or the path of a SQLite file. Use ${NAME} to take it "
             + "from the environment. It is never stored, logged or sent.")
-        .CountsNever()
+            .CountsNever()
         .Set("connection-file", Private, o => o.ConnectionFile,
             "A file that contains the connection string, as an alternative to connection. It is read again for each run.")
-        .CountsNever()
+            .CountsNever()
         .Set("service", TextOrNull, o => o.Service,
             "With driver = host, the service key of the DbDataSource; null selects the one without a key.")
-        .CountsNever()
+            .CountsNever()
         .Set("query", TextOrNull, o => o.Query,
             "The SELECT statement that returns the table; required with source = sql. It is executed once per run.")
         .Set("timeout", Duration(TimeSpan.FromSeconds(1), TimeSpan.FromDays(1)), o => o.Timeout,
@@ -48,7 +48,7 @@ internal static class SqlSettings
     public static SettingSection<DataOptions> Section { get; } = new SettingSection<DataOptions>()
         .Section("sql", Query, o => o.Source == DataSource.Sql ? o.Sql with { Table = o.Csv } : o.Sql, WithSql,
             "A table returned by a SQL query.")
-        .CountsWhen(o => o.Source == DataSource.Sql).In((Trainers & Source(DataSource.Sql)).Strictly)
+            .CountsWhen(o => o.Source == DataSource.Sql).In((Trainers & Source(DataSource.Sql)).Strictly)
         .Then(Complete);
 
     private static DataOptions WithSql(DataOptions data, SqlOptions sql)

@@ -16,15 +16,15 @@ internal static class StrategySettings
             + "schedule.rounds. exponential: the same decay, applied smoothly. linear, cosine: decays to factor over "
             + "schedule.rounds, then stays constant. settle: decays to 1/50 in the last round, ignoring rounds and factor, so "
             + "that the final models average many rounds. The default for tables is settle, unless training.epochs is set.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("rounds", Whole(1, 1_000_000), o => o.Rounds, "The length of the decay period in rounds.").CountsAlways().In(Curve)
         .Set("factor", Number(above: 0, max: 1), o => o.Factor,
             "The fraction of the rate that remains after one decay period.")
-        .CountsAlways().In(Curve)
+            .CountsAlways().In(Curve)
         .Set("warm-up", Whole(0, 1_000_000), o => o.WarmUp,
             "The number of initial rounds over which the rate rises linearly. This prevents large early steps with adaptive "
             + "optimisers.")
-        .CountsAlways();
+            .CountsAlways();
 
     public static SettingSection<StrategyOptions> Section { get; } = new SettingSection<StrategyOptions>()
         .Set("name", Text, o => o.Name,
@@ -33,25 +33,22 @@ internal static class StrategySettings
             + "fednova. With a server optimiser: fedavgm, fedadagrad, fedadam, fedyogi. For fairness across sites: qfedavg. "
             + "For a model that each site fine-tunes: reptile, perfedavg. For personal models in addition to the global one: "
             + "ditto. For layers that stay at each site: fedper (the last layers), fedbn (model.normalisation).")
-        .CountsAlways()
-            .In(TheRun)
+            .CountsAlways().In(TheRun)
         .Set("server-learning-rate", Number(above: 0, max: 1e6).OrNull(1), o => o.ServerLearningRate,
             $"The server's learning rate. null uses 1, but with fedsgd training.learning-rate, {OtherRates()}.").CountsAlways()
             .In(TheRun)
         .Section("schedule", Schedule, o => o.Schedule,
             "How the server's learning rate changes over the rounds.")
-        .CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
+            .CountsWhen(o => o.Schedule.Kind != ScheduleKind.Constant || o.Schedule.WarmUp > 0)
             .In(TheRun)
         .Set("reduction", OneOf<FedSgdReduction>(), o => o.Reduction,
             "With fedsgd, whether gradients are averaged by examples (mean) or added (sum). All other strategies support only "
             + "mean.")
-        .CountsAlways()
-            .In(TheRun)
+            .CountsAlways().In(TheRun)
         .Set("assembly", TextOrNull, o => o.Assembly,
             "A .dll with your own strategies (docs/STRATEGIES.md). Each participating node must set it too. Its code runs in "
             + "the seed node and in the nodes.")
-        .CountsNever()
-            .In(Everywhere)
+            .CountsNever().In(Everywhere)
         .Several(ReadStrategies, WriteStrategies, DescribeStrategies).In(TheRun);
 
     private static StrategyOptions ReadStrategies(ConfigSection section, StrategyOptions options)

@@ -34,7 +34,7 @@ internal static class TrainingSettings
         .Set("beta2", Number(0, below: 1), o => o.AdamBeta2, "The decay rate of Adam's second moment, in [0, 1).").CountsAlways()
         .Set("epsilon", Number(1e-40, 1), o => o.AdamEpsilon,
             "The constant added to Adam's denominator. Larger values give smaller steps for tiny gradients.")
-        .CountsAlways();
+            .CountsAlways();
 
     private static readonly SettingScope Loop = (TheRun & When("a model.kind other than flower and nvflare", o => !o.Model.IsAdapted)) with
     {
@@ -49,7 +49,7 @@ internal static class TrainingSettings
         .Set("noise-multiplier", Number(above: 0, below: 1e6).OrNull(1), o => o.NoiseMultiplier == 0 ? null : o.NoiseMultiplier, (o, v) => o with { NoiseMultiplier = v ?? 0 },
             "The standard deviation of the noise, divided by clip-norm. Values around 1 give an epsilon of 1 to 10; larger "
             + "values give more privacy. null disables example-level privacy.")
-        .CountsAlways()
+            .CountsAlways()
         .Set("mechanism", OneOf<ExampleMechanism>(), o => o.Mechanism,
             "sgd (DP-SGD): each batch is a secret random sample of about batch-size examples. ftrl (DP-FTRL): batches have a "
             + "fixed order and the noise is correlated across steps, for sites that cannot sample. With small batches, ftrl "
@@ -61,61 +61,51 @@ internal static class TrainingSettings
             .In(When("training.example-privacy.mechanism", o => o.Run.Local.ExamplePrivacy?.Mechanism, ExampleMechanism.Ftrl))
         .Set("clip-norm", Number(1e-20, 1e20), o => o.ClipNorm,
             "The maximum Euclidean norm of each example's gradient. Lower values need less noise but bias the gradient more.")
-        .CountsAlways()
-            .In(Noisy)
+            .CountsAlways().In(Noisy)
         .Set("delta", Number(above: 0, below: 1), o => o.Delta,
             "The probability that the guarantee fails. Choose a value well below 1 / (number of examples at a site).")
-        .CountsAlways()
-            .In(Noisy);
+            .CountsAlways().In(Noisy);
 
     private static readonly SettingSection<LocalTraining> Local = new SettingSection<LocalTraining>()
         .Set("epochs", Whole(1, 1_000_000), o => o.Epochs,
             "The number of passes over a site's examples per round. More epochs save rounds but increase client drift. The "
             + "default for tables is 5, unless the run uses differential privacy.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Set("batch-size", BatchSize, o => o.BatchSize,
             "The number of examples per step; full uses all of a site's examples. Smaller batches take more steps and more "
             + "time.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Set("learning-rate", Number(above: 0, max: float.MaxValue), o => o.LearningRate,
             "The local learning rate. If it is too large, training diverges and the round fails with that reason. The default "
             + "for tables with model.kind = softmax or logistic is 0.3, unless epochs is set. Linear regression caps it at the "
             + "largest rate that is stable for its features.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Set("momentum", Number(0, below: 1), o => o.Momentum,
             "Heavy-ball momentum, in [0, 1). The momentum buffer is reset in every round.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Set("weight-decay", Number(0, 1e6), o => o.WeightDecay, "The L2 penalty added to each gradient.").CountsAlways()
             .In(Loop)
         .Set("optimizer", OneOf<LocalOptimizer>(), o => o.Optimizer,
             "The local optimiser. Adam's moments are reset in every round.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Section("adam", Adam, o => o, (_, v) => v)
             .In(TheRun & When("training.optimizer", o => o.Run.Local.Optimizer, LocalOptimizer.Adam))
         .Set("steps-max", Whole(), o => o.StepsMax,
             "The maximum number of steps per round, which helps slow sites; 0 sets no limit.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Set("clip-norm", Number(above: 0, max: 1e12).OrNull(1), o => o.ClipNorm,
             "The maximum Euclidean norm of an update. Larger updates are scaled down before they leave the site. null disables "
             + "clipping.")
-        .CountsAlways()
-            .In(Everywhere)
+            .CountsAlways().In(Everywhere)
         .Set("evaluate-first", Flag, o => o.EvaluateFirst,
             "Whether each site also evaluates the received model on its own examples before training. This costs one more "
             + "forward pass.")
-        .CountsAlways()
-            .In(Loop)
+            .CountsAlways().In(Loop)
         .Set("class-weights", Weights, o => o.ClassWeights,
             "The weight of each class in the training loss. balanced gives every class the same total weight at each site, "
             + "which helps to detect rare events but overestimates their probability. A list gives one weight per class, in "
             + "class order, such as [1, 20]. Metrics are not weighted.")
-        .In(Loop)
+            .In(Loop)
         // update-precision is not a setting, but existing run identities include it.
         .OnlyIdentity("update-precision", o => Kebab(CompressionSettings.IsRounded(o.Compression) ? o.Compression.Values : ValueCode.Float32))
         .Section("example-privacy", ExamplePrivacy, o => o.ExamplePrivacy ?? new ExamplePrivacy { ClipNorm = 1, NoiseMultiplier = 0 },
@@ -123,7 +113,7 @@ internal static class TrainingSettings
             "Example-level differential privacy: each example's gradient is clipped, and noise is added at every step. It "
             + "reduces accuracy, can halve the training speed and withholds training losses. It works best with small models "
             + "and many examples.")
-        .CountsWhen(o => o.ExamplePrivacy is not null)
+            .CountsWhen(o => o.ExamplePrivacy is not null)
             .In(TheRun);
 
     public static SettingSection<FederationOptions> Section { get; } = new SettingSection<FederationOptions>()
@@ -135,18 +125,15 @@ internal static class TrainingSettings
         .Set("device", OneOf<TrainingDevice>(), o => o.Device,
             "The device that a script of model.kind = python trains on (fedactors.device()). auto uses a GPU if PyTorch finds "
             + "one. All other models train on the CPU.")
-        .CountsNever()
-            .In(Trainers & Model(ModelKind.Python))
+            .CountsNever().In(Trainers & Model(ModelKind.Python))
         .Set("table-defaults", Texts, o => o.TableDefaults,
             "Written to the store: the settings that use the defaults for tables, and revert to the general defaults if no "
             + "site has a table.")
-        .CountsNever()
-            .In(Stored)
+            .CountsNever().In(Stored)
         .Set("synthetic", Flag, o => o.SyntheticTraining,
             "Whether sites generate random updates instead of training, to benchmark the rest of the system. The model learns "
             + "nothing.")
-        .CountsAlways()
-            .In(Everywhere);
+            .CountsAlways().In(Everywhere);
 
     private enum WeightKind { None, Balanced }
 }

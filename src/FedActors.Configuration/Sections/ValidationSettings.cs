@@ -34,5 +34,5 @@ internal static class ValidationSettings
             () => [new SettingEntry(Name,
                 "Estimates how well a model predicts rows that it was not fitted to (docs/ANALYSES.md).", "", "",
                 Inner.Describe(None))])
-        .In(TheRun);
+            .In(TheRun);
 }

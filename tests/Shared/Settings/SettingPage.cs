@@ -3,7 +3,7 @@ using FedActors.Configuration.Declarations;
 
 namespace FedActors.Configuration;
 
-/// <summary>Writes all settings as a page of the documentation.</summary>
+/// <summary>Generates the settings reference, docs/CONFIGURATION.md.</summary>
 internal static class SettingPage
 {
     public static string Of(IEnumerable<SettingFile> files)
@@ -11,14 +11,20 @@ internal static class SettingPage
         var text = new StringBuilder("""
             # Configuration
 
-            A configuration is a [HOCON](HOCON.md) file and needs only what differs from the defaults. `--set run.cohort=5` changes a setting on the command line,
-            and `fedactors settings run.cohort` explains one there. This page and the files in `hocon` are written from the declarations in the code.
+            A configuration is a [HOCON](HOCON.md) file that contains only the settings that differ from the defaults.
+            `--set run.cohort=5` overrides a setting on the command line, and `fedactors settings run.cohort` describes it.
+            This page and the reference files in `hocon` are generated from the declarations in the code.
 
-            The column "takes effect" names the places where a setting counts: a file for `run`, for `simulate` or for `start`, and the file of a
-            `seed`, a `node` or a `region`. Only seeds write those marked `store`. A setting that is written anywhere else, or whose condition does not
-            hold, gets a warning with its file and line, on standard error or in the log. The settings that choose data (`data.set`, `data.where` and
-            their neighbours, `data.sql`, `node.data-sets`) are refused there. Two things get no warning: a default that is merely repeated, and the run's
-            own file where a node includes it, because the seeds check that file.
+            The column "takes effect" lists the files in which a setting applies, and any conditions:
+
+            * `run`, `simulate`, `start`: a run file given to that command.
+            * `seed`, `node`, `region`: the file of a seed node, a node, or a region's seed node.
+            * `store`: written only by seed nodes, into a run's stored settings.
+
+            A setting that appears in another file, or whose condition is not met, causes a warning with its file and line, on
+            standard error or in the log. For settings that select data (`data.set`, `data.where` and related settings,
+            `data.sql`, `node.data-sets`) this is an error instead. There is no warning for a setting that repeats its default,
+            or for a run file that a node includes, because the seed nodes check that file.
 
             """);
         foreach (SettingFile file in files)
@@ -41,7 +47,7 @@ internal static class SettingPage
     {
         if (entries.Count > 0)
         {
-            text.Append("\n| setting | may be | default | | takes effect |\n| --- | --- | --- | --- | --- |\n");
+            text.Append("\n| setting | allowed values | default | description | takes effect |\n| --- | --- | --- | --- | --- |\n");
             Rows(text, entries, "");
         }
     }
