@@ -3,7 +3,7 @@ using FedActors.Core.Strategies;
 
 namespace My.Strategies;
 
-/// <summary>Centres train as always; the server moves the model by a part of their mean, and by less each time the mean is long.</summary>
+/// <summary>Sites train as usual. The server applies a share of their mean update, and damps large values.</summary>
 [StrategyName("damped")]
 public sealed class Damped(IStrategySettings settings) : Strategy
 {
@@ -11,10 +11,10 @@ public sealed class Damped(IStrategySettings settings) : Strategy
 
     public override string Name => "damped";
 
-    // The centre's half; this is what it does if you leave it out.
+    // The site's half. This is the default.
     public override TrainingOutcome Train(CentreWork work) => work.Train();
 
-    // The server's half, on a stretch of the model at a time.
+    // The server's half, called for one slice of the model at a time.
     public override void Step(in ServerSlice slice)
     {
         double share = _share * slice.Round.RateFactor; // strategy.schedule lowers it from round to round
