@@ -3,6 +3,8 @@ namespace FedActors.Analyses.Methods;
 /// <summary>The settings in an analysis's section of the run's file. Each is a list of texts; a single value is a list of one.</summary>
 public sealed class AnalysisSettings(IReadOnlyDictionary<string, IReadOnlyList<string>> values)
 {
+    internal IEnumerable<string> Names => values.Keys;
+
     /// <summary>Whether the file states the setting.</summary>
     public bool Has(string name) => values.ContainsKey(name);
 

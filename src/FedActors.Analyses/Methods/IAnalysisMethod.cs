@@ -9,6 +9,9 @@ public interface IAnalysisMethod
     /// <summary>The settings that it reads. Any other setting in its section is an error.</summary>
     IReadOnlyList<AnalysisSetting> Settings { get; }
 
+    /// <summary>A computation that has not finished after this many rounds is considered endless.</summary>
+    internal int RoundsMax => 10_000;
+
     /// <summary>Validates the settings, without data, and says what the analysis asks of the sites.</summary>
     /// <exception cref="AnalysisException">A setting is missing or wrong.</exception>
     AnalysisNeeds Needs(AnalysisSettings settings);

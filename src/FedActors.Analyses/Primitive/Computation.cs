@@ -36,6 +36,8 @@ public abstract class Computation
 
     internal abstract AnalysisResult Finish(JsonElement state);
 
+    internal abstract string? Progress(JsonElement state);
+
     private sealed class Typed<TState, TQuery>(IComputation<TState, TQuery> inner, JsonSerializerOptions json) : Computation
         where TQuery : class
     {
@@ -52,6 +54,8 @@ public abstract class Computation
             Write(inner.Update(Read<TState>(state), total));
 
         internal override AnalysisResult Finish(JsonElement state) => inner.Finish(Read<TState>(state));
+
+        internal override string? Progress(JsonElement state) => (inner as IReportsProgress<TState>)?.Progress(Read<TState>(state));
 
         private JsonElement Write<T>(T value) => JsonSerializer.SerializeToElement(value, json);
 

@@ -29,3 +29,10 @@ public interface IComputation<TState, TQuery>
     /// <summary>At the seed: the result of a finished state.</summary>
     AnalysisResult Finish(TState state);
 }
+
+/// <summary>A computation that can describe its progress better than by a round number.</summary>
+internal interface IReportsProgress<in TState>
+{
+    /// <summary>Returns a phrase such as "tree 12 of 100", or null if there is none.</summary>
+    string? Progress(TState state);
+}

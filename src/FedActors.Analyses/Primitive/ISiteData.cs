@@ -21,6 +21,9 @@ public interface ISiteData
     /// </summary>
     ReadOnlySpan<double> this[string column] { get; }
 
+    /// <summary>The threads that an answer may use.</summary>
+    internal IRangeRunner Threads => InlineRangeRunner.Instance;
+
     /// <summary>Whether the site's policy allows this.</summary>
     bool Permits(SitePermissions permission);
 
@@ -58,4 +61,7 @@ public enum SitePermissions
     /// A masked study again with one or two sites more or fewer. The node checks this; no analysis requires it.
     /// </summary>
     ChangedSites = 16,
+
+    /// <summary>Histograms of boosted trees without masks. Their bins often hold a single row.</summary>
+    UnmaskedHistograms = 32,
 }

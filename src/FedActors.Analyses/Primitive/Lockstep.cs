@@ -3,7 +3,7 @@ namespace FedActors.Analyses.Primitive;
 /// <summary>Runs computations in the same rounds until the last has finished. A finished one has null in the query.</summary>
 /// <param name="combine">Makes one result of theirs.</param>
 internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisResult[], AnalysisResult> combine)
-    : IComputation<JsonElement[], JsonElement?[]>
+    : IComputation<JsonElement[], JsonElement?[]>, IReportsProgress<JsonElement[]>
 {
     public JsonElement[] Start() => [.. parts.Select(part => part.Start())];
 
@@ -28,6 +28,8 @@ internal sealed class Lockstep(IReadOnlyList<Computation> parts, Func<AnalysisRe
         [.. parts.Select((part, at) => part.Ask(state[at]) is null ? state[at] : part.Update(state[at], total.Part($"{at}")))];
 
     public AnalysisResult Finish(JsonElement[] state) => combine(Results(state));
+
+    public string? Progress(JsonElement[] state) => parts[0].Progress(state[0]);
 
     public AnalysisResult[] Results(JsonElement[] state) => [.. parts.Select((part, at) => part.Finish(state[at]))];
 

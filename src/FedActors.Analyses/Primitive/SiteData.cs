@@ -15,6 +15,8 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
 
     public SitePermissions Permissions { get; init; }
 
+    public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
+
     /// <summary>Receives the results that stay at the site.</summary>
     public Action<AnalysisResult>? Keep { get; init; }
 
@@ -29,7 +31,7 @@ internal sealed class SiteData(int rows, IReadOnlyDictionary<string, double[]> c
         var subset = columns.ToDictionary(column => column.Key, column => Array.ConvertAll(chosen, row => column.Value[row]));
         return new SiteData(chosen.Length, subset)
         {
-            Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep,
+            Site = Site, CellMin = CellMin, IsMasked = IsMasked, Permissions = Permissions, Keep = Keep, Threads = Threads,
         };
     }
 

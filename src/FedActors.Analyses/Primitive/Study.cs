@@ -29,6 +29,15 @@ public sealed record Study(IReadOnlyList<StudyColumn> Columns, IReadOnlyList<str
     /// <summary>What a reader should know about how the sites' columns were combined; null for nothing.</summary>
     public IReadOnlyList<string>? Notes { get; init; }
 
+    /// <summary>The seed node's store for large parts of a computation's state; null at a site.</summary>
+    internal PageStore? Pages { get; init; }
+
+    /// <summary>The number of computations that share each answer, such as a model and its folds.</summary>
+    internal int SideBySide { get; init; }
+
+    /// <summary>The number of int64 values that one computation may ask for in a round.</summary>
+    internal int AnswerBudget => Query.AnswerLengthMax / Math.Max(1, SideBySide);
+
     /// <summary>A column by its name, in any of the spellings that tables may use.</summary>
     /// <exception cref="AnalysisException">There is none.</exception>
     public StudyColumn Column(string name) => Find(name) ?? throw new AnalysisException($"there is no column \"{name}\".");

@@ -14,11 +14,7 @@ public sealed class SumReader
     }
 
     /// <summary>A field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
-    public long[] Integers(string name)
-    {
-        AnswerField field = _layout.Find(_prefix + name, isExact: false);
-        return _total.Slice(field.Offset, field.Length).ToArray();
-    }
+    public long[] Integers(string name) => Span(name).ToArray();
 
     /// <summary>A field that was declared with <c>Exact</c>.</summary>
     public double[] Values(string name)
@@ -35,4 +31,11 @@ public sealed class SumReader
 
     /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
     public SumReader Part(string name) => new(_layout, _total, $"{_prefix}{name}/");
+
+    /// <summary>Returns an integer field without copying it. The values are valid only during the update.</summary>
+    internal ReadOnlySpan<long> Span(string name)
+    {
+        AnswerField field = _layout.Find(_prefix + name, isExact: false);
+        return _total.Span.Slice(field.Offset, field.Length);
+    }
 }

@@ -20,11 +20,7 @@ public sealed class SumWriter
         (_layout, _integers, _values, _prefix) = (layout, integers, values, prefix);
 
     /// <summary>A field that was declared with <c>Count</c> or <c>Fixed</c>.</summary>
-    public Span<long> Integers(string name)
-    {
-        AnswerField field = _layout.Find(_prefix + name, isExact: false);
-        return _integers.AsSpan(field.Offset, field.Length);
-    }
+    public Span<long> Integers(string name) => Memory(name).Span;
 
     /// <summary>A field that was declared with <c>Exact</c>.</summary>
     public Span<double> Values(string name)
@@ -36,11 +32,18 @@ public sealed class SumWriter
     /// <summary>The fields that were declared with <see cref="SumLayout.Part"/>.</summary>
     public SumWriter Part(string name) => new(_layout, _integers, _values, $"{_prefix}{name}/");
 
+    /// <summary>Returns an integer field in a form that other threads can write to.</summary>
+    internal Memory<long> Memory(string name)
+    {
+        AnswerField field = _layout.Find(_prefix + name, isExact: false);
+        return _integers.AsMemory(field.Offset, field.Length);
+    }
+
     /// <summary>The answer as it travels.</summary>
     /// <exception cref="DisclosureException">A value cannot be summed, or an unmasked count is below the threshold.</exception>
     internal long[] Encode(ISiteData data)
     {
-        long[] answer = [.. _integers];
+        long[] answer = _values.Count == 0 ? _integers : [.. _integers];
         foreach (AnswerField field in _layout.Fields)
         {
             if (field.Kind == FieldKind.Count && !data.IsMasked && data.CellMin > 1

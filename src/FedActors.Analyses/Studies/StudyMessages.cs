@@ -3,7 +3,12 @@ namespace FedActors.Analyses.Studies;
 /// <summary>What the seed stores between rounds.</summary>
 /// <param name="Participants">Null before the first round.</param>
 /// <param name="Analyses">The state of each analysis of the plan; empty before the first round.</param>
-internal sealed record StudyState(int Rounds, Participants? Participants, IReadOnlyList<JsonElement> Analyses);
+internal sealed record StudyState(int Rounds, Participants? Participants, IReadOnlyList<JsonElement> Analyses)
+{
+    /// <summary>In a checkpoint, the contents of the study's <see cref="PageStore"/>; null if it is empty.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public byte[][]? Pages { get; init; }
+}
 
 /// <summary>What a round asks of the sites.</summary>
 /// <param name="Analyses">The query of each analysis, null if it has finished; empty if the round counts the participants.</param>

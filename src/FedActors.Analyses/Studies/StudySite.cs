@@ -9,6 +9,8 @@ internal sealed record StudySite(string Name)
 
     public SitePermissions Permissions { get; init; }
 
+    public IRangeRunner Threads { get; init; } = InlineRangeRunner.Instance;
+
     /// <summary>Receives the results that stay at the site.</summary>
     public Action<AnalysisResult>? Keep { get; init; }
 

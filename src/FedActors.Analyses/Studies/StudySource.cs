@@ -1,52 +1,70 @@
+using System.Numerics;
+
 namespace FedActors.Analyses.Studies;
 
 /// <summary>The seed's half of a study: it counts the participants, and then runs all analyses in the same rounds.</summary>
 internal sealed class StudySource : IQuerySource
 {
-    /// <summary>A method that still asks after so many rounds is taken to be endless.</summary>
-    public const int RoundsMax = 10_000;
+    // Checkpoints are spaced so that they write at most this much per round on average.
+    private const int CheckpointBytesPerRound = 1 << 15;
 
     private readonly StudyPlan _plan;
     private readonly Study _study;
     private readonly JsonElement _studyJson;
     private readonly Computation[] _computations;
+    private readonly int[] _roundsMax;
+    private readonly PageStore _pages = new();
+    private Step? _lastStep;
 
     /// <exception cref="AnalysisFailedException">The settings of an analysis do not fit the study's columns.</exception>
-    public StudySource(StudyPlan plan, MethodCatalogue methods, Study study)
+    /// <param name="inputs">Pages that the settings name by their key, such as a model to continue from.</param>
+    public StudySource(StudyPlan plan, MethodCatalogue methods, Study study, params IEnumerable<byte[]> inputs)
     {
+        foreach (byte[] page in inputs)
+        {
+            _pages.Put(page);
+        }
+
         (_plan, _study, _studyJson) = (plan, study, JsonSerializer.SerializeToElement(study, ResultJson.Default.Study));
-        _computations = Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, study));
+        _computations = Each(i => StudyComputations.Create(plan.Analyses[i], plan, methods, study with { Pages = _pages }));
+        _roundsMax = Each(i => StudyNeeds.MethodOf(plan.Analyses[i], methods).RoundsMax);
     }
 
     public byte[] Start() => Write(new StudyState(0, null, []));
 
-    public Query? Ask(ReadOnlyMemory<byte> state)
-    {
-        StudyState now = Read(state);
-        if (now.Participants is null)
-        {
-            return QueryOf(now, [], ParticipantCount.Layout(_study), "counting the participants");
-        }
-
-        JsonElement?[] queries = Each(i => _computations[i].Ask(now.Analyses[i]));
-        string[] asking = [.. _plan.Analyses.Where((_, i) => queries[i] is not null).Select(analysis => analysis.Name)];
-        return asking.Length == 0 ? null
-            : QueryOf(now, queries, LayoutOf(queries), $"{string.Join(", ", asking)}: step {now.Rounds}");
-    }
+    public Query? Ask(ReadOnlyMemory<byte> state) => StepOf(state).Query;
 
     public byte[] Update(ReadOnlyMemory<byte> state, ReadOnlyMemory<long> total)
     {
-        StudyState now = Read(state);
-        StudyState next = now.Participants is null
-            ? new(1, ParticipantCount.Read(_study, Complete(ParticipantCount.Layout(_study), total)),
-                Each(i => _computations[i].Start()))
-            : now with { Rounds = now.Rounds + 1, Analyses = Step(now, total) };
+        Step step = StepOf(state);
+        SumReader sums = Complete(step.Layout, total);
+        StudyState next = step.State.Participants is null
+            ? new(1, ParticipantCount.Read(_study, sums), Each(i => _computations[i].Start()))
+            : step.State with { Rounds = step.State.Rounds + 1, Analyses = Advance(step, sums) };
 
         // Only an update can fail a run, so whatever the next call would throw is thrown here.
         byte[] written = Write(next);
         _ = Ask(written) is null ? Finish(written) : null;
         return written;
     }
+
+    public bool IsCheckpointDue(ReadOnlyMemory<byte> state) =>
+        StepOf(state).State.Rounds % BitOperations.RoundUpToPowerOf2((uint)(_pages.Bytes / CheckpointBytesPerRound) + 1) == 0;
+
+    public byte[] Checkpoint(byte[] state) => _pages.Bytes == 0 ? state : Write(Read(state) with { Pages = _pages.All() });
+
+    public (byte[] State, bool MayLag) Restore(byte[] checkpoint)
+    {
+        StudyState state = Read(checkpoint);
+        Array.ForEach(state.Pages ?? [], page => _pages.Put(page));
+        return state.Pages is null ? (checkpoint, false) : (Write(state with { Pages = null }), true);
+    }
+
+    public Query Describe(byte[] query) =>
+        new(query, LayoutOf([.. JsonSerializer.Deserialize(query, StudyMessages.Default.StudyQuery)!.Analyses]).Length)
+        {
+            Purpose = "resuming from the last checkpoint",
+        };
 
     public byte[] Finish(ReadOnlyMemory<byte> state)
     {
@@ -80,26 +98,41 @@ internal sealed class StudySource : IQuerySource
 
     private static byte[] Write(StudyState state) => JsonSerializer.SerializeToUtf8Bytes(state, StudyMessages.Default.StudyState);
 
-    private JsonElement[] Step(StudyState now, ReadOnlyMemory<long> total)
+    /// <summary>Decodes a state and prepares its query. A round needs this several times, so the last result is kept.</summary>
+    private Step StepOf(ReadOnlyMemory<byte> state)
     {
-        JsonElement?[] queries = Each(i => _computations[i].Ask(now.Analyses[i]));
-        SumReader sums = Complete(LayoutOf(queries), total);
-        return Each(i =>
+        if (_lastStep is { } last && state.Span.SequenceEqual(last.Bytes))
         {
-            if (queries[i] is null)
-            {
-                return now.Analyses[i];
-            }
+            return last;
+        }
 
-            JsonElement next = _computations[i].Update(now.Analyses[i], sums.Part(_plan.Analyses[i].Name));
-            return next.GetRawText() == now.Analyses[i].GetRawText()
-                ? throw new AnalysisException("its state is unchanged after a round, so it would ask the same query forever. "
-                    + "The state must keep its progress in public properties or fields, and Ask must return null at the end.")
-                : now.Rounds >= RoundsMax
-                ? throw new AnalysisException($"it has not finished after {RoundsMax} rounds. Ask must return null at the end.")
-                : next;
-        });
+        StudyState now = Read(state);
+        JsonElement?[] queries = now.Participants is null ? [] : Each(i => _computations[i].Ask(now.Analyses[i]));
+        SumLayout layout = now.Participants is null ? ParticipantCount.Layout(_study) : LayoutOf(queries);
+        int[] asking = [.. Enumerable.Range(0, queries.Length).Where(i => queries[i] is not null)];
+        Query? query = now.Participants is null ? QueryOf(now, queries, layout, "counting the participants")
+            : asking.Length == 0 ? null
+            : QueryOf(now, queries, layout, $"{string.Join(", ", asking.Select(i => _plan.Analyses[i].Name))}: "
+                + (_computations[asking[0]].Progress(now.Analyses[asking[0]]) ?? $"step {now.Rounds}"));
+        return _lastStep = new Step(state.ToArray(), now, queries, layout, query);
     }
+
+    private JsonElement[] Advance(Step step, SumReader sums) => Each(i =>
+    {
+        JsonElement now = step.State.Analyses[i];
+        if (step.Queries[i] is null)
+        {
+            return now;
+        }
+
+        JsonElement next = _computations[i].Update(now, sums.Part(_plan.Analyses[i].Name));
+        return JsonMarshal.GetRawUtf8Value(next).SequenceEqual(JsonMarshal.GetRawUtf8Value(now))
+            ? throw new AnalysisException("its state is unchanged after a round, so it would ask the same query forever. "
+                + "The state must keep its progress in public properties or fields, and Ask must return null at the end.")
+            : step.State.Rounds >= _roundsMax[i]
+            ? throw new AnalysisException($"it has not finished after {_roundsMax[i]} rounds. Ask must return null at the end.")
+            : next;
+    });
 
     private SumReader Complete(SumLayout layout, ReadOnlyMemory<long> total)
     {
@@ -144,6 +177,9 @@ internal sealed class StudySource : IQuerySource
                 ?? new AnalysisException($"the method \"{analysis.Kind}\" failed with {error.GetType().Name}: {error.Message}"));
         }
     })];
+
+    /// <param name="Query">Null if all analyses have finished.</param>
+    private sealed record Step(byte[] Bytes, StudyState State, JsonElement?[] Queries, SumLayout Layout, Query? Query);
 }
 
 /// <summary>An analysis of a study cannot go on.</summary>

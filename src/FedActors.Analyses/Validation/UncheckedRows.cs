@@ -12,6 +12,8 @@ internal sealed class UncheckedRows(ISiteData rows, bool staysAtSite) : ISiteDat
 
     public bool IsMasked => rows.IsMasked && !staysAtSite;
 
+    public IRangeRunner Threads => rows.Threads;
+
     public ReadOnlySpan<double> this[string column] => rows[column];
 
     public bool Permits(SitePermissions permission) => staysAtSite || rows.Permits(permission);

@@ -14,9 +14,10 @@ internal static class Validated
             return method.Create(new AnalysisSettings(spec.Settings), study);
         }
 
-        var model = new ValidatedModel(predictive, spec, study);
-        Computation[] parts = [model.Fit(), .. FoldScheme.All(plan, study, model.Needs)
-            .Select(scheme => Computation.Of(new CrossValidation(model, scheme), ValidationJson.Default))];
+        FoldScheme[] schemes = [.. FoldScheme.All(plan, study, method.Needs(new AnalysisSettings(spec.Settings)))];
+        var model = new ValidatedModel(predictive, spec, study with { SideBySide = 1 + schemes.Sum(scheme => scheme.Folds.Count) });
+        Computation[] parts =
+            [model.Fit(), .. schemes.Select(scheme => Computation.Of(new CrossValidation(model, scheme), ValidationJson.Default))];
         return Computation.Of(new Lockstep(parts, results => Combine(results, study.CellMin)), ValidationJson.Default);
     }
 

@@ -33,13 +33,7 @@ internal sealed class QueryAggregation(
         }
         else
         {
-            _present = At(QueryBlob.Unpack(Find(states, state, last)));
-            if (ModelFile.Digest(_present.Blob) != last.NextModel)
-            {
-                throw new MalformedInputException(
-                    $"run {runId}", $"the state after round {last.Round} leads to another query than "
-                    + "the committed one. Continue with the release and the computation that began the run, or start another run.");
-            }
+            _present = Resume(last, state);
         }
 
         Keep(last);
@@ -53,9 +47,14 @@ internal sealed class QueryAggregation(
     {
         Invariant.Require(total().Count == options.Cohort.Count);
         Sha256Digest summed = _sum.Digest();
-        _next = At(source.Update(_present!.State, _sum.Values));
-        Sha256Digest? state = _next.Query is null ? null : states.Put(QueryBlob.Pack(_next.State));
-        return new CloseResult(queries.Put(_next.Blob), summed, UpdateNorm: 0, Evaluation: null, ServerVectors: state)
+        Position next = At(_present!.IsBehindQuery ? _present.State : source.Update(_present.State, _sum.Values));
+        _next = next with
+        {
+            Checkpoint = next.Query is null ? null
+                : _present.Checkpoint is { } stored && !source.IsCheckpointDue(next.State) ? stored
+                : states.Put(QueryBlob.Pack(source.Checkpoint(next.State))),
+        };
+        return new CloseResult(queries.Put(_next.Blob), summed, UpdateNorm: 0, Evaluation: null, ServerVectors: _next.Checkpoint)
         {
             NextQuery = TaskOf(_next),
         };
@@ -74,6 +73,25 @@ internal sealed class QueryAggregation(
 
     private QueryTask? TaskOf(Position position) => position.Query is { } query ? options.TaskOf(query) : null;
 
+    /// <summary>
+    /// The sites must answer the committed query next. If the checkpoint is older, that round's sum is discarded, and the
+    /// computation continues from the checkpoint.
+    /// </summary>
+    private Position Resume(RoundRecord last, Sha256Digest checkpoint)
+    {
+        (byte[] state, bool mayLag) = source.Restore(QueryBlob.Unpack(Find(states, checkpoint, last)));
+        Position position = At(state) with { Checkpoint = checkpoint };
+        if (ModelFile.Digest(position.Blob) == last.NextModel)
+        {
+            return position;
+        }
+
+        ModelVector committed = mayLag ? Find(queries, last.NextModel, last) : throw new MalformedInputException(
+            $"run {runId}", $"the state after round {last.Round} does not produce the committed query. Continue with the release "
+            + "and the computation that began the run, or start another run.");
+        return position with { Query = source.Describe(QueryBlob.Unpack(committed)), Blob = committed, IsBehindQuery = true };
+    }
+
     private Position At(byte[] state) => source.Ask(state) switch
     {
         null => new Position(state, null, QueryBlob.Pack(source.Finish(state))),
@@ -90,5 +108,12 @@ internal sealed class QueryAggregation(
 
     /// <param name="Query">Null if the computation has finished.</param>
     /// <param name="Blob">The packed query, or the packed result.</param>
-    private sealed record Position(byte[] State, Query? Query, ModelVector Blob);
+    private sealed record Position(byte[] State, Query? Query, ModelVector Blob)
+    {
+        /// <summary>The digest of the newest stored state, or null if there is none.</summary>
+        public Sha256Digest? Checkpoint { get; init; }
+
+        /// <summary>Whether the query belongs to a later state that was not stored.</summary>
+        public bool IsBehindQuery { get; init; }
+    }
 }

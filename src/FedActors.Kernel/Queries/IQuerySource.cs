@@ -22,6 +22,21 @@ internal interface IQuerySource
 
     /// <summary>The result of a finished state.</summary>
     byte[] Finish(ReadOnlyMemory<byte> state);
+
+    /// <summary>
+    /// Whether to store this state. A source with a large state may skip rounds; a new leader then repeats the rounds after the
+    /// last checkpoint.
+    /// </summary>
+    bool IsCheckpointDue(ReadOnlyMemory<byte> state) => true;
+
+    /// <summary>Returns the stored form of a state, including any data that the state only refers to.</summary>
+    byte[] Checkpoint(byte[] state) => state;
+
+    /// <summary>Loads a checkpoint. Returns its state, and whether later rounds may have been committed without one.</summary>
+    (byte[] State, bool MayLag) Restore(byte[] checkpoint) => (checkpoint, false);
+
+    /// <summary>Rebuilds a committed query from its body. It is called only after a checkpoint that lags.</summary>
+    Query Describe(byte[] query) => throw new NotSupportedException();
 }
 
 /// <summary>What one round asks of every site.</summary>

@@ -1,0 +1,42 @@
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Binning;
+
+/// <summary>Asks how many values of a column fall into each part of some key intervals.</summary>
+/// <param name="Shift">Each part spans 2^Shift keys.</param>
+/// <param name="Lowers">The first key of each interval, ascending. The first round has none and divides all keys.</param>
+internal sealed record EdgeQuery(int Feature, int Shift, int[] Lowers)
+{
+    public const int FirstShift = 20, StepBits = 5;
+
+    /// <summary>The number of counts in the answer.</summary>
+    [JsonIgnore]
+    public int Length => Shift == FirstShift ? 1 << (32 - FirstShift) : Lowers.Length << StepBits;
+
+    /// <param name="rows">The indices of the training rows.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public void Answer(ReadOnlySpan<double> column, ReadOnlySpan<int> rows, Span<long> counts)
+    {
+        if (Shift == FirstShift)
+        {
+            foreach (int row in rows)
+            {
+                float value = TreeModel.FeatureValue(column[row]);
+                counts[(FloatKey.Of(value) ^ int.MinValue) >>> FirstShift] += float.IsNaN(value) ? 0 : 1;
+            }
+
+            return;
+        }
+
+        // The key of NaN lies outside every interval.
+        (int[] lowers, int shift) = (Lowers, Shift);
+        var search = new KeySearch(lowers.AsSpan(1));
+        foreach (int row in rows)
+        {
+            int key = FloatKey.Of(TreeModel.FeatureValue(column[row]));
+            int interval = search.Rank(key);
+            uint part = (uint)(key - lowers[interval]) >> shift;
+            counts[(interval << StepBits) + (int)(part % (1 << StepBits))] += part < 1 << StepBits ? 1 : 0;
+        }
+    }
+}

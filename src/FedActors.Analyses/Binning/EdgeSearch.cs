@@ -1,0 +1,82 @@
+namespace FedActors.Analyses.Binning;
+
+/// <summary>
+/// The seed node's search for the bin edges of one column, from summed counts alone. It counts the values by the first 12 bits of
+/// their keys, and then subdivides intervals by five more bits per round. A column with few distinct values gets one bin for each;
+/// any other is cut at quantiles. An interval with a single row is never subdivided, which hides an outlier's exact value.
+/// </summary>
+/// <param name="Shift">The number of low key bits that the next round leaves open; negative when the search is complete.</param>
+/// <param name="Rows">The number of rows that have a value.</param>
+/// <param name="UsesQuantiles">Whether there are more occupied intervals than bins.</param>
+/// <param name="Packed">The intervals that can still become edges, as <see cref="KeyInterval"/> values.</param>
+internal sealed record EdgeSearch(int Feature, int Shift, long Rows, bool UsesQuantiles, byte[] Packed)
+{
+    public static EdgeSearch Start(int feature) => new(feature, EdgeQuery.FirstShift, 0, false, []);
+
+    [JsonIgnore]
+    public bool IsComplete => Shift < 0;
+
+    private KeyInterval[] Intervals => MemoryMarshal.Cast<byte, KeyInterval>(Packed).ToArray();
+
+    public EdgeQuery Ask() => new(Feature, Shift, [.. Intervals.Where(each => each.IsOpen != 0).Select(each => each.Lower)]);
+
+    /// <summary>The lower bounds of all bins but the first.</summary>
+    public float[] Edges() => [.. Intervals.Skip(1).Select(interval => FloatKey.ValueOf(interval.Lower))];
+
+    /// <param name="counts">The total of the answers to <see cref="Ask"/>.</param>
+    /// <param name="allRows">The number of training rows, including those without a value in this column.</param>
+    public EdgeSearch Update(ReadOnlySpan<long> counts, int bins, long allRows)
+    {
+        List<KeyInterval> intervals = Subdivide(counts);
+        long rows = Shift == EdgeQuery.FirstShift ? intervals.Sum(interval => interval.Count) : Rows;
+
+        // Missing values take one of the 256 codes of a byte.
+        bins = rows < allRows ? Math.Min(bins, byte.MaxValue) : bins;
+        bool usesQuantiles = UsesQuantiles || intervals.Count > bins;
+        long closedMax = usesQuantiles ? Math.Max(1, rows / (4 * bins)) : 1;
+        KeyInterval[] kept =
+        [
+            .. intervals.Where(interval => !usesQuantiles || HasQuantile(interval, bins, rows))
+                .Select(interval => interval with { IsOpen = Shift > 0 && interval.Count > closedMax ? interval.IsOpen : 0 }),
+        ];
+        int next = kept.Any(interval => interval.IsOpen != 0) ? Shift - EdgeQuery.StepBits : -1;
+        return new EdgeSearch(Feature, next, rows, usesQuantiles, MemoryMarshal.AsBytes(kept.AsSpan()).ToArray());
+    }
+
+    /// <summary>Whether a rank floor(j * rows / bins) lies in the interval.</summary>
+    private static bool HasQuantile(KeyInterval interval, int bins, long rows) =>
+        ((interval.Before * bins) + rows - 1) / rows * rows / bins < interval.Before + interval.Count;
+
+    private List<KeyInterval> Subdivide(ReadOnlySpan<long> counts)
+    {
+        bool isFirst = Shift == EdgeQuery.FirstShift;
+        int parts = isFirst ? counts.Length : 1 << EdgeQuery.StepBits;
+        var intervals = new List<KeyInterval>();
+        foreach (KeyInterval whole in isFirst ? [new KeyInterval(int.MinValue, 1, 0, 0)] : Intervals)
+        {
+            if (whole.IsOpen == 0)
+            {
+                intervals.Add(whole);
+                continue;
+            }
+
+            long before = whole.Before;
+            for (int part = 0; part < parts; before += counts[part++])
+            {
+                if (counts[part] > 0)
+                {
+                    intervals.Add(new KeyInterval(unchecked(whole.Lower + (part << Shift)), 1, before, counts[part]));
+                }
+            }
+
+            counts = counts[parts..];
+        }
+
+        return intervals;
+    }
+
+    /// <param name="IsOpen">1 if the next round subdivides the interval, otherwise 0.</param>
+    /// <param name="Before">The number of rows with smaller keys.</param>
+    [StructLayout(LayoutKind.Sequential)]
+    private readonly record struct KeyInterval(int Lower, int IsOpen, long Before, long Count);
+}

@@ -1,0 +1,108 @@
+using FedActors.Analyses.Histograms;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Boosting;
+
+/// <summary>The result of the first round: how many rows there are, and the classes or the magnitude of their labels.</summary>
+/// <param name="Rows">The number of training rows.</param>
+/// <param name="TestRows">The number of held-out rows that are scored; 0 if they are fewer than the disclosure threshold.</param>
+/// <param name="Classes">The number of training rows of each class; empty for regression.</param>
+/// <param name="LabelBound">For regression, a power of two that is at least four times the magnitude of every label.</param>
+/// <param name="MostRowsRepeat">Whether most rows have an identical row at their site, which makes test scores unreliable.</param>
+internal sealed record LabelCensus(long Rows, long TestRows, long[] Classes, double LabelBound, bool MostRowsRepeat)
+{
+    // Magnitudes are counted in steps of a factor of 16, which reveals little about an extreme label.
+    private const int StepBits = 4, ExponentMin = -64, ExponentMax = 52, Steps = ((ExponentMax - ExponentMin) / StepBits) + 1;
+
+    /// <summary>The mean label of the training rows. The first round of the edge search provides it.</summary>
+    public double? Mean { get; init; }
+
+    public static SumLayout Layout(TreeProblem problem) =>
+        new SumLayout().Fixed("rows", 3).Fixed("labels", problem.Classes > 0 ? problem.Classes : Steps);
+
+    public static void Answer(TreeProblem problem, ISiteData data, TrainingRows rows, SumWriter sum)
+    {
+        ReadOnlySpan<long> sizes = [rows.Training.Length, rows.Scored.Length, rows.Repeated];
+        sizes.CopyTo(sum.Integers("rows"));
+        Span<long> counts = sum.Integers("labels");
+        ReadOnlySpan<double> labels = data[problem.Label.Name];
+        if (problem.Classes > 0)
+        {
+            foreach (int row in rows.Training)
+            {
+                counts[(int)labels[row]]++;
+            }
+
+            return;
+        }
+
+        foreach (double label in labels)
+        {
+            counts[(Math.Clamp(Math.ILogB(label), ExponentMin, ExponentMax) - ExponentMin) / StepBits]++;
+        }
+    }
+
+    /// <summary>Returns the sum of the training labels in units of the gradient.</summary>
+    public static long SumOfLabels(ReadOnlySpan<double> labels, int[] rows, double bound)
+    {
+        long sum = 0;
+        double scale = (1 << BoostSetup.GradientBits) / bound;
+        foreach (int row in rows)
+        {
+            sum += (long)Math.Round((float)labels[row] * scale);
+        }
+
+        return sum;
+    }
+
+    /// <exception cref="AnalysisException">The labels do not allow training.</exception>
+    public static LabelCensus Read(TreeProblem problem, SumReader total)
+    {
+        long[] sizes = total.Integers("rows"), counts = total.Integers("labels");
+        int step = problem.Classes > 0 ? 0 : Array.FindLastIndex(counts, count => count > 0);
+        var census = new LabelCensus(
+            sizes[0], sizes[1] < problem.Study.CellMin ? 0 : sizes[1], problem.Classes > 0 ? counts : [],
+            Math.ScaleB(4, ExponentMin + ((step + 1) * StepBits)), 2 * sizes[2] > sizes[0] + sizes[1]);
+        string? problemFound = step == Steps - 1
+            ? $"\"{problem.Label.Name}\" has a value that is infinite or above 4.5e15 in magnitude. Correct or rescale the column."
+            : census.Obstacle(problem);
+        return problemFound is null ? census : throw new AnalysisException(problemFound);
+    }
+
+    /// <summary>Completes the setup with the class weights and XGBoost's base margins.</summary>
+    public BoostSetup SetupWith(TreeProblem problem, float[][] edges)
+    {
+        bool countsRows = problem.LeafRowsMin > 1;
+        if (problem.Classes == 0)
+        {
+            return new BoostSetup(edges, [(float)Mean!.Value], [], LabelBound, countsRows);
+        }
+
+        TreeOptions options = problem.Options;
+        int present = Classes.Count(rows => rows > 0);
+        float[] weights = [.. Classes.Select((rows, level) => (float)(options.ClassWeights.Count > 0 ? options.ClassWeights[level]
+            : options.BalancesClasses && rows > 0 ? (double)Rows / (present * rows) : 1))];
+        double[] masses = [.. Classes.Zip(weights, (rows, weight) => (double)rows * weight)];
+        double[] logs = [.. masses.Select(mass => Math.Log(mass > 0 ? mass / masses.Sum() : 1e-6))];
+        float[] margins = problem.Objective == TreeObjective.Logistic ? [(float)(logs[1] - logs[0])]
+            : [.. logs.Select(log => (float)(log - logs.Average()))];
+        return new BoostSetup(edges, margins, weights, Math.ScaleB(2, Math.ILogB(float.BitDecrement(weights.Max()))), countsRows);
+    }
+
+    private string? Obstacle(TreeProblem problem)
+    {
+        int cellMin = problem.Study.CellMin, rare = Array.FindIndex(Classes, rows => rows > 0 && rows < cellMin);
+        return Rows < problem.LeafRowsMin
+            ? $"there are fewer training rows than one leaf needs ({problem.LeafRowsMin}). Add rows, or lower data.csv.test-share."
+            : Rows > BoostSetup.RowsMax ? $"there are {Rows} training rows; the limit is {BoostSetup.RowsMax}."
+            : Classes.Count(rows => rows > 0) == 1
+            ? $"all training rows have the same class in \"{problem.Label.Name}\". Add a site that has another class."
+            : rare >= 0
+            ? $"the class \"{problem.Label.Levels![rare]}\" of \"{problem.Label.Name}\" has fewer than {cellMin} training rows at all "
+                + "sites together (node.policy.cell-min). Merge it with another class, or exclude its rows with data.where."
+            : TestRows == 0 && problem.Options.BestBy is not null
+            ? "run.best-by needs test rows, but too few are held out. Raise data.csv.test-share, and check that the sites' "
+                + "policies allow test scores."
+            : null;
+    }
+}

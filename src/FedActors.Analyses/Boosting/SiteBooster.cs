@@ -1,0 +1,131 @@
+using System.Numerics.Tensors;
+using FedActors.Analyses.Histograms;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Boosting;
+
+/// <summary>A site's part of training. It keeps the margins between queries, so that a query carries only the newest trees.</summary>
+internal sealed class SiteBooster(TreeProblem problem, TestMetrics metrics, ISiteData data)
+{
+    // A smaller shard costs more in separate histograms than its thread saves.
+    private const int ShardRowsMin = 1 << 15;
+
+    private readonly IRangeRunner _threads = data.Threads;
+    private BoostSetup? _setup;
+
+    // The training shards, followed by one shard with the test rows.
+    private Shard[] _shards = [];
+    private long[][] _partials = [];
+    private int _iteration = -1;
+    private (int Iteration, HistogramLayout Layout)? _layout;
+    private (int Step, long[] Values)? _noise;
+
+    /// <summary>Writes the requested sums. Returns false if the site lacks earlier trees and needs them resent.</summary>
+    public bool TryAnswer(LevelQuery query, Memory<long> sums)
+    {
+        if (!CatchUp(query))
+        {
+            Conceal(query.Step, sums.Span);
+            return false;
+        }
+
+        if (_layout?.Iteration != query.Iteration)
+        {
+            _layout = (query.Iteration, new HistogramLayout(problem, _setup!, query.Iteration));
+        }
+
+        HistogramLayout layout = _layout.Value.Layout;
+        int length = query.Nodes.Length / 2 * layout.Length;
+        if (query.Nodes.Length > 0)
+        {
+            AddHistograms(query, layout, sums[..length]);
+        }
+
+        if (query.AsksMetrics)
+        {
+            metrics.Add(_shards[^1], _setup!, sums.Span[length..]);
+        }
+
+        return true;
+    }
+
+    private bool CatchUp(LevelQuery query)
+    {
+        if (query.Iteration == _iteration)
+        {
+            return true;
+        }
+
+        // If the work below fails, the margins are undefined.
+        (int before, _iteration) = (_iteration, -1);
+        if (query is { Setup: { } setup, Ensemble: { } ensemble })
+        {
+            Tree[] trees = TreeCodec.Decode(ensemble);
+            (_shards, _setup) = _setup is null ? (Divide(setup), setup) : (_shards, _setup);
+            _threads.Run(_shards.Length, shard => _shards[shard].Restart(trees));
+        }
+        else if (query.Previous is { } previous && before >= 0 && query.Iteration == before + 1)
+        {
+            Tree[] trees = TreeCodec.Decode(previous);
+            _threads.Run(_shards.Length, shard => _shards[shard].Finish(trees));
+        }
+        else
+        {
+            return false;
+        }
+
+        _iteration = query.Iteration;
+        return true;
+    }
+
+    private Shard[] Divide(BoostSetup setup)
+    {
+        var rows = TrainingRows.Of(problem, data);
+        int count = Math.Clamp(rows.Training.Length / ShardRowsMin, 1, _threads.Width);
+        int Start(int shard) => (int)((long)rows.Training.Length * shard / count);
+        var shards = new Shard[count + 1];
+        _threads.Run(shards.Length, shard => shards[shard] = new Shard(
+            problem, setup, data, shard == count ? rows.Scored : rows.Training.AsMemory(Start(shard)..Start(shard + 1)))
+        {
+            SamplingKeys = rows.SamplingKeys,
+        });
+        _partials = [.. Enumerable.Repeat(Array.Empty<long>(), count - 1)];
+        return shards;
+    }
+
+    private void AddHistograms(LevelQuery query, HistogramLayout layout, Memory<long> histograms)
+    {
+        Tree[] growing = TreeCodec.Decode(query.Growing);
+        _threads.Run(_shards.Length - 1, shard =>
+        {
+            Span<long> target = histograms.Span;
+            if (shard < _partials.Length)
+            {
+                _partials[shard] = _partials[shard].Length < target.Length ? new long[target.Length] : _partials[shard];
+                target = _partials[shard].AsSpan(0, target.Length);
+                target.Clear();
+            }
+
+            _shards[shard].AddHistograms(query.Iteration, growing, query.Nodes, layout, target);
+        });
+        foreach (long[] partial in _partials)
+        {
+            TensorPrimitives.Add(histograms.Span, partial.AsSpan(0, histograms.Length), histograms.Span);
+        }
+    }
+
+    /// <summary>
+    /// Answers with random values. Zeros would give the seed node the sum of the other sites, and with the repeated query this
+    /// site's own histograms. A repeated task gets the same values, because one mask must never cover two answers.
+    /// </summary>
+    private void Conceal(int step, Span<long> sums)
+    {
+        if (_noise is not { } noise || noise.Step != step || noise.Values.Length != sums.Length)
+        {
+            _noise = noise = (step, new long[sums.Length]);
+            RandomNumberGenerator.Fill(MemoryMarshal.AsBytes(noise.Values.AsSpan()));
+        }
+
+        noise.Values.CopyTo(sums);
+    }
+}

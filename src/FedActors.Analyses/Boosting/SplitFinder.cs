@@ -1,0 +1,199 @@
+using FedActors.Analyses.Histograms;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Boosting;
+
+/// <summary>The fixed-point sums of some rows. <paramref name="Rows"/> is 0 if histograms have no counts.</summary>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct GradientSum(long Gradient, long Hessian, long Rows)
+{
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static GradientSum At(ReadOnlySpan<long> histogram, int at, int width) =>
+        new(histogram[at], histogram[at + 1], width > 2 ? histogram[at + 2] : 0);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static GradientSum operator +(GradientSum a, GradientSum b) =>
+        new(a.Gradient + b.Gradient, a.Hessian + b.Hessian, a.Rows + b.Rows);
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    public static GradientSum operator -(GradientSum a, GradientSum b) =>
+        new(a.Gradient - b.Gradient, a.Hessian - b.Hessian, a.Rows - b.Rows);
+}
+
+/// <summary>What the seed node knows about a node of a growing tree.</summary>
+/// <param name="Lower">The smallest weight that the monotone constraints of its ancestors allow.</param>
+/// <param name="Upper">The largest such weight.</param>
+[StructLayout(LayoutKind.Sequential)]
+internal readonly record struct NodeTotals(GradientSum Sum, float Lower, float Upper, long Depth);
+
+/// <summary>
+/// Finds the best split of a node. Gains are float32 and candidates are tried in XGBoost's order, so that ties resolve alike.
+/// Weights and gains are relative to the gradient bound, which keeps them in range for labels of any magnitude.
+/// </summary>
+internal sealed class SplitFinder(TreeProblem problem, BoostSetup setup)
+{
+    private const int OneAgainstRestMax = 3, ListedLevelsMax = 63;
+    private const double GradientUnit = 1.0 / (1 << BoostSetup.GradientBits), GainMin = 1e-6;
+
+    private readonly double _hessianUnit = setup.HessianUnit, _l2 = (float)problem.Options.L2;
+    private readonly long _hessianMin = (long)Math.Clamp(Math.Ceiling(problem.Options.MinChildWeight / setup.HessianUnit), 1, 4e18);
+    private readonly long _rowsMin = setup.CountsRows ? problem.LeafRowsMin : 0;
+    private readonly bool _isConstrained = problem.Monotone.Any(direction => direction != 0);
+    private NodeTotals _node;
+    private float _nodeScore, _bestGain;
+    private GradientSum _bestLeft;
+
+    /// <summary>Whether the rows could fill two leaves.</summary>
+    public bool CanSplit(NodeTotals node) =>
+        node.Depth < problem.Options.Depth && node.Sum.Hessian >= 2 * _hessianMin && node.Sum.Rows >= 2 * _rowsMin;
+
+    public TreeNode LeafOf(NodeTotals node) =>
+        TreeNode.Leaf((float)(Weight(node.Sum, node) * setup.GradientBound) * (float)problem.Options.LearningRate) with
+        {
+            Cover = (float)(node.Sum.Hessian * _hessianUnit),
+        };
+
+    /// <summary>Returns the best split without its child index, or null if no split has enough gain.</summary>
+    public (TreeNode Split, NodeTotals Left, NodeTotals Right)? Find(NodeTotals node, ReadOnlySpan<long> histogram, HistogramLayout layout)
+    {
+        (_node, _bestGain, _nodeScore) = (node, 0, Score(node.Sum, Weight(node.Sum, node)));
+        TreeNode best = TreeNode.Leaf(0);
+        foreach (int feature in layout.Features)
+        {
+            ReadOnlySpan<long> bins = histogram.Slice(layout.Offsets[feature], setup.BinsOf(problem, feature) * layout.Width);
+            best = (problem.Features[feature].Levels is null ? ScanNumbers(feature, bins, layout.Width)
+                : ScanLevels(feature, bins, layout.Width)) ?? best;
+        }
+
+        double square = setup.GradientBound * setup.GradientBound, gain = _bestGain * square;
+        if (gain <= GainMin * Math.Min(1, square) || gain < problem.Options.MinGain)
+        {
+            return null;
+        }
+
+        NodeTotals left = node with { Sum = _bestLeft, Depth = node.Depth + 1 }, right = left with { Sum = node.Sum - _bestLeft };
+        float middle = (Weight(left.Sum, node) + Weight(right.Sum, node)) / 2;
+        best = best with { Gain = (float)Math.Min(gain, float.MaxValue), Cover = LeafOf(node).Cover };
+        return problem.Monotone[best.Feature] switch
+        {
+            > 0 => (best, left with { Upper = middle }, right with { Lower = middle }),
+            < 0 => (best, left with { Lower = middle }, right with { Upper = middle }),
+            _ => (best, left, right),
+        };
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private TreeNode? ScanNumbers(int feature, ReadOnlySpan<long> bins, int width)
+    {
+        int direction = problem.Monotone[feature], firstRight = -1;
+        bool missingGoesLeft = false;
+        GradientSum below = default;
+        for (int at = 0; at < bins.Length; at += width)
+        {
+            below += GradientSum.At(bins, at, width);
+            firstRight = bins[at + 1] != 0 && Improves(below, direction) ? at + width : firstRight;
+        }
+
+        GradientSum left = _node.Sum;
+        for (int at = below == left ? 0 : bins.Length - width; at > 0; at -= width)
+        {
+            left -= GradientSum.At(bins, at, width);
+            if (bins[at + 1] != 0 && Improves(left, direction))
+            {
+                (firstRight, missingGoesLeft) = (at, true);
+            }
+        }
+
+        return firstRight < 0 ? null
+            : new TreeNode(feature, firstRight == bins.Length ? float.MaxValue : setup.Edges[feature][(firstRight / width) - 1], -1)
+            {
+                MissingGoesLeft = missingGoesLeft,
+            };
+    }
+
+    private TreeNode? ScanLevels(int feature, ReadOnlySpan<long> bins, int width)
+    {
+        var levels = new (float Weight, int Level, GradientSum Sum)[bins.Length / width];
+        GradientSum missing = _node.Sum;
+        for (int level = 0; level < levels.Length; level++)
+        {
+            GradientSum sum = GradientSum.At(bins, level * width, width);
+            (levels[level], missing) = ((FreeWeight(sum), level, sum), missing - sum);
+        }
+
+        (int Start, int Count, bool MissingGoesLeft)? best = null;
+        if (levels.Length <= OneAgainstRestMax)
+        {
+            foreach ((_, int level, GradientSum sum) in levels)
+            {
+                best = Improves(_node.Sum - sum, 0) ? (level, 1, true) : best;
+                best = Improves(_node.Sum - sum - missing, 0) ? (level, 1, false) : best;
+            }
+        }
+        else
+        {
+            levels.AsSpan().Sort((a, b) => a.Weight != b.Weight ? a.Weight.CompareTo(b.Weight) : a.Level - b.Level);
+            int steps = Math.Min(ListedLevelsMax, levels.Length - 1);
+            GradientSum left = _node.Sum;
+            for (int taken = 1; taken <= steps; taken++)
+            {
+                best = Improves(left -= levels[taken - 1].Sum, 0) ? (0, taken, true) : best;
+            }
+
+            left = default;
+            for (int taken = 1; taken <= steps; taken++)
+            {
+                best = Improves(left += levels[^taken].Sum, 0) ? (0, levels.Length - taken, false) : best;
+            }
+        }
+
+        return best is not { } split ? null : new TreeNode(feature, 0, -1)
+        {
+            MissingGoesLeft = split.MissingGoesLeft,
+            RightLevels = [.. levels.Skip(split.Start).Take(split.Count).Select(each => each.Level).Order()],
+        };
+    }
+
+    /// <summary>Records the candidate if it is valid and better than all before it.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private bool Improves(GradientSum left, int direction)
+    {
+        GradientSum right = _node.Sum - left;
+        if (left.Hessian < _hessianMin || right.Hessian < _hessianMin || left.Rows < _rowsMin || right.Rows < _rowsMin)
+        {
+            return false;
+        }
+
+        float gain = (_isConstrained ? ConstrainedScore(left, right, direction) : FreeScore(left) + FreeScore(right)) - _nodeScore;
+        if (gain <= _bestGain)
+        {
+            return false;
+        }
+
+        (_bestGain, _bestLeft) = (gain, left);
+        return true;
+    }
+
+    private float ConstrainedScore(GradientSum left, GradientSum right, int direction)
+    {
+        float leftWeight = Weight(left, _node), rightWeight = Weight(right, _node);
+        return direction * (rightWeight - leftWeight) < 0 ? float.NegativeInfinity
+            : Score(left, leftWeight) + Score(right, rightWeight);
+    }
+
+    private float Score(GradientSum sum, float weight) => !_isConstrained ? FreeScore(sum)
+        : -((2 * (float)(sum.Gradient * GradientUnit) * weight) + ((float)((sum.Hessian * _hessianUnit) + _l2) * (weight * weight)));
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private float FreeScore(GradientSum sum)
+    {
+        double gradient = sum.Gradient * GradientUnit;
+        return (float)(gradient * gradient) / (float)((sum.Hessian * _hessianUnit) + _l2);
+    }
+
+    private float Weight(GradientSum sum, NodeTotals bounds) =>
+        sum.Rows < _rowsMin ? 0 : Math.Clamp(FreeWeight(sum), bounds.Lower, bounds.Upper);
+
+    private float FreeWeight(GradientSum sum) =>
+        sum.Hessian < _hessianMin ? 0 : (float)(-sum.Gradient * GradientUnit / ((sum.Hessian * _hessianUnit) + _l2));
+}

@@ -1,0 +1,69 @@
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Boosting;
+
+/// <summary>
+/// Divides a site's rows into training and test rows. A row is held out by a hash of its values and the random seed, so the choice
+/// does not depend on its site or position. Identical rows, and the rows of one <c>data.csv.group</c>, stay together.
+/// </summary>
+internal sealed class TrainingRows
+{
+    private TrainingRows(TreeProblem problem, ISiteData data)
+    {
+        TreeOptions options = problem.Options;
+        Training = [.. Enumerable.Range(0, data.Rows)];
+        if (options is { TestShare: 0, RowShare: 1 })
+        {
+            return;
+        }
+
+        ulong[] contents = FoldDraw.ContentsOf(problem.Study with { Columns = [problem.Label, .. problem.Features] }, data);
+        ulong[] keys = NumberRepeats(contents, out int repeated);
+        SamplingKeys = options.RowShare < 1 ? keys : null;
+        if (options.TestShare > 0)
+        {
+            bool[] isHeldOut = Draw(contents, FoldScheme.GroupsOf(data), options.TestShare, problem.Study.Seed);
+            HeldOut = Array.FindAll(Training, row => isHeldOut[row]);
+            Training = Array.FindAll(Training, row => !isHeldOut[row]);
+            (Scored, Repeated) = (data.Permits(SitePermissions.TestScores) ? HeldOut : [], repeated);
+        }
+    }
+
+    public int[] Training { get; }
+
+    public int[] HeldOut { get; } = [];
+
+    /// <summary>The held-out rows, or none if the site's policy does not allow test scores.</summary>
+    public int[] Scored { get; } = [];
+
+    /// <summary>The number of rows that equal an earlier row; 0 if no rows are held out.</summary>
+    public int Repeated { get; }
+
+    /// <summary>A distinct hash for each row, or null without row sampling.</summary>
+    public ulong[]? SamplingKeys { get; }
+
+    public static TrainingRows Of(TreeProblem problem, ISiteData data) =>
+        data.Cached((typeof(TrainingRows), problem.Label.Name, problem.Options.TestShare, problem.Options.RowShare),
+            () => new TrainingRows(problem, data));
+
+    private static bool[] Draw(ulong[] contents, int[] groups, double share, ulong seed)
+    {
+        var units = new ulong[groups.Length == 0 ? 0 : groups.Max() + 1];
+        for (int row = 0; row < groups.Length; row++)
+        {
+            units[groups[row]] += contents[row];
+        }
+
+        ulong salt = RowFingerprints.Mix(seed + 2), limit = (ulong)Math.ScaleB(share, 53);
+        return Array.ConvertAll(groups, group => RowFingerprints.Mix(units[group] + salt) >> 11 < limit);
+    }
+
+    private static ulong[] NumberRepeats(ulong[] contents, out int repeated)
+    {
+        var seen = new Dictionary<ulong, uint>(contents.Length);
+        ulong[] keys = Array.ConvertAll(
+            contents, content => RowFingerprints.Mix(content + CollectionsMarshal.GetValueRefOrAddDefault(seen, content, out _)++));
+        repeated = contents.Length - seen.Count;
+        return keys;
+    }
+}

@@ -1,0 +1,106 @@
+using FedActors.Analyses.Binning;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Histograms;
+
+/// <summary>One byte per row that holds up to 256 consecutive bins of a feature. Code 255 means "none" unless all 256 are bins.</summary>
+internal readonly record struct BinSlot(int Feature, int FirstBin, int Bins);
+
+/// <summary>Some rows of a site with each feature replaced by its bin, stored by column for splits and by group for histograms.</summary>
+internal sealed class BinnedRows
+{
+    /// <summary>The histograms of this many slots fit the first-level cache.</summary>
+    public const int GroupSlots = 7;
+
+    private const int SlotBins = byte.MaxValue;
+
+    private readonly List<BinSlot> _slots = [];
+    private readonly List<byte[]> _codes = [];
+
+    public BinnedRows(TreeProblem problem, BoostSetup setup, ISiteData data, ReadOnlySpan<int> rows)
+    {
+        (Count, Narrow, Wide) = (rows.Length, new byte[]?[problem.Features.Count], new ushort[]?[problem.Features.Count]);
+        var bins = new ushort[Count];
+        foreach ((int feature, StudyColumn column) in problem.Features.Index())
+        {
+            int count = setup.BinsOf(problem, feature);
+            Encode(data[column.Name], rows, column.Levels is null ? setup.Edges[feature] : null, count, bins);
+            if (count <= SlotBins || (count == SlotBins + 1 && !bins.Contains((ushort)count)))
+            {
+                Narrow[feature] = AddSlot(new BinSlot(feature, 0, count), bins);
+                continue;
+            }
+
+            Wide[feature] = [.. bins];
+            for (int first = 0; first < count; first += SlotBins)
+            {
+                AddSlot(new BinSlot(feature, first, Math.Min(SlotBins, count - first)), bins);
+            }
+        }
+    }
+
+    public int Count { get; }
+
+    public IReadOnlyList<BinSlot> Slots => _slots;
+
+    /// <summary>The codes of each feature that has a single slot; otherwise null.</summary>
+    public byte[]?[] Narrow { get; }
+
+    /// <summary>The bins of each feature that has several slots, with the number of bins for a missing value; otherwise null.</summary>
+    public ushort[]?[] Wide { get; }
+
+    public int Groups => (_slots.Count + GroupSlots - 1) / GroupSlots;
+
+    /// <summary>For each row, one word per group of slots. The first slot of a group is the lowest byte.</summary>
+    public ulong[] Words => field ??= Interleave();
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private static void Encode(ReadOnlySpan<double> column, ReadOnlySpan<int> rows, float[]? edges, int missing, Span<ushort> bins)
+    {
+        var search = new KeySearch(Array.ConvertAll(edges ?? [], FloatKey.Of));
+        for (int i = 0; i < rows.Length; i++)
+        {
+            double cell = column[rows[i]];
+            bins[i] = (ushort)(edges is null ? (cell >= 0 && cell < missing ? (int)cell : missing)
+                : double.IsNaN(cell) ? missing : search.Rank(FloatKey.Of(TreeModel.FeatureValue(cell))));
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private byte[] AddSlot(BinSlot slot, ushort[] bins)
+    {
+        var codes = new byte[bins.Length];
+        for (int i = 0; i < codes.Length; i++)
+        {
+            uint code = (uint)(bins[i] - slot.FirstBin);
+            codes[i] = code < (uint)slot.Bins ? (byte)code : byte.MaxValue;
+        }
+
+        _slots.Add(slot);
+        _codes.Add(codes);
+        return codes;
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private ulong[] Interleave()
+    {
+        const int Block = 1024;
+        int groups = Groups;
+        var words = new ulong[(long)Count * groups];
+        for (int start = 0; start < Count; start += Block)
+        {
+            for (int slot = 0; slot < _codes.Count; slot++)
+            {
+                ReadOnlySpan<byte> codes = _codes[slot].AsSpan(start, Math.Min(Block, Count - start));
+                Span<ulong> target = words.AsSpan((start * groups) + (slot / GroupSlots));
+                int shift = 8 * (slot % GroupSlots);
+                for (int i = 0; i < codes.Length; i++)
+                {
+                    target[i * groups] |= (ulong)codes[i] << shift;
+                }
+            }
+        }
+
+        return words;
+    }
+}

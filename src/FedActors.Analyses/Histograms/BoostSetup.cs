@@ -1,0 +1,31 @@
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Histograms;
+
+/// <summary>The values that are fixed before the first tree. Sites receive them once, and again after a restart.</summary>
+/// <param name="Edges">For each feature, the lower bounds of all bins but the first; empty for a category.</param>
+/// <param name="ClassWeights">One weight per class; empty for regression.</param>
+/// <param name="GradientBound">A power of two that no weighted gradient exceeds in magnitude.</param>
+/// <param name="CountsRows">Whether histograms have a row count in each bin.</param>
+internal sealed record BoostSetup(float[][] Edges, float[] BaseMargins, float[] ClassWeights, double GradientBound, bool CountsRows)
+{
+    /// <summary>A gradient is an integer of at most 2^30 in magnitude, and a Hessian one of at most 2^29.</summary>
+    public const int GradientBits = 30, HessianBits = GradientBits - 1;
+
+    /// <summary>The number of rows up to which no int64 sum of gradients or Hessians can overflow.</summary>
+    public const long RowsMax = long.MaxValue >> GradientBits;
+
+    /// <summary>The value of a gradient of 1 in fixed point.</summary>
+    [JsonIgnore]
+    public double GradientUnit => Math.ScaleB(GradientBound, -GradientBits);
+
+    /// <summary>The value of a Hessian of 1 in fixed point. Hessians are 1 in regression, and otherwise at most half the bound.</summary>
+    [JsonIgnore]
+    public double HessianUnit => ClassWeights.Length == 0 ? Math.ScaleB(1, -HessianBits) : GradientUnit;
+
+    /// <summary>The number of int64 values per bin: gradient, Hessian and, if needed, row count.</summary>
+    [JsonIgnore]
+    public int Width => CountsRows ? 3 : 2;
+
+    public int BinsOf(TreeProblem problem, int feature) => problem.Features[feature].Levels?.Count ?? Edges[feature].Length + 1;
+}

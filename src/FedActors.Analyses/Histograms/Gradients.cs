@@ -1,0 +1,93 @@
+using System.Numerics;
+using FedActors.Analyses.TreeModels;
+
+namespace FedActors.Analyses.Histograms;
+
+/// <summary>
+/// Computes each row's gradient and Hessian and rounds them to integers, which makes sums independent of how rows are divided.
+/// Only IEEE 754 basic operations are used, so every processor gives the same bits.
+/// </summary>
+internal static class Gradients
+{
+    /// <summary>Arrays are padded to a multiple of this length, which every vector width divides.</summary>
+    public const int Padding = 16;
+
+    /// <param name="labels">Each row's number or class.</param>
+    /// <param name="weights">Each row's weight divided by the gradient unit.</param>
+    /// <param name="pairs">For each output and row, receives the Hessian in the high half and the gradient in the low half.</param>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    public static void Compute(TreeObjective objective, float[][] margins, float[] labels, float[] weights, ulong[][] pairs)
+    {
+        Span<Vector<float>> shares = stackalloc Vector<float>[margins.Length];
+        for (int row = 0; row < labels.Length; row += Vector<float>.Count)
+        {
+            Vector<float> label = new(labels, row), weight = new(weights, row), margin = new(margins[0], row);
+            if (objective == TreeObjective.SquaredError)
+            {
+                Store((margin - label) * weight, new Vector<float>(1 << BoostSetup.HessianBits), pairs[0], row);
+            }
+            else if (objective == TreeObjective.Logistic)
+            {
+                Vector<float> p = Vector<float>.One / (Vector<float>.One + Exp(-margin));
+                Store((p - label) * weight, p * (Vector<float>.One - p) * weight, pairs[0], row);
+            }
+            else
+            {
+                Vector<float> sum = Exponentials(margins, row, shares);
+                for (int output = 0; output < shares.Length; output++)
+                {
+                    Vector<float> p = shares[output] / sum;
+                    Vector<float> isClass = Vector<float>.One & Vector.Equals<float>(label, new Vector<float>(output));
+                    Store((p - isClass) * weight, (p + p) * (Vector<float>.One - p) * weight, pairs[output], row);
+                }
+            }
+        }
+    }
+
+    /// <summary>The exponential function, within about one unit in the last place for arguments from -80 to 80.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    internal static Vector<float> Exp(Vector<float> x)
+    {
+        // exp(x) = 2^n exp(r), where r = x - n ln 2. The first part of ln 2 has few enough bits for an exact product.
+        x = Vector.ClampNative(x, new Vector<float>(-80), new Vector<float>(80));
+        Vector<float> n = Vector.Round(x * 1.44269504f), r = x - (n * 0.693145752f) - (n * 1.42860677e-6f);
+        Vector<float> series = (r * (1f / 5040)) + new Vector<float>(1f / 720);
+        series = (series * r) + new Vector<float>(1f / 120);
+        series = (series * r) + new Vector<float>(1f / 24);
+        series = (series * r) + new Vector<float>(1f / 6);
+        series = (series * r) + new Vector<float>(0.5f);
+        series = (series * r * r) + r + Vector<float>.One;
+        return Vector.AsVectorSingle(Vector.AsVectorInt32(series) + (Vector.ConvertToInt32Native(n) << 23));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector<float> Exponentials(float[][] margins, int row, Span<Vector<float>> shares)
+    {
+        Vector<float> max = new(margins[0], row), sum = Vector<float>.Zero;
+        for (int output = 1; output < shares.Length; output++)
+        {
+            max = Vector.MaxNative(max, new Vector<float>(margins[output], row));
+        }
+
+        for (int output = 0; output < shares.Length; output++)
+        {
+            sum += shares[output] = Exp(new Vector<float>(margins[output], row) - max);
+        }
+
+        return sum;
+    }
+
+    // The clamps enforce the bounds that rule out overflow. A Hessian is at least 1, so a bin is empty only if its sum is 0.
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Store(Vector<float> gradient, Vector<float> hessian, ulong[] pairs, int row)
+    {
+        Vector<float> bound = new(1 << BoostSetup.GradientBits), hessianMax = new(1 << BoostSetup.HessianBits);
+        Vector.Widen(Integers(Vector.ClampNative(gradient, -bound, bound)), out Vector<ulong> g0, out Vector<ulong> g1);
+        Vector.Widen(Integers(Vector.ClampNative(hessian, Vector<float>.One, hessianMax)), out Vector<ulong> h0, out Vector<ulong> h1);
+        (g0 | (h0 << 32)).CopyTo(pairs, row);
+        (g1 | (h1 << 32)).CopyTo(pairs, row + Vector<ulong>.Count);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static Vector<uint> Integers(Vector<float> values) => Vector.AsVectorUInt32(Vector.ConvertToInt32Native(Vector.Round(values)));
+}

@@ -1,0 +1,177 @@
+using System.Runtime.Intrinsics;
+using System.Runtime.Intrinsics.X86;
+
+namespace FedActors.Analyses.Histograms;
+
+/// <summary>
+/// Sums the gradients of a node's rows by bin. It gathers a chunk of rows once and then passes over it for each group of features,
+/// so that the bins being updated stay in the first-level cache. One 128-bit addition updates gradient, Hessian and count.
+/// </summary>
+internal sealed unsafe class HistogramBuilder
+{
+    private const int ChunkRows = 4096, Lookahead = 16, CacheLine = 64;
+
+    // One more than the codes of a byte, so that equal codes of different slots fall into different cache sets.
+    private const int SlotStride = 257, GroupStride = SlotStride * BinnedRows.GroupSlots;
+
+    // The count shares a word with the Hessian. The cells are emptied before the sum of Hessians can reach the count's bits.
+    private const int BatchBits = 16, CountShift = BoostSetup.HessianBits + BatchBits + 1;
+
+    private readonly BinnedRows _rows;
+    private readonly int _groups;
+
+    // The pointers address this array, which is pinned.
+    private readonly byte[] _memory;
+    private readonly Vector128<long>* _cells;
+    private readonly Vector128<long>* _chunkPairs;
+    private readonly ulong* _chunkWords;
+
+    public HistogramBuilder(BinnedRows rows)
+    {
+        (_rows, _groups) = (rows, rows.Groups);
+        int bytes = (((_groups * GroupStride) + ChunkRows) * sizeof(Vector128<long>)) + (_groups * ChunkStride * sizeof(ulong));
+        _memory = GC.AllocateArray<byte>(bytes + CacheLine, pinned: true);
+        _chunkPairs = (Vector128<long>*)(((nuint)Unsafe.AsPointer(ref _memory[0]) + CacheLine - 1) & ~(nuint)(CacheLine - 1));
+        _cells = _chunkPairs + ChunkRows;
+        _chunkWords = (ulong*)(_cells + (_groups * GroupStride));
+    }
+
+    private static int ChunkStride => ChunkRows + 24;
+
+    /// <summary>Adds the sums of some rows to a histogram.</summary>
+    /// <param name="rows">Indices into the binned rows.</param>
+    /// <param name="pairs">For every row, the Hessian in the high half and the gradient in the low half, or 0 to skip it.</param>
+    public void Add(ReadOnlySpan<int> rows, ulong[] pairs, HistogramLayout layout, Span<long> histogram)
+    {
+        for (int start = 0; start < rows.Length; start += ChunkRows)
+        {
+            int end = Math.Min(start + ChunkRows, rows.Length), count = Gather(rows[start..], end - start, pairs);
+            for (int group = 0; group < _groups; group++)
+            {
+                int slots = Math.Min(BinnedRows.GroupSlots, _rows.Slots.Count - (group * BinnedRows.GroupSlots));
+                Accumulate((byte*)(_chunkWords + (group * ChunkStride)), _chunkPairs, count, _cells + (group * GroupStride), slots);
+            }
+
+            if (end == rows.Length || end % (1 << BatchBits) == 0)
+            {
+                Drain(layout, histogram);
+            }
+        }
+
+        GC.KeepAlive(_memory);
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private static void Accumulate(byte* codes, Vector128<long>* pairs, int count, Vector128<long>* cells, int slots)
+    {
+        Vector128<long>* end = pairs + count;
+        if (slots == BinnedRows.GroupSlots)
+        {
+            for (; pairs < end; pairs++, codes += sizeof(ulong))
+            {
+                Vector128<long> pair = *pairs;
+                Bump(cells, codes, 0, pair);
+                Bump(cells, codes, 1, pair);
+                Bump(cells, codes, 2, pair);
+                Bump(cells, codes, 3, pair);
+                Bump(cells, codes, 4, pair);
+                Bump(cells, codes, 5, pair);
+                Bump(cells, codes, 6, pair);
+            }
+        }
+
+        for (; pairs < end; pairs++, codes += sizeof(ulong))
+        {
+            Vector128<long> pair = *pairs;
+            for (int slot = 0; slot < slots; slot++)
+            {
+                Bump(cells, codes, slot, pair);
+            }
+        }
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void Bump(Vector128<long>* cells, byte* codes, nint slot, Vector128<long> pair)
+    {
+        byte* cell = (byte*)cells + ((nuint)codes[slot] << 4);
+        *(Vector128<long>*)(cell + (slot * SlotStride * 16)) = pair + *(Vector128<long>*)(cell + (slot * SlotStride * 16));
+    }
+
+    [MethodImpl(MethodImplOptions.AggressiveInlining)]
+    private static void AddCell(Span<long> histogram, int at, int width, Vector128<long> cell)
+    {
+        histogram[at] += cell[0];
+        histogram[at + 1] += cell[1] & ((1L << CountShift) - 1);
+        if (width > 2)
+        {
+            histogram[at + 2] += cell[1] >>> CountShift;
+        }
+    }
+
+    /// <summary>Copies the first rows into the chunk, and returns how many of them are sampled.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization | MethodImplOptions.NoInlining)]
+    private int Gather(ReadOnlySpan<int> rows, int length, ulong[] allPairs)
+    {
+        Vector128<long> one = Vector128.Create(0, 1L << CountShift);
+        Vector128<long>* chunkPairs = _chunkPairs;
+        ulong* chunkWords = _chunkWords;
+        nint groups = _groups, count = 0, prefetched = rows.Length - Lookahead;
+        fixed (ulong* words = _rows.Words, pairs = allPairs)
+        fixed (int* indices = rows)
+        {
+            for (nint i = 0; i < length; i++)
+            {
+                if (Sse.IsSupported && i < prefetched)
+                {
+                    nint ahead = indices[i + Lookahead];
+                    Sse.Prefetch0(words + (ahead * groups));
+                    Sse.Prefetch0(words + (ahead * groups) + groups - 1);
+                    Sse.Prefetch0(pairs + ahead);
+                }
+
+                nint row = indices[i];
+                ulong* from = words + (row * groups), end = from + groups;
+                for (ulong* to = chunkWords + count; from < end; to += ChunkStride)
+                {
+                    *to = *from++;
+                }
+
+                chunkPairs[count] = Vector128.WidenLower(Vector128.CreateScalarUnsafe(pairs[row]).AsInt32()) + one;
+                count += pairs[row] != 0 ? 1 : 0;
+            }
+        }
+
+        return (int)count;
+    }
+
+    /// <summary>Adds the cells to the histogram and clears them.</summary>
+    [MethodImpl(MethodImplOptions.AggressiveOptimization)]
+    private void Drain(HistogramLayout layout, Span<long> histogram)
+    {
+        int width = layout.Width;
+        Vector128<long> total = default;
+        for (int code = 0; code <= byte.MaxValue; code++)
+        {
+            total += _cells[code];
+        }
+
+        AddCell(histogram, 0, width, total);
+        for (int index = 0; index < _rows.Slots.Count; index++)
+        {
+            BinSlot slot = _rows.Slots[index];
+            var cells = new Span<Vector128<long>>(_cells + (index * SlotStride), slot.Bins);
+            if (layout.Offsets[slot.Feature] is >= 0 and var offset)
+            {
+                int at = offset + (slot.FirstBin * width);
+                foreach (Vector128<long> cell in cells)
+                {
+                    AddCell(histogram, at, width, cell);
+                    at += width;
+                }
+            }
+
+            cells.Clear();
+            _cells[(index * SlotStride) + byte.MaxValue] = default;
+        }
+    }
+}
