@@ -224,11 +224,11 @@ public abstract class CohortClient : IDisposable
             SecAggRule.BadSignature.Require(
                 _verifier.Verify(one.Slot, text, one.Signature),
                 $"Slot {one.Slot} did not sign the list of {_survivors.Count} survivors that slot {Slot} signed: the server "
-                + "sent different lists to different clients.");
+                + $"sent different lists to different clients.");
         }
 
         SecAggRule.TooFew.Require(
             signed.Count == signers, $"Only {signed.Count} survivors signed the list; {signers} of {_advertised.Length} are "
-                + "required.");
+                + $"required.");
     }
 }

@@ -92,7 +92,7 @@ internal static class SlotList
             SecAggRule.UnknownSlot.Require(slot >= 0 && slot < end, $"{what} names slot {slot}; valid slots are 0 to {end - 1}.");
             SecAggRule.Duplicate.Require(slot != last, $"{what} names slot {slot} twice.");
             SecAggRule.Unordered.Require(slot > last, $"{what} names slot {slot} after {last}; slots must be in ascending "
-                + "order.");
+                + $"order.");
             last = slot;
         }
     }

@@ -88,7 +88,7 @@ internal abstract class CohortServer
         SecAggRule.UnknownSlot.Require(
             shares.Shares.Select(share => share.Slot).SequenceEqual(neighbours),
             $"Slot {shares.Slot} sent {shares.Shares.Count} shares; expected one for each of its {neighbours.Count} neighbours, "
-            + "in ascending order.");
+            + $"in ascending order.");
         SecAggRule.WrongLength.Require(
             shares.Shares.All(share => share.Bytes.Length == SealedShare.Length),
             $"An encrypted share of slot {shares.Slot} does not have the required {SealedShare.Length} bytes.");
@@ -131,7 +131,7 @@ internal abstract class CohortServer
         SecAggRule.Late.Require(
             Stage <= SecAggStage.Masking,
             $"The update of slot {slot} arrived too late, at stage {Stage}; the list of survivors is final, and the slot is "
-            + "treated as a drop-out.");
+            + $"treated as a drop-out.");
         Participant participant = RequireSender(slot, SecAggStage.Masking, Context);
         long length = (long)body.Length * sizeof(float), wanted = (long)Setting.BodyValues * sizeof(float);
         SecAggRule.WrongLength.Require(
@@ -172,7 +172,7 @@ internal abstract class CohortServer
         Close(SecAggStage.Signing, signatures.Length, signers, "survivors signed", () => SecAggRule.TooFew.Require(
             isOpenable,
             $"{signatures.Length} survivors signed in round {Setting.Round} attempt {Setting.Attempt}, but they do not hold "
-            + "enough shares to unmask the sum. The attempt was aborted; nothing was revealed."));
+            + $"enough shares to unmask the sum. The attempt was aborted; nothing was revealed."));
         Signatures = signatures[..signers];
     }
 
@@ -252,7 +252,7 @@ internal abstract class CohortServer
         {
             SecAggRule.TooFew.Require(
                 count >= least, $"Only {count} {what} in round {Setting.Round} attempt {Setting.Attempt}; at least {least} are "
-                    + "required. The attempt was aborted; nothing was revealed.");
+                    + $"required. The attempt was aborted; nothing was revealed.");
             further?.Invoke();
             return Stage = stage + 1;
         });

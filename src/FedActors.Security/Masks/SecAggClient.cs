@@ -108,7 +108,7 @@ internal sealed class SecAggClient(
         int wrong = request.Alive.Where(slot => !survivors.Contains(slot)).Concat(request.Dropped.Where(survivors.Contains)).FirstOrDefault(-1);
         SecAggRule.BothSecrets.Require(
             wrong < 0, $"The request lists slot {wrong} as {(survivors.Contains(wrong) ? "dropped" : "surviving")}, which "
-                + "contradicts the signed list of survivors.");
+                + $"contradicts the signed list of survivors.");
     }
 
     private protected override RevealedShares Open(UnmaskRequest request) => Answer(

@@ -78,7 +78,7 @@ internal sealed class MaskedPart : IDisposable
         SecAggRule.WrongLength.Require(
             advertised.Count == share.Certificates.Count,
             $"There are {advertised.Count} keys and {share.Certificates.Count} certificates; each key needs exactly one "
-            + "certificate.");
+            + $"certificate.");
         for (int i = 0; i < advertised.Count; i++)
         {
             _book.Note(advertised[i].Slot, share.Certificates[i], out string? refusal);
