@@ -1,13 +1,13 @@
 namespace FedActors.Core;
 
 /// <summary>
-/// What an immutable record has computed of itself. It holds for one object: a copy made by <c>with</c> computes its own. It is no part of what makes two
-/// records equal.
+/// A value that an immutable record caches about itself. The cache is tied to one instance, so a copy made by <c>with</c>
+/// recomputes it. It does not affect record equality.
 /// </summary>
 internal struct Cached<TValue> : IEquatable<Cached<TValue>>
     where TValue : class
 {
-    // One reference, so that threads see all of it or nothing.
+    // Owner and value share one reference, so that other threads see them change atomically.
     private Tuple<object, TValue>? _known;
 
     public readonly TValue? Of(object owner) => ReferenceEquals(_known?.Item1, owner) ? _known!.Item2 : null;

@@ -2,7 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace FedActors.Core;
 
-/// <summary>Conditions that only our own bug can break; checked in release builds too.</summary>
+/// <summary>Asserts conditions that only a bug in this program can violate. They are also checked in release builds.</summary>
 internal static class Invariant
 {
     public static void Require(
@@ -17,10 +17,10 @@ internal static class Invariant
     }
 }
 
-/// <summary>A condition that the program itself guarantees did not hold: a bug, never a user's mistake.</summary>
+/// <summary>An internal invariant was violated. This is always a bug, never a user error.</summary>
 internal sealed class InvariantBrokenException(string message) : Exception(message);
 
-/// <summary>A message that is put together only where something does not hold.</summary>
+/// <summary>An interpolated message that is formatted only if the condition is false.</summary>
 [InterpolatedStringHandler]
 internal ref struct MessageUnless
 {

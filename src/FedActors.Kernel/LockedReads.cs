@@ -2,7 +2,7 @@ namespace FedActors.Core;
 
 internal static class LockedReads
 {
-    /// <summary>What can be read while nobody writes.</summary>
+    /// <summary>Calls <paramref name="read"/> while holding the lock.</summary>
     public static T Read<T>(this Lock gate, Func<T> read)
     {
         lock (gate)

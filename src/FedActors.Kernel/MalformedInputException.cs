@@ -1,10 +1,10 @@
 namespace FedActors.Core;
 
 /// <summary>
-/// Data from outside (a data set, a model file, a journal) is missing, damaged or unusable. The command line ends with exit code 3.
+/// External data (a data set, a model file, a journal) is missing, damaged or unusable. The command line exits with code 3.
 /// </summary>
-/// <param name="source">The file, or whatever else names the thing.</param>
-/// <param name="message">What was found, what is allowed, and the fix, as sentences; the place (line, column, offset) first.</param>
+/// <param name="source">The file or other source of the data.</param>
+/// <param name="message">The location (line, column, offset), followed by what was found, what is allowed, and the fix.</param>
 internal class MalformedInputException(string source, string message) : Exception(ShownText.WithSource(source, message))
 {
     public string Origin { get; } = source;

@@ -2,45 +2,47 @@
 
 namespace FedActors.Core;
 
-/// <summary>Bugs that exist only in the test build which shows that chaos runs find them; one at a time is selected.</summary>
+/// <summary>
+/// Deliberate bugs, compiled only into the test build that verifies that chaos runs detect them. One is enabled at a time.
+/// </summary>
 internal enum PlantedBug
 {
     None,
 
-    /// <summary>The journal takes records of an epoch that no longer leads.</summary>
+    /// <summary>The journal accepts records from a stale epoch.</summary>
     EpochNotFenced,
 
-    /// <summary>An aggregator that resumes goes on from the first model.</summary>
+    /// <summary>A resumed aggregator continues from the initial model.</summary>
     ResumeForgetsModel,
 
-    /// <summary>A round all of whose slots have settled closes without its quorum.</summary>
+    /// <summary>A round closes without a quorum once all its slots have settled.</summary>
     QuorumOnlyAtDeadline,
 
-    /// <summary>A late update counts although the same work is asked for again, and counts again then.</summary>
+    /// <summary>A late update is counted although the same work has been requested again, so it is counted twice.</summary>
     LateCountsAgain,
 
-    /// <summary>The sum of a failed attempt goes on into the next one.</summary>
+    /// <summary>The sum of a failed attempt is carried into the next attempt.</summary>
     SumOutlivesAttempt,
 
-    /// <summary>A standby that takes over from a leader that is gone keeps its epoch.</summary>
+    /// <summary>A standby that takes over from a failed leader keeps that leader's epoch.</summary>
     TakeOverKeepsEpoch,
 
     /// <summary>A new leader reads the journal without its last round.</summary>
     LeaderReadsStale,
 
-    /// <summary>An aggregator whose seed leads no more folds and answers on.</summary>
+    /// <summary>An aggregator keeps adding and answering updates after its seed node has stepped down.</summary>
     StepDownIgnored,
 
-    /// <summary>A centre does not offer a late update again whose sum was lost with its leader.</summary>
+    /// <summary>A site does not offer a late update again after a failover has lost the sum that contained it.</summary>
     LentIsForgotten,
 
     /// <summary>A site gives a finished training to every run that has a task with the same round and slot.</summary>
     TrainingsKeyedWithoutRun,
 
-    /// <summary>A seed pauses all runs while one is paused.</summary>
+    /// <summary>A seed node pauses all runs while one is paused.</summary>
     PauseHoldsAllRuns,
 
-    /// <summary>A seed stops all runs when one fails.</summary>
+    /// <summary>A seed node stops all runs when one fails.</summary>
     FailureStopsAllRuns,
 
     /// <summary>The training queue starts one task more than it has slots.</summary>
@@ -49,7 +51,7 @@ internal enum PlantedBug
     /// <summary>The training queue prefers the run that has trained most.</summary>
     BusiestRunFirst,
 
-    /// <summary>A run begins although another run of its privacy population is under way.</summary>
+    /// <summary>A run starts although another run of its privacy population is in progress.</summary>
     PrivacyTurnsIgnored,
 
     /// <summary>A run counts only its own entries of the population's ledger.</summary>

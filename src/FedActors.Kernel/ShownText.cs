@@ -3,11 +3,11 @@ using System.Xml;
 
 namespace FedActors.Core;
 
-/// <summary>Texts of others, such as names and reasons, as messages, tables and pages show them.</summary>
+/// <summary>Prepares untrusted text, such as names and reasons, for display in messages, tables and pages.</summary>
 internal static class ShownText
 {
-    /// <summary>The text, or its beginning where it is longer: no letter, emoji or surrogate pair is cut in two.</summary>
-    /// <param name="ending">What follows where something is left out.</param>
+    /// <summary>Truncates the text to the maximum length without splitting a character, emoji or surrogate pair.</summary>
+    /// <param name="ending">The suffix that is appended if the text was truncated.</param>
     public static string Shorten(string text, int lengthMax, string ending = "...")
     {
         if (text.Length <= lengthMax)
@@ -21,18 +21,21 @@ internal static class ShownText
             end = next;
         }
 
-        // A single letter can be as long as its writer likes: marks pile up without end.
+        // One text element can be arbitrarily long, because it may have any number of combining marks.
         end = end > 0 ? end : char.IsHighSurrogate(text[lengthMax - 1]) ? lengthMax - 1 : lengthMax;
         return text[..end] + ending;
     }
 
-    /// <summary>One line that cannot steer a terminal: shortened, and with that sign in the place of each control character.</summary>
+    /// <summary>
+    /// Returns one line that is safe for a terminal: truncated, with each control character replaced by
+    /// <paramref name="instead"/>.
+    /// </summary>
     public static string OneLine(string text, int lengthMax, char instead) =>
         string.Concat(Shorten(text, lengthMax, " ...").Select(c => char.IsControl(c) || c is '\u2028' or '\u2029' ? instead : c));
 
     /// <summary>
-    /// A message about a file. Control characters in its name are shown as escapes: mostly they are what a configuration's quotes have made of
-    /// a path such as data\new.csv.
+    /// Prefixes a message with a file name. Control characters in the name are escaped; they usually come from a quoted path
+    /// such as data\new.csv in a configuration file.
     /// </summary>
     internal static string WithSource(string source, string message)
     {
@@ -49,11 +52,13 @@ internal static class ShownText
             _ when char.IsControl(c) => $"\\u{(int)c:x4}",
             _ => $"{c}",
         }));
-        return $"{visible}: {message.Replace(source, visible, StringComparison.Ordinal)} The name has control characters; "
-            + "if backslashes in a configuration have become them, write the path with / instead.";
+        return $"{visible}: {message.Replace(source, visible, StringComparison.Ordinal)} The name has control characters; if "
+            + "they come from backslashes in a configuration file, write the path with / instead.";
     }
 
-    /// <summary>The text for HTML and XML: their marks escaped, and a question mark for what they have no place for, such as control characters.</summary>
+    /// <summary>
+    /// Escapes text for HTML and XML. Characters that XML does not allow, such as control characters, become question marks.
+    /// </summary>
     public static string Escape(string text)
     {
         var plain = new StringBuilder(text.Length);

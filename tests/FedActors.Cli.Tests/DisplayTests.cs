@@ -79,7 +79,7 @@ public sealed class DisplayTests
             run.Tell(new RunEvent.WaitingForMembers(3, 5));
             run.Join(5);
             run.Start(1);
-            run.Fail(1, 1, "1 of 4 asked centres delivered.");
+            run.Fail(1, 1, "1 of 4 selected sites delivered.");
             run.Start(1, attempt: 2);
             run.Commit(1, 0.25);
         });
@@ -87,7 +87,7 @@ public sealed class DisplayTests
             [
                 "scripted: 4 rounds. A made-up run.",
                 "waiting for members: 2 of 5 can take part",
-                "round 1, attempt 1 failed: 1 of 4 asked centres delivered.",
+                "round 1, attempt 1 failed: 1 of 4 selected sites delivered.",
                 "round 1 of 4  accuracy 25.0 %  loss 0.5000  counted 2/4  late 1  vanished 1  members 5  virtual 6.0 s  real 7.0 s  ETA 21.0 s",
             ],
             lines);

@@ -108,7 +108,7 @@ public sealed class ReportTests : IDisposable
             Bars = [.. from round in Enumerable.Range(1, rounds) from slot in Enumerable.Range(0, asked)
                        select new TimelineBar(round, 1, slot, slot * 7, round * 30, (round * 30) + slot, outcomes[(round + slot) % outcomes.Length], slot == 0 ? "it left, \"for good\"" : null)],
             BarsLeftOut = 12,
-            Failures = [.. Enumerable.Range(1, rounds / 10).Select(i => (i * 10, 1, "3 of 13 asked centres delivered; the quorum is 5."))],
+            Failures = [.. Enumerable.Range(1, rounds / 10).Select(i => (i * 10, 1, "3 of 13 selected sites delivered; the quorum is 5."))],
             PartitionSvg = null,
         };
     }

@@ -33,7 +33,7 @@ public sealed class ScarceSeedTests
 
         // Enough for model and sum, but not for anything beside them.
         HostProcess poor = cluster.PoorSeed("DOTNET_GCHeapHardLimit", "0x4500000");
-        Assert.Contains("the memory of this process does not suffice", poor.Until("aggregator-failed").GetProperty("reason").GetString(), StringComparison.Ordinal);
+        Assert.Contains("not enough memory", poor.Until("aggregator-failed").GetProperty("reason").GetString(), StringComparison.Ordinal);
         Assert.False(poor.HasSaid("round"));
         poor.Kill();
 

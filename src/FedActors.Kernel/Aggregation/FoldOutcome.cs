@@ -1,16 +1,15 @@
 namespace FedActors.Core.Aggregation;
 
-/// <summary>The result of one fold. A refused update has left the sum as it was, bit for bit.</summary>
-/// <param name="Verdict">Folded, or why not.</param>
-/// <param name="Message">Empty when folded; else what was found and what is allowed.</param>
-/// <param name="BadIndex">Index of the first value that is not finite or out of range; -1 where values are not the
-/// reason.</param>
+/// <summary>The result of adding one update to a sum. A refused update leaves the sum unchanged, bit for bit.</summary>
+/// <param name="Verdict">Whether the update was added, or why it was refused.</param>
+/// <param name="Message">Empty if the update was added; otherwise the value that was found and the allowed range.</param>
+/// <param name="BadIndex">The index of the first non-finite or out-of-range value, or -1 if no value caused the refusal.</param>
 internal readonly record struct FoldOutcome(
     FoldResult Verdict, string Message = "", int BadIndex = -1, float BadValue = 0, int BadCount = 0)
 {
     public bool IsFolded => Verdict == FoldResult.Folded;
 
-    /// <summary>Why the update was refused, with a fix if there is one; null if it was folded.</summary>
+    /// <summary>The reason for the refusal, with a fix if there is one; null if the update was added.</summary>
     public string? Refusal => IsFolded ? null
         : Verdict is FoldResult.ValueNotFinite or FoldResult.ValueOutOfRange
             ? $"{Message} Lower training.learning-rate, or raise run.update-value-max."
@@ -20,14 +19,14 @@ internal readonly record struct FoldOutcome(
 
     internal static FoldOutcome BadValues(int index, float value, int count, float bound) => new(
         float.IsFinite(value) ? FoldResult.ValueOutOfRange : FoldResult.ValueNotFinite,
-        $"Element {index} is {value:R}; elements must be finite and at most {bound:R} in size. "
-            + $"{count} element(s) of this update are not.",
+        $"Element {index} is {value:R}; elements must be finite and at most {bound:R} in magnitude. The update has {count} "
+        + "invalid element(s).",
         index,
         value,
         count);
 }
 
-/// <summary>What became of an update that was to enter, or leave, a <see cref="ModelSum"/>.</summary>
+/// <summary>The result of adding an update to, or subtracting it from, a <see cref="ModelSum"/>.</summary>
 public enum FoldResult
 {
     Folded,
@@ -38,9 +37,9 @@ public enum FoldResult
     ValueNotFinite,
     ValueOutOfRange,
 
-    /// <summary>A number that a strategy sends beside the model is not finite, or exceeds its own bound.</summary>
+    /// <summary>A scalar that the strategy sends with the model is not finite or exceeds its bound.</summary>
     NumberOutOfRange,
 
-    /// <summary>Its Euclidean norm exceeds the clip bound that privacy counts on.</summary>
+    /// <summary>The update's Euclidean norm exceeds the clip bound that the privacy guarantee relies on.</summary>
     TooLong,
 }

@@ -1,16 +1,16 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// One pass of an update over a ring: every part owns an index range, and adds and checks chunk by chunk.
-/// When any part finds a bad value, all parts take out again what they added, which is exact in a ring.
+/// Adds one update to an integer ring in a single pass. Each partition owns an index range, which it adds and validates in
+/// chunks. If any partition finds an invalid value, all partitions subtract what they added. This rollback is exact in a ring.
 /// </summary>
 internal sealed unsafe class FoldPass
 {
-    // What a source is asked for at once: 8 KiB on the stack, still in the first-level cache when it is added.
+    // The number of values read from a source at once: 8 KiB on the stack, which is still in the L1 cache when it is added.
     private const int ChunkLength = 2048;
 
-    // More parts than threads, so that a thread that is held up does not hold up the rest for long: with 16 two threads reach 0.95 of the
-    // copy-add loop's rate, with 4 between 0.86 and 0.96.
+    // Several partitions per thread keep one delayed thread from stalling the others. With 16, two threads reach 0.95 of the
+    // throughput of a plain copy-add loop; with 4, they reach 0.86 to 0.96.
     private const int PartsPerThread = 16;
 
     private readonly Memory<long> _ring;
@@ -33,10 +33,10 @@ internal sealed unsafe class FoldPass
 
     public float ValueMax { get; set; }
 
-    /// <summary>False when a failed pass could not be undone: the ring then holds part of an update.</summary>
+    /// <summary>False if a failed pass could not be rolled back. The ring then contains part of an update.</summary>
     public bool IsIntact { get; private set; } = true;
 
-    /// <summary>Declares the ring whole again, after it was cleared.</summary>
+    /// <summary>Marks the ring as intact again. Call it after clearing the ring.</summary>
     public void Forget() => IsIntact = true;
 
     public FoldOutcome Run(ReadOnlySpan<float> values, double factor, IRangeRunner runner)
@@ -48,7 +48,7 @@ internal sealed unsafe class FoldPass
         }
     }
 
-    /// <summary>Adds values that are read chunk by chunk, and read again if they must be taken out.</summary>
+    /// <summary>Adds values that are read in chunks. They are read a second time if they must be rolled back.</summary>
     public FoldOutcome Run(IUpdateSource source, double factor, IRangeRunner runner)
     {
         _source = source;
@@ -122,7 +122,7 @@ internal sealed unsafe class FoldPass
             {
                 int length = Math.Min(ChunkLength, end - at);
                 ReadOnlySpan<float> chunk = Chunk(at, length, buffer);
-                // One look at the memory adds and checks; a chunk found bad is taken out with the others.
+                // Adding and validating share one pass over memory. An invalid chunk is rolled back with the others.
                 if (!Add(chunk, _ring.Span.Slice(at, length), _factor))
                 {
                     _refused = true;
@@ -150,7 +150,7 @@ internal sealed unsafe class FoldPass
             ReadOnlySpan<float> chunk = Chunk(at, length, buffer);
             if (at < addedEnd)
             {
-                // Rounding is symmetric, so the negative factor gives the same integers with the other sign.
+                // Rounding is symmetric, so the negated factor yields exactly the negated integers.
                 Add(chunk, _ring.Span.Slice(at, length), -_factor);
             }
 
@@ -177,7 +177,7 @@ internal sealed unsafe class FoldPass
         {
             IsIntact = false;
             throw new InvalidOperationException(
-                "An update's source gave other values when it was read again; a source must give the same values every time.");
+                "An update source returned different values on a second read; it must return the same values every time.");
         }
 
         return FoldOutcome.BadValues(first.Index, first.Value, count, _sizeMax ?? ValueMax);

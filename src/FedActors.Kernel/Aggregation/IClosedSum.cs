@@ -1,6 +1,6 @@
 namespace FedActors.Core.Aggregation;
 
-/// <summary>The exact weighted sum of a round's updates, read out when the round closes.</summary>
+/// <summary>The exact weighted sum of a round's updates, read when the round closes.</summary>
 internal interface IClosedSum
 {
     int Dimension { get; }
@@ -9,10 +9,10 @@ internal interface IClosedSum
 
     long TotalWeight { get; }
 
-    /// <summary>Writes a stretch of the sum over a divisor.</summary>
+    /// <summary>Writes a range of the sum, divided by <paramref name="divisor"/>.</summary>
     /// <param name="destination">float64: element i receives sum[offset + i] / divisor.</param>
     void MeanInto(Span<double> destination, int offset, double divisor);
 
-    /// <summary>SHA-256 of its content: what a checker recomputes.</summary>
+    /// <summary>Returns the SHA-256 digest of the sum, which a checker can recompute.</summary>
     Sha256Digest Digest();
 }

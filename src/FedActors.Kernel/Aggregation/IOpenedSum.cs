@@ -1,11 +1,11 @@
 namespace FedActors.Core.Aggregation;
 
-/// <summary>A sum that a protocol has opened: its single updates were never seen.</summary>
+/// <summary>A sum that a secure aggregation protocol has unmasked. The individual updates were never visible.</summary>
 internal interface IOpenedSum : IClosedSum
 {
-    /// <summary>The sums of the metrics that travelled inside the updates; null if none did.</summary>
+    /// <summary>The sums of the metrics that were embedded in the updates, or null if there were none.</summary>
     long[]? MetricSums { get; }
 
-    /// <summary>Reads a stretch of the sum exactly, in units of its ring.</summary>
+    /// <summary>Reads a range of the sum exactly, in ring units.</summary>
     void Read(int offset, Span<long> values);
 }

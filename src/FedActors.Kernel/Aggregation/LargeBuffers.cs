@@ -1,18 +1,21 @@
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// The part of a sum that its ring has no room for. A running variance of unscaled inputs changes by far more than any parameter may.
-/// Such a value is split exactly into whole units, which are added up here, and a rest that the ring takes.
+/// The part of a sum that exceeds the range of its ring. A running variance of unscaled inputs can change far more than a
+/// parameter is allowed to. Such a value is split exactly into whole units, which are summed here, and a remainder, which goes
+/// into the ring.
 /// </summary>
 internal sealed class LargeBuffers
 {
-    /// <summary>Units of one value. Their sum over all weights then fits into 128 bits.</summary>
+    /// <summary>The maximum number of units in one value, chosen so that the weighted sum fits into 128 bits.</summary>
     private const double UnitsMax = 1L << 40;
 
     private readonly Dictionary<int, Int128> _units = [];
     private double _unit;
 
-    /// <summary>The update with only the rests of its large buffer values; null if it has none.</summary>
+    /// <summary>
+    /// Returns the update with each large buffer value replaced by its remainder, or null if it has no large values.
+    /// </summary>
     public static Split? Of(IUpdateSource update, IReadOnlyList<TensorShape> buffers, float valueMax)
     {
         var split = new Split(update, Math.ScaleB(1, Math.ILogB(valueMax)));
@@ -32,7 +35,7 @@ internal sealed class LargeBuffers
         return split.Parts.Count > 0 ? split : null;
     }
 
-    /// <param name="weight">Negative to take an update out again.</param>
+    /// <param name="weight">Negative to subtract the update.</param>
     public void Add(Split split, long weight)
     {
         _unit = split.Unit;
@@ -42,7 +45,7 @@ internal sealed class LargeBuffers
         }
     }
 
-    /// <summary>Completes a stretch of the ring's mean.</summary>
+    /// <summary>Adds the whole units to a range of the mean that was computed from the ring.</summary>
     public void AddMeanTo(Span<double> mean, int offset, double divisor)
     {
         foreach ((int index, Int128 units) in _units)

@@ -4,13 +4,12 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// The running weighted sum of a round's updates in the integer ring: int64[d], the total weight and the count. Memory is
-/// O(model), and the bits depend only on which updates are in it: not on their order, the number of threads, or the width of
-/// vectors.
+/// The running weighted sum of a round's updates in the integer ring: int64[d], the total weight and the count. Memory use is
+/// O(model size). The result depends only on the set of updates, not on their order, the thread count or the SIMD width.
 /// </summary>
 /// <remarks>
-/// One caller at a time. A fold allocates nothing; the ring lives as long as the sum, so reuse it with <see cref="Reset()"/>.
-/// Bounds and errors are those of <see cref="FixedPointScale"/>.
+/// Not thread-safe. Adding an update does not allocate. The ring lives as long as the sum, so reuse it with
+/// <see cref="Reset()"/>. See <see cref="FixedPointScale"/> for the bounds and the rounding error.
 /// </remarks>
 internal sealed class ModelSum : IClosedSum
 {
@@ -21,15 +20,15 @@ internal sealed class ModelSum : IClosedSum
     private FoldPass _pass;
     private float[] _numbers;
 
-    /// <summary>An empty sum.</summary>
-    /// <param name="scale">How values become integers, and what is admitted.</param>
+    /// <summary>Creates an empty sum.</summary>
+    /// <param name="scale">The fixed-point conversion and the limits on values and weights.</param>
     public ModelSum(int dimension, FixedPointScale scale)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(dimension);
         if (scale == default)
         {
             throw new ArgumentException(
-                $"A sum needs a scale made by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
+                $"A sum needs a scale created by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
         }
 
         Scale = scale;
@@ -37,11 +36,11 @@ internal sealed class ModelSum : IClosedSum
         (_pass, _numbers) = (new FoldPass(_ring[..^scale.Numbers], scale.ValueMax), new float[scale.Numbers]);
     }
 
-    /// <summary>How values become integers, and what is admitted.</summary>
+    /// <summary>The fixed-point conversion and the limits on values and weights.</summary>
     public FixedPointScale Scale { get; private set; }
 
     /// <summary>
-    /// Tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. <see cref="Ring"/> then lacks the excess.
+    /// Tensors whose values may exceed <see cref="FixedPointScale.ValueMax"/>. <see cref="Ring"/> does not include the excess.
     /// </summary>
     public IReadOnlyList<TensorShape> Buffers { get; init; } = [];
 
@@ -61,15 +60,15 @@ internal sealed class ModelSum : IClosedSum
         }
     }
 
-    /// <summary>Adds weight * update, or refuses and leaves every bit as it was.</summary>
-    /// <param name="update">float32[d], finite and at most <see cref="FixedPointScale.ValueMax"/> in size.</param>
-    /// <param name="runner">Lends threads; null for the caller's alone.</param>
+    /// <summary>Adds weight * update. A refused update leaves the sum unchanged.</summary>
+    /// <param name="update">float32[d], finite and at most <see cref="FixedPointScale.ValueMax"/> in magnitude.</param>
+    /// <param name="runner">Provides worker threads; null to use only the calling thread.</param>
     public FoldOutcome Fold(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) =>
         Change(update, weight, 1, runner);
 
     /// <summary>
-    /// Adds weight * update reading it chunk by chunk, or refuses. A refusal, or an exception of the source, reads again what was
-    /// added and takes it out; if that fails too, the sum is unusable until <see cref="Reset()"/>.
+    /// Adds weight * update, reading the update in chunks. If the update is refused or the source throws, the added chunks are
+    /// read again and subtracted. If that also fails, the sum is unusable until <see cref="Reset()"/>.
     /// </summary>
     public FoldOutcome Fold(IUpdateSource update, long weight, IRangeRunner? runner = null) =>
         update is UpdateVector held ? Fold(held.Values, weight, runner)
@@ -78,7 +77,7 @@ internal sealed class ModelSum : IClosedSum
             : FoldInParts(Account(_pass.Run(update, Scale.Factor(weight), runner ?? InlineRangeRunner.Instance), 1, weight),
                 update, weight, 1, runner);
 
-    /// <summary>Tries a refused update again with its large buffer values split.</summary>
+    /// <summary>Retries a refused update with its large buffer values split into units and remainders.</summary>
     private FoldOutcome FoldInParts(FoldOutcome outcome, IUpdateSource update, long weight, int sign, IRangeRunner? runner)
     {
         if (outcome.Verdict != FoldResult.ValueOutOfRange || !IsIntact
@@ -97,11 +96,9 @@ internal sealed class ModelSum : IClosedSum
         return outcome;
     }
 
-    /// <summary>
-    /// Adds the sum of a region, which has been made in the same scale, or refuses it and leaves every bit as it was.
-    /// </summary>
-    /// <param name="body">As <see cref="RegionBody.Write"/> has made it.</param>
-    /// <param name="weight">The total weight that was admitted: the body says the same.</param>
+    /// <summary>Adds a region's sum, which must use the same scale. A refused sum leaves this sum unchanged.</summary>
+    /// <param name="body">The output of <see cref="RegionBody.Write"/>.</param>
+    /// <param name="weight">The admitted total weight. It must equal the weight in the body.</param>
     public FoldOutcome Add(IUpdateSource body, long weight, IRangeRunner? runner = null)
     {
         ThrowIfNotIntact();
@@ -109,12 +106,12 @@ internal sealed class ModelSum : IClosedSum
         {
             return new FoldOutcome(
                 FoldResult.WrongLength,
-                $"The region's sum takes {body.Length} float32 places; "
-                    + $"one of {Dimension} elements takes {RegionBody.LengthFor(Dimension)}.");
+                $"The region's sum has {body.Length} float32 values; a sum of {Dimension} elements needs "
+                + $"{RegionBody.LengthFor(Dimension)}.");
         }
 
         RegionShare share = RegionBody.ShareOf(body);
-        if ((share.Weight != weight ? $"the region's sum says that its weight is {share.Weight}; {weight} was offered"
+        if ((share.Weight != weight ? $"the region's sum has weight {share.Weight}, but weight {weight} was offered"
             : share.Validate(weight)) is { } flaw)
         {
             return new FoldOutcome(FoldResult.TotalWeightOutOfRange, flaw);
@@ -138,9 +135,9 @@ internal sealed class ModelSum : IClosedSum
     }
 
     /// <summary>
-    /// Takes out exactly what <see cref="Fold(ReadOnlySpan{float}, long, IRangeRunner?)"/> of the same arguments added.
+    /// Subtracts exactly what <see cref="Fold(ReadOnlySpan{float}, long, IRangeRunner?)"/> added for the same arguments.
     /// </summary>
-    /// <param name="update">float32[d] as it was folded; that it was is the caller's word.</param>
+    /// <param name="update">The float32[d] values that were added. The caller must ensure this; it is not checked.</param>
     public FoldOutcome Subtract(ReadOnlySpan<float> update, long weight, IRangeRunner? runner = null) =>
         Change(update, weight, -1, runner);
 
@@ -153,7 +150,7 @@ internal sealed class ModelSum : IClosedSum
                 ? FoldInParts(outcome, new UpdateVector(update.ToArray()), weight, sign, runner) : outcome;
 
     /// <summary>
-    /// Writes a stretch of the sum divided by a given number, for example the fixed denominator of private averaging.
+    /// Writes a range of the sum divided by a given number, such as the fixed denominator of private averaging.
     /// </summary>
     public void MeanInto(Span<double> destination, int offset, double divisor)
     {
@@ -162,7 +159,7 @@ internal sealed class ModelSum : IClosedSum
             throw new ArgumentOutOfRangeException(nameof(divisor), divisor, "The divisor of a mean must be positive and finite.");
         }
 
-        // The scaling by 2^s is exact, so that the mean of equal updates is that update.
+        // Scaling by 2^s is exact, so the mean of identical updates equals that update.
         int values = Math.Clamp(Dimension - Scale.Numbers - offset, 0, destination.Length);
         FixedPointRing.Divide(Ring.Slice(offset, values), Math.ScaleB(divisor, Scale.Exponent), destination[..values]);
         _large.AddMeanTo(destination, offset, divisor);
@@ -174,7 +171,7 @@ internal sealed class ModelSum : IClosedSum
     }
 
     /// <summary>
-    /// Names the content: SHA-256 over scale exponent, count, total weight and ring, all as little-endian int64.
+    /// Returns the SHA-256 digest of the scale exponent, count, total weight and ring, all as little-endian int64.
     /// </summary>
     public Sha256Digest Digest()
     {
@@ -192,7 +189,7 @@ internal sealed class ModelSum : IClosedSum
         return new Sha256Digest(hash.GetHashAndReset());
     }
 
-    /// <summary>Changes the ring in place: for noise, which is no update and is not counted.</summary>
+    /// <summary>Adds noise to the ring in place. The count and the total weight do not change.</summary>
     internal void AddNoise(RingNoise noise)
     {
         ThrowIfNotIntact();
@@ -200,8 +197,8 @@ internal sealed class ModelSum : IClosedSum
     }
 
     /// <summary>
-    /// False where an update's source failed and the part of it that was added could not be taken out: until it is reset, the sum
-    /// is of no use.
+    /// False if an update source failed and the partial update could not be rolled back. The sum is then unusable until it is
+    /// reset.
     /// </summary>
     public bool IsIntact => _pass.IsIntact;
 
@@ -213,13 +210,13 @@ internal sealed class ModelSum : IClosedSum
         (Count, TotalWeight) = (0, 0);
     }
 
-    /// <summary>Empties the sum and gives it another scale: one ring serves every round.</summary>
+    /// <summary>Clears the sum and changes its scale, so that one ring can be reused for every round.</summary>
     public void Reset(FixedPointScale scale)
     {
         if (scale == default)
         {
             throw new ArgumentException(
-                $"A sum needs a scale made by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
+                $"A sum needs a scale created by {nameof(FixedPointScale)}.{nameof(FixedPointScale.For)}.", nameof(scale));
         }
 
         if (scale.Numbers != Scale.Numbers)
@@ -267,13 +264,14 @@ internal sealed class ModelSum : IClosedSum
         return CheckNumbers(_numbers);
     }
 
-    /// <summary>Keeps the numbers beside the model until the rest is folded, or refuses them.</summary>
+    /// <summary>Validates the strategy's scalars and buffers them until the model values have been added.</summary>
     private FoldOutcome? CheckNumbers(ReadOnlySpan<float> numbers)
     {
         if (FixedPointRing.CountOutside(numbers, Scale.NumberMax, out int first) > 0)
         {
             return new FoldOutcome(FoldResult.NumberOutOfRange,
-                $"Number {first + 1} of {numbers.Length} beside the model is {numbers[first]:R}; it must be finite and at most {Scale.NumberMax:R} in size.",
+                $"Strategy scalar {first + 1} of {numbers.Length} is {numbers[first]:R}; it must be finite and at most "
+                + $"{Scale.NumberMax:R} in magnitude.",
                 Dimension - numbers.Length + first, numbers[first], 1);
         }
 
@@ -286,8 +284,8 @@ internal sealed class ModelSum : IClosedSum
         long sizeMax = numbers.Length == 0 ? 0 : Scale.OfNumbers().SizeMax(share.Centres, share.Weight);
         return RegionBody.CountOutside(numbers, sizeMax, out int first) == 0 ? null : new FoldOutcome(
             FoldResult.NumberOutOfRange,
-            $"The region's sum of number {first + 1} of {numbers.Length} beside the model is {numbers[first]}; "
-                + $"{sizeMax} is the most that its centres can reach.");
+            $"The region's sum of strategy scalar {first + 1} of {numbers.Length} is {numbers[first]}; its sites can reach at "
+            + $"most {sizeMax}.");
     }
 
     private FoldOutcome Account(FoldOutcome outcome, int count, long weight)
@@ -312,14 +310,14 @@ internal sealed class ModelSum : IClosedSum
         if (!_pass.IsIntact)
         {
             throw new InvalidOperationException(
-                "An update's source failed, and failed again while it was taken out: the sum holds part of it. "
-                + "Reset the sum and fold the round again.");
+                "An update source failed, and failed again during the rollback, so the sum contains part of an update. Reset "
+                + "the sum and fold the round again.");
         }
     }
 
     internal static unsafe Memory<long> AlignedRing(int dimension)
     {
-        // Aligned vectors do not straddle cache lines; pinned memory keeps the alignment, and the collector still frees it.
+        // Aligned vectors do not straddle cache lines. A pinned array keeps its alignment and is still garbage-collected.
         const int Slack = (VectorBytes / sizeof(long)) - 1;
         bool aligns = dimension <= Array.MaxLength - Slack;
         LargeVectors.MakeRoom((long)dimension * sizeof(long));

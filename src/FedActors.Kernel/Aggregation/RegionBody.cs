@@ -3,18 +3,18 @@ using System.Numerics.Tensors;
 namespace FedActors.Core.Aggregation;
 
 /// <summary>
-/// A region's sum as it travels: count, total weight and ring, each int64 in the place of two float32, as hidden bodies travel too. What it means as floats
-/// is of no interest.
+/// The wire layout of a region's sum: count, total weight and ring. As in masked bodies, each int64 occupies two float32 slots,
+/// whose floating-point values are meaningless.
 /// </summary>
 internal static class RegionBody
 {
-    /// <summary>Float32 places before the ring.</summary>
+    /// <summary>The number of float32 slots before the ring.</summary>
     public const int HeadLength = 2 * PerElement;
 
-    /// <summary>Float32 places of an element of the ring.</summary>
+    /// <summary>The number of float32 slots per ring element.</summary>
     public const int PerElement = sizeof(long) / sizeof(float);
 
-    /// <summary>How many float32 places the sum of so many elements takes.</summary>
+    /// <summary>Returns the number of float32 slots needed for a sum of the given dimension.</summary>
     public static long LengthFor(int dimension) => HeadLength + ((long)PerElement * dimension);
 
     public static float[] Write(IClosedSum sum)
@@ -34,10 +34,10 @@ internal static class RegionBody
         return body;
     }
 
-    /// <summary>The elements of a written sum.</summary>
+    /// <summary>Returns the ring elements of a serialised sum.</summary>
     public static ReadOnlySpan<long> RingOf(ReadOnlySpan<float> body) => Elements(body[HeadLength..]);
 
-    /// <summary>What the body itself says that it consists of.</summary>
+    /// <summary>Reads the site count and the total weight from the body's header.</summary>
     public static RegionShare ShareOf(IUpdateSource body)
     {
         Span<long> head = stackalloc long[2];
@@ -45,7 +45,7 @@ internal static class RegionBody
         return new RegionShare((int)Math.Clamp(head[0], 0, int.MaxValue), head[1]);
     }
 
-    /// <summary>The last elements of the ring.</summary>
+    /// <summary>Reads the last <paramref name="count"/> elements of the ring.</summary>
     public static long[] Last(IUpdateSource body, int count)
     {
         var last = new long[count];
@@ -55,7 +55,7 @@ internal static class RegionBody
 
     public static ReadOnlySpan<long> Elements(ReadOnlySpan<float> places) => MemoryMarshal.Cast<float, long>(places);
 
-    /// <summary>Adds terms to a ring or takes them out, and says whether all are within the bound.</summary>
+    /// <summary>Adds terms to a ring or subtracts them. Returns whether all terms are within the bound.</summary>
     public static bool Add(ReadOnlySpan<long> terms, Span<long> ring, bool takesOut, long sizeMax)
     {
         if (takesOut)

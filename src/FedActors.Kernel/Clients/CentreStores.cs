@@ -1,38 +1,40 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>
-/// What a centre keeps for itself from round to round and over restarts: control variates, a personal model, what compression left over. The
-/// vectors of a round are apart from those of the rounds before, so that a round that is trained again begins with what it began with.
+/// State that a site keeps across rounds and restarts, such as control variates, a personal model or the compression residual.
+/// Vectors are versioned by round, so a round that is trained again starts from the same state.
 /// </summary>
 public interface ICentreMemory
 {
-    /// <summary>What was last kept under that name, or null where nothing was.</summary>
+    /// <summary>Returns the vector last saved under that name, or null if there is none.</summary>
     /// <param name="name">Letters, digits and hyphens.</param>
-    /// <param name="before">Only of rounds before this one.</param>
+    /// <param name="before">Only vectors from rounds before this one are considered.</param>
     float[]? Find(string name, RoundNumber before);
 
-    /// <summary>Keeps a vector.</summary>
+    /// <summary>Saves a vector.</summary>
     /// <param name="name">Letters, digits and hyphens.</param>
-    /// <param name="round">The round it was made in.</param>
-    /// <param name="values">Not written to any more.</param>
-    /// <param name="isProvisional">Whether it holds only if the round's update is counted: until then the one before is found.</param>
+    /// <param name="round">The round that produced the vector.</param>
+    /// <param name="values">The vector. The caller must not modify it afterwards.</param>
+    /// <param name="isProvisional">
+    /// Whether the vector takes effect only once the round's update is counted. Until then, lookups return the previous vector.
+    /// </param>
     void Save(string name, RoundNumber round, float[] values, bool isProvisional);
 
-    /// <summary>The update of that round has been counted: what was kept provisionally in it holds.</summary>
+    /// <summary>Confirms the vectors saved provisionally in that round, because its update has been counted.</summary>
     void Settle(RoundNumber round);
 }
 
 /// <summary>
-/// Keeps the one finished update of a centre over the death of its node, so that what was trained once is not trained again. Losing it costs
-/// time and nothing else. Safe for many threads.
+/// Persists a site's latest finished update across node restarts, so that it need not be trained again. Losing the update costs
+/// only time. Implementations are thread-safe.
 /// </summary>
 public interface IFinishedUpdates
 {
     void Save(FinishedUpdate update);
 
-    /// <summary>The one that is kept, checked against its digest; null where there is none, or none that can be trusted.</summary>
+    /// <summary>Returns the saved update after verifying its digest, or null if it is missing or damaged.</summary>
     FinishedUpdate? Load();
 
-    /// <summary>Forgets it; without effect where there is none.</summary>
+    /// <summary>Deletes the saved update, if there is one.</summary>
     void Drop();
 }

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>Everything a client's machine asks of its host; performed in order.</summary>
+/// <summary>An action that the client machine requests from its host. Effects are performed in order.</summary>
 public abstract record ClientEffect
 {
     private ClientEffect()
@@ -11,12 +11,12 @@ public abstract record ClientEffect
     public sealed record Send(AggregatorMessage Message) : ClientEffect;
 
     /// <summary>
-    /// Get the global model; answered by <see cref="ClientInput.Fetched"/> or <see cref="ClientInput.FetchFailed"/>.
+    /// Download the global model; answered by <see cref="ClientInput.Fetched"/> or <see cref="ClientInput.FetchFailed"/>.
     /// </summary>
     public sealed record Fetch(TaskKey Key, Sha256Digest Model) : ClientEffect;
 
     /// <summary>
-    /// Run local training, after what was kept for the last counted update has been made to hold; answered by
+    /// Confirm the provisional state of the last counted update, then run local training; answered by
     /// <see cref="ClientInput.Trained"/> or <see cref="ClientInput.TrainingFailed"/>.
     /// </summary>
     public sealed record Train(TaskKey Key, ModelVector Model, TrainingTask Task, RoundNumber? LastCounted = null) : ClientEffect
@@ -25,8 +25,7 @@ public abstract record ClientEffect
     }
 
     /// <summary>
-    /// End the training of that task after the present step; what is done is its result, still answered by
-    /// <see cref="ClientInput.Trained"/>.
+    /// Stop the task's training after the current step. The partial result still arrives as <see cref="ClientInput.Trained"/>.
     /// </summary>
     public sealed record FinishTraining(TaskKey Key) : ClientEffect;
 
@@ -39,36 +38,36 @@ public abstract record ClientEffect
     public sealed record AnswerStage(TaskKey Key, StageOrder Order) : ClientEffect;
 
     /// <summary>
-    /// Hand the body over; answered by <see cref="ClientInput.Uploaded"/> or <see cref="ClientInput.UploadFailed"/>.
+    /// Upload the update body; answered by <see cref="ClientInput.Uploaded"/> or <see cref="ClientInput.UploadFailed"/>.
     /// </summary>
     public sealed record Upload(TaskKey Key, LocalUpdate.Ready Update) : ClientEffect;
 
-    /// <summary>Keep the finished update on disk, replacing any earlier one.</summary>
+    /// <summary>Save the finished update to disk, replacing any earlier one.</summary>
     public sealed record KeepFinished(FinishedUpdate Finished) : ClientEffect;
 
-    /// <summary>The finished update will not be asked for any more.</summary>
+    /// <summary>Delete the saved update, which is no longer needed.</summary>
     public sealed record DropFinished : ClientEffect;
 
     public sealed record KeepReceipt(CountersignedReceipt Receipt) : ClientEffect;
 
-    /// <summary>Stop the fetch, training or upload of that task; its result, if it still comes, is ignored.</summary>
+    /// <summary>Cancel the task's download, training or upload. A result that still arrives is ignored.</summary>
     public sealed record CancelWork(TaskKey Key) : ClientEffect;
 
-    /// <summary>Set the named timer, replacing one of the same name.</summary>
+    /// <summary>Start the timer, replacing a pending timer of the same kind.</summary>
     public sealed record SetTimer(ClientTimer Timer, TimeSpan Due) : ClientEffect;
 
     public sealed record CancelTimer(ClientTimer Timer) : ClientEffect;
 
     /// <summary>
-    /// The client's work for that task is over, with the aggregator's answer or without. Where it <paramref name="Settles"/>,
-    /// what was kept for the update holds; else a later task says whether it does.
+    /// The client has finished with the task, with or without an answer from the aggregator. If <paramref name="Settles"/> is
+    /// true, the update's provisional state is confirmed now; otherwise a later task decides.
     /// </summary>
     public sealed record TaskEnded(TaskKey Key, UpdateAnswer? Answer, string Detail, bool Settles = false) : ClientEffect;
 
-    /// <summary>Something that whoever runs the site wants to know.</summary>
+    /// <summary>Log a message for the site's operator.</summary>
     public sealed record Report(string Message) : ClientEffect;
 
-    /// <summary>Stop the process's part in the run.</summary>
+    /// <summary>Stop this process's participation in the run.</summary>
     public sealed record Stop(string Reason) : ClientEffect;
 }
 
@@ -76,9 +75,9 @@ public enum ClientTimer
 {
     Heartbeat,
 
-    /// <summary>Try the present step again: fetch, upload, or offer of the update.</summary>
+    /// <summary>Retry the current step: download, upload or offer.</summary>
     Retry,
 
-    /// <summary>End the training under way with what is done.</summary>
+    /// <summary>Stop the current training and use its partial result.</summary>
     TrainingEnd,
 }

@@ -1,9 +1,10 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// One site's part in a run: greet, take a task, fetch the model, train, upload, offer, and repeat until answered. A newer task
-/// replaces an older one. A finished update is kept until its round is committed, so that the same round costs no second
-/// training, even after the node or the aggregator has died. The machine is pure: its host performs its effects.
+/// The state machine for one site's part in a run: join, accept a task, fetch the model, train, upload, and offer the update
+/// until the aggregator answers. A newer task replaces an older one. A finished update is kept until its round is committed, so
+/// no round is trained twice, even after the node or the aggregator crashes. The machine is pure: its host performs its
+/// effects.
 /// </summary>
 public sealed class ClientMachine(ClientId client, long examples, ClientOptions options, Capabilities? capabilities = null)
 {
@@ -13,12 +14,12 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     private long _examples = examples;
     private RegionSize? _region;
 
-    // The session.
+    // Session state.
     private TimeSpan _heartbeat = options.HeartbeatInterval;
     private string? _run;
     private bool _hasSeenTask;
 
-    // The current task: what is uploaded for it, and how often that has failed.
+    // The current task, its upload and its failure counts.
     private ClientMessage.TrainTask? _task;
     private LocalUpdate.Ready? _body;
     private ReceiptSeal? _seal;
@@ -26,7 +27,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     private int _retries;
     private int _bodiesMissing;
 
-    // The last trained update, and an older one while it is offered again.
+    // The last trained update, and an older update that is being offered again.
     private FinishedUpdate? _finished;
     private FinishedUpdate? _reoffered;
 
@@ -36,10 +37,10 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     /// <summary>Whether this is a region, which joins only after <see cref="ClientInput.Resized"/>.</summary>
     public bool IsRegion { get; init; }
 
-    /// <summary>The randomness for receipts; null for a client that signs none.</summary>
+    /// <summary>The source of randomness for receipts; null if this client signs no receipts.</summary>
     public ISecretRandomness? Secrets { get; init; }
 
-    /// <summary>The identity that signs receipts; null for a client that signs none.</summary>
+    /// <summary>The identity that signs receipts; null if this client signs no receipts.</summary>
     public ISiteTrust? Trust { get; init; }
 
     internal ISumClient Sum { get; init; } = PlainSumClient.Instance;
@@ -58,13 +59,13 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     /// </summary>
     public TaskKey Work { get; private set; }
 
-    /// <summary>How many late updates were dropped for newer ones before their fate was known.</summary>
+    /// <summary>The number of late updates that were dropped for newer ones before their outcome was known.</summary>
     public int LentGivenUp => _late.Dropped;
 
-    /// <summary>Whether this client works on that task, or keeps its update until the fate of that is known.</summary>
+    /// <summary>Whether this client is working on the task, or is keeping its update until the outcome is known.</summary>
     public bool Keeps(TaskKey key) => Task == key || _late.Contains(key);
 
-    /// <summary>Takes one input and adds what is to be done to <paramref name="effects"/>.</summary>
+    /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
     public void Step(ClientInput input, List<ClientEffect> effects)
     {
         if (Phase == ClientPhase.Stopped)
@@ -93,15 +94,15 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case ClientInput.TimerDue { Timer: ClientTimer.Heartbeat }: Greet(isFirst: false); break;
             case ClientInput.TimerDue { Timer: ClientTimer.TrainingEnd }: EndTraining(); break;
             case ClientInput.TimerDue { Timer: ClientTimer.Retry }: Retry(); break;
-            case ClientInput.Stored { Trouble: { } error }: Report($"the finished update is not kept: {error}"); break;
-            case ClientInput.ReceiptKept { Trouble: { } error }: Report($"a receipt is not kept: {error}"); break;
+            case ClientInput.Stored { Trouble: { } error }: Report($"the finished update could not be saved: {error}"); break;
+            case ClientInput.ReceiptKept { Trouble: { } error }: Report($"a receipt could not be saved: {error}"); break;
             case ClientInput.Leave: Leave(); break;
             default: Sum.Step(this, input); break;
         }
 
         if (TakeUpLateOffer())
         {
-            // The greeting names the task, so that the aggregator expects the update.
+            // The heartbeat names the task, so that the aggregator expects the update.
             Greet(isFirst: false);
             Upload(_body!);
         }
@@ -120,13 +121,13 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             case ClientMessage.Receipted receipted: OnReceipt(receipted.Receipt); break;
             case ClientMessage.RunEnded ended: OnRunEnded(ended.Reason); break;
             case ClientMessage.Superseded superseded:
-                Stop($"a newer process of this site has joined, with the same kit: life {superseded.Newer}");
+                Stop($"a newer process of this site has joined with the same kit (incarnation {superseded.Newer})");
                 break;
             default: Sum.Step(this, received); break;
         }
     }
 
-    // 1. The client greets the aggregator.
+    // 1. Join the aggregator.
 
     private void OnStart(FinishedUpdate? finished)
     {
@@ -134,13 +135,13 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         Greet(isFirst: true);
     }
 
-    /// <summary>Greets and repeats the current step at once, because it may have been lost with the old session.</summary>
+    /// <summary>Sends a heartbeat and repeats the current step immediately, because the old session may have lost it.</summary>
     private void OnConnected(ClientInput.Connected connected)
     {
         if (connected.Run is not null && _run is not null && connected.Run != _run)
         {
-            // Rounds of another run have the same numbers, so an update for one would be taken for the other's.
-            OnRunEnded($"another one is led now, {connected.Run}");
+            // Round numbers repeat across runs, so an update for the old run could be mistaken for one of the new run.
+            OnRunEnded($"the aggregator now leads run {connected.Run}");
         }
 
         (_run, _heartbeat) = (connected.Run ?? _run, connected.Heartbeat ?? _heartbeat);
@@ -182,11 +183,11 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    // 2. It takes a task.
+    // 2. Accept a task.
 
     /// <summary>
-    /// A repeated task is acknowledged again, an older one is ignored, and a newer one replaces the current one. A new aggregator
-    /// counts attempts from 1 again, so the first task of a session is never too old.
+    /// Acknowledges a repeated task again, ignores an older task, and lets a newer task replace the current one. A new
+    /// aggregator restarts attempt numbers at 1, so the first task of a session is never treated as old.
     /// </summary>
     private void OnTask(ClientMessage.TrainTask task)
     {
@@ -211,8 +212,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
         else if (Phase == ClientPhase.Training && Task == task.Key && !_task!.AsksTheSameAs(task))
         {
-            // A new aggregator asks for something else under the same key. The current training could be taken for its result.
-            Decline("at work on another training of the same name");
+            // A new aggregator requests different work under the same key. The current training could be mistaken for its
+            // result.
+            Decline("still training for a different task with the same key");
         }
         else
         {
@@ -222,7 +224,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void Accept(ClientMessage.TrainTask task, bool isNewAttempt)
     {
-        // A fetch or training serves any task that asks for the same. A body serves only its own attempt.
+        // A download or training can be reused by any equivalent task. An uploaded body is valid only for its own attempt.
         bool continues = _task?.AsksTheSameAs(task) == true
             && (Phase is ClientPhase.Fetching or ClientPhase.Training || (Task == task.Key && !isNewAttempt));
         if (!continues && _task is { } replaced)
@@ -230,12 +232,12 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             if (Phase is ClientPhase.Uploading or ClientPhase.Offering && (_reoffered ?? _finished) is { } sent
                 && !sent.Answers(task))
             {
-                // Its update is on the way and may still count.
+                // The replaced task's update is in transit and may still be counted.
                 _late.Keep(replaced, sent, isCounted: false, _effects);
             }
 
             bool isHandedIn = replaced.IsKept && replaced.AsksTheSameAs(task);
-            EndTask(null, isHandedIn ? $"it goes into {task.Key}" : $"replaced by {task.Key}");
+            EndTask(null, isHandedIn ? $"the update is carried over to {task.Key}" : $"replaced by {task.Key}");
         }
 
         _task = task;
@@ -263,7 +265,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    // 3. It fetches the model and trains.
+    // 3. Fetch the model and train.
 
     private void Fetch()
     {
@@ -275,7 +277,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     {
         if (fetched.Digest != _task!.TrainedFrom)
         {
-            // An earlier aggregator named this model under the same key. The right one is still being fetched.
+            // An earlier aggregator requested this model under the same key. The correct model is still being fetched.
             return;
         }
 
@@ -291,7 +293,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    /// <summary>The time for training is over: a partial result now is worth more than a complete one too late.</summary>
+    /// <summary>
+    /// Stops training when its time limit expires. A partial result on time is more useful than a complete one that is late.
+    /// </summary>
     private void EndTraining()
     {
         _isTrainingTimeOver = true;
@@ -308,9 +312,11 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         SendUpdate();
     }
 
-    // 4. It uploads the update and offers it until the aggregator answers.
+    // 4. Upload the update, and offer it until the aggregator answers.
 
-    /// <summary>Hands the update to the sum protocol. If the task says to keep it, only reports that it is ready.</summary>
+    /// <summary>
+    /// Passes the update to the sum protocol. If the task defers the upload, only reports that the update is ready.
+    /// </summary>
     internal void SendUpdate()
     {
         if (_task!.IsKept)
@@ -354,7 +360,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void SendOffer()
     {
-        // The digest of an update that stays here is withheld: a guess at the update could be checked against it.
+        // The digest of a deferred update is withheld, because it would allow guesses at the update to be verified.
         UpdateNote note = _task!.IsKept || _body is null
             ? new UpdateNote(default, _finished!.Update.Note.Examples, _finished.Update.Note.Steps, null, null, null)
             : _body.Note with { Seal = _seal };
@@ -384,7 +390,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         {
             UpdateAnswer.RefusedLate => "its round had closed",
             UpdateAnswer.RefusedSecond => "another update for the same task is counted",
-            UpdateAnswer.RefusedUnknownTask => "it is no longer waited for",
+            UpdateAnswer.RefusedUnknownTask => "the aggregator no longer expects it",
             UpdateAnswer.RefusedInvalid => "no reason was given",
             _ => "",
         });
@@ -399,16 +405,16 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
         if (++_bodiesMissing > options.RetriesMax)
         {
-            Decline($"given up: the aggregator missed the body {_bodiesMissing} times");
+            Decline($"gave up: the aggregator reported the update body missing {_bodiesMissing} times");
             return;
         }
 
-        // The next offer is due after this upload, not while it runs.
+        // The next offer must wait until this upload has finished.
         Emit(new ClientEffect.CancelTimer(ClientTimer.Retry));
         Upload(_body);
     }
 
-    /// <summary>An idle client takes up a late update that must be offered again; true if it did.</summary>
+    /// <summary>If the client is idle, starts offering a late update again. Returns whether it did.</summary>
     private bool TakeUpLateOffer()
     {
         if (Phase != ClientPhase.Idle || _task is not null || _late.TakeUncounted() is not { } offer)
@@ -422,7 +428,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         return true;
     }
 
-    // 5. The task ends, the round is committed, the run ends.
+    // 5. End the task, and handle the commit and the end of the run.
 
     internal void Decline(string reason, bool isOfTraining = false)
     {
@@ -431,7 +437,9 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         EndTask(null, reason);
     }
 
-    /// <summary>Ends the current task, with an answer or without. A finished update stays until its round is committed.</summary>
+    /// <summary>
+    /// Ends the current task, with or without an answer. A finished update is kept until its round is committed.
+    /// </summary>
     private void EndTask(UpdateAnswer? answer, string detail)
     {
         if (_task is not { } task)
@@ -450,8 +458,8 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
             Emit(new ClientEffect.CancelTimer(ClientTimer.TrainingEnd));
         }
 
-        // The round of a counted update may still fail. If tasks name the last counted round, the next task settles the update
-        // instead. A region settles at once: it can take that back, and gets no further task after its last round.
+        // A round may still fail after an update is counted. If tasks carry the last counted round, the next task confirms the
+        // update instead. A region confirms immediately, because it can undo that and gets no task after its last round.
         bool settles = answer is UpdateAnswer.Counted or UpdateAnswer.CountedLate && (IsRegion || task.LastCounted is null);
         Emit(new ClientEffect.TaskEnded(task.Key, answer, detail, settles));
         (_task, _body, _reoffered, Phase) = (null, null, null, ClientPhase.Idle);
@@ -471,14 +479,14 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         }
     }
 
-    /// <summary>A receipt also says that its round is committed, and by which record.</summary>
+    /// <summary>Saves a receipt. A receipt also proves that its round is committed, and identifies the record.</summary>
     private void OnReceipt(CountersignedReceipt receipt)
     {
         UpdateReceipt signed = receipt.Signed.Receipt;
         if (signed.Client != client || !receipt.IsIncluded)
         {
-            Report($"a receipt for {signed.Client} in round {receipt.Round} is not kept: "
-                + "it is another site's, or is not among those of its round");
+            Report($"discarded a receipt for {signed.Client} in round {receipt.Round}: it belongs to another site or is not "
+                + "included in the round's receipts");
             return;
         }
 
@@ -510,7 +518,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
         Stop("left");
     }
 
-    /// <summary>A finished update stays on disk, and the node offers it after a restart.</summary>
+    /// <summary>Stops the client. A finished update stays on disk, and the node offers it after a restart.</summary>
     private void Stop(string reason)
     {
         EndTask(null, reason);
@@ -525,7 +533,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     {
         if (_retries >= options.RetriesMax)
         {
-            Decline($"given up after {options.RetriesMax + 1} tries: {reason}");
+            Decline($"gave up after {options.RetriesMax + 1} tries: {reason}");
             return;
         }
 
@@ -535,7 +543,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
 
     private void Retry()
     {
-        // A kept update is answered when enough other sites are done too, however long that takes.
+        // A deferred update is answered only when enough other sites have finished, so there is no retry limit.
         if (Phase == ClientPhase.Offering && ++_retries > options.RetriesMax && !_task!.IsKept)
         {
             EndTask(null, "the aggregator did not answer");
@@ -565,7 +573,7 @@ public sealed class ClientMachine(ClientId client, long examples, ClientOptions 
     /// <summary>Starts a step of the current task.</summary>
     internal void Enter(ClientPhase phase) => (Phase, Work) = (phase, _task!.Key);
 
-    /// <summary>Whether a result belongs to the current step. That of a cancelled step may still arrive.</summary>
+    /// <summary>Whether a result belongs to the current step. The result of a cancelled step may still arrive.</summary>
     internal bool IsAt(TaskKey key, ClientPhase phase) => Phase == phase && Work == key;
 
     internal void Emit(ClientEffect effect) => _effects.Add(effect);

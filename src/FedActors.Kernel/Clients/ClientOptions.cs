@@ -2,14 +2,16 @@ namespace FedActors.Core.Clients;
 
 public sealed record ClientOptions
 {
-    /// <summary>Time between greetings; zero sends only the first one.</summary>
+    /// <summary>The time between heartbeats. If zero, only the first heartbeat is sent.</summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>The first wait before a step is tried again; doubled with each try, at most <see cref="RetryDelayMax"/>.</summary>
+    /// <summary>
+    /// The delay before the first retry of a step. It doubles with each retry, up to <see cref="RetryDelayMax"/>.
+    /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(2);
 
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How often one step is tried again before the task is given up.</summary>
+    /// <summary>The maximum number of retries of one step before the task is abandoned.</summary>
     public int RetriesMax { get; init; } = 50;
 }

@@ -1,28 +1,33 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>What a site allows, discloses and remembers. The defaults are those of a site without policy and memory.</summary>
+/// <summary>
+/// Controls which tasks a site accepts, what it discloses and what it records. The defaults describe a site with no policy and
+/// no persistent state.
+/// </summary>
 internal interface ISiteRules
 {
-    /// <summary>How many examples the site announces.</summary>
+    /// <summary>Returns the number of examples that the site announces.</summary>
     long Announce(long examples) => examples;
 
-    /// <summary>Why the site declines the task, as the aggregator is told; null if it accepts.</summary>
+    /// <summary>Returns the reason for declining the task, which is sent to the aggregator, or null to accept it.</summary>
     string? Admit(ClientMessage.TrainTask task, List<ClientEffect> effects) => null;
 
     /// <summary>
-    /// The part of the note that may leave the site. A run that protects updates gets nothing that was measured.
+    /// Returns the part of the note that may leave the site. If the run protects updates, all measurements are removed.
     /// </summary>
     UpdateNote Disclose(ClientMessage.TrainTask task, UpdateNote note) => task.MayBeTold == SiteMetrics.All ? note
         : new UpdateNote(note.Body, note.Examples, note.Steps, null, null, null, note.WithinClip) { Region = note.Region };
 
-    /// <summary>Called before every upload. Returns why the update may not leave, or null.</summary>
+    /// <summary>
+    /// Called before every upload. Returns the reason why the update must not leave the site, or null to allow it.
+    /// </summary>
     string? Release(ClientMessage.TrainTask task) => null;
 
-    /// <summary>A round is committed.</summary>
+    /// <summary>Called when a round has been committed.</summary>
     /// <param name="run">Null for the run of the last accepted task.</param>
     void Remember(string? run, ClientMessage.RoundCommitted committed, List<ClientEffect> effects) { }
 
-    /// <summary>The session or the run has ended; the next task may come from another aggregator.</summary>
+    /// <summary>Called when the session or the run has ended. The next task may come from a different aggregator.</summary>
     void Reset() { }
 }
 

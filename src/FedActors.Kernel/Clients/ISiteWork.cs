@@ -1,16 +1,17 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// The round-work seam at a site: turns a task into an update. The aggregator's half is <see cref="IAggregation"/>.
+/// The site's extension point for the work of a round: turns a task into an update. Its counterpart at the aggregator is
+/// <see cref="IAggregation"/>.
 /// </summary>
 internal interface ISiteWork
 {
-    /// <summary>Runs on a thread of its own, and may take hours.</summary>
-    /// <param name="model">The vector that the task names by its digest.</param>
+    /// <summary>Computes the update. Runs on a dedicated thread and may take hours.</summary>
+    /// <param name="model">The vector that the task identifies by its digest.</param>
     LocalUpdate Run(TrainingTask task, ModelVector model, CancellationToken cancellation);
 
     /// <summary>
-    /// The update of that round has been counted: what the site kept for it provisionally now holds. Must be quick.
+    /// Confirms the state saved provisionally for that round, because its update has been counted. Must return quickly.
     /// </summary>
     void Settle(RoundNumber round);
 }

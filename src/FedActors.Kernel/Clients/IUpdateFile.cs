@@ -1,17 +1,17 @@
 namespace FedActors.Core.Protocol;
 
-/// <summary>The file of an update. Any part of it can be read again, so that an upload can resume at any byte.</summary>
+/// <summary>The serialised form of an update. It supports random access, so that an upload can resume at any byte.</summary>
 public interface IUpdateFile
 {
     long Length { get; }
 
-    /// <summary>Writes a part of the file.</summary>
-    /// <param name="position">Where in the file the part begins.</param>
-    /// <param name="destination">Filled completely; the part lies within the file.</param>
+    /// <summary>Copies a range of the file.</summary>
+    /// <param name="position">The offset in the file at which the range starts.</param>
+    /// <param name="destination">The buffer, which is filled completely. The range must lie within the file.</param>
     void CopyTo(long position, Span<byte> destination);
 }
 
-/// <summary>An update that the site's work has encoded already, and that is sent and stored in that form.</summary>
+/// <summary>An update that the site has already encoded. It is sent and stored in that encoding.</summary>
 public interface IEncodedUpdate : IUpdateFile
 {
     /// <summary>The length of the file without its header.</summary>

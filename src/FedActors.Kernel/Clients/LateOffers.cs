@@ -1,25 +1,26 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>
-/// A client's late updates whose fate is open. A late update counts in a round that may never be committed, and no later
-/// aggregator asks for it, because its own round is over. So the client keeps it until a round is committed, and offers it to
-/// each new leader.
+/// A client's late updates whose outcome is not yet known. A late update is counted in a later round, which may never be
+/// committed. A new aggregator does not request it, because its original round is over. The client therefore keeps it until a
+/// round is committed, and offers it to each new leader.
 /// </summary>
 internal sealed class LateOffers
 {
-    // There is more than one only if rounds are shorter than an upload. Each is as long as the model; the oldest is dropped
-    // first.
+    // Several updates are pending only if rounds are shorter than an upload. Each is as large as the model, so the oldest is
+    // dropped beyond this limit.
     private const int KeptMax = 4;
 
     private readonly List<LateOffer> _kept = [];
 
-    /// <summary>How many were dropped for newer ones before their fate was known.</summary>
+    /// <summary>The number of updates that were dropped for newer ones before their outcome was known.</summary>
     public int Dropped { get; private set; }
 
     public bool Contains(TaskKey key) => IndexOf(key) >= 0;
 
     /// <summary>
-    /// Keeps an update that has no final answer, unless it is hidden, answers a query, or costs privacy whenever it leaves.
+    /// Keeps an update that has no final answer yet, unless it is masked, answers a query, or spends privacy budget on every
+    /// upload.
     /// </summary>
     public void Keep(ClientMessage.TrainTask task, FinishedUpdate finished, bool isCounted, List<ClientEffect> effects)
     {
@@ -33,7 +34,7 @@ internal sealed class LateOffers
         {
             Dropped++;
             effects.Add(new ClientEffect.Report(
-                $"the late update of {_kept[0].Task.Key} is not kept any longer: {KeptMax} newer ones wait for their answer"));
+                $"dropped the late update of {_kept[0].Task.Key}: {KeptMax} newer updates are waiting for an answer"));
             _kept.RemoveAt(0);
         }
 
@@ -53,7 +54,10 @@ internal sealed class LateOffers
         }
     }
 
-    /// <summary>Only a later round can contain a late update. The commit of its own round may just have been delayed.</summary>
+    /// <summary>
+    /// Drops counted updates from earlier rounds. Only a later round can contain a late update; the commit message of the
+    /// update's own round may merely have been delayed.
+    /// </summary>
     public void OnCommitted(RoundNumber round)
     {
         if (_kept.Count > 0)
@@ -62,7 +66,7 @@ internal sealed class LateOffers
         }
     }
 
-    /// <summary>A new session may mean a new aggregator, which has counted none of them.</summary>
+    /// <summary>Marks all updates as uncounted, because a new session may have a new aggregator.</summary>
     public void OnConnected()
     {
 #if FEDACTORS_PLANTED_BUG

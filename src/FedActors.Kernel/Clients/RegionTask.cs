@@ -1,39 +1,45 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>What the run above asks of a region: one round of its centres.</summary>
-/// <param name="Round">The round above; that of the region has the same number.</param>
-/// <param name="Model">Digest of the model to start from: what became of the region's last round.</param>
-/// <param name="RunSeed">Seed of the batch order.</param>
-/// <param name="Local">How centres train.</param>
-/// <param name="Order">Scale and bounds of the region's sum; null where the region answers as a centre does, by the mean of its centres' updates.</param>
+/// <summary>The parent run's task for a region: one round among the region's sites.</summary>
+/// <param name="Round">The parent run's round. The region's round has the same number.</param>
+/// <param name="Model">The digest of the starting model, which is also the result of the region's previous round.</param>
+/// <param name="RunSeed">The random seed for the batch order.</param>
+/// <param name="Local">The sites' training settings.</param>
+/// <param name="Order">
+/// The scale and bounds of the region's sum; null if the region answers like a single site, with the mean of its sites'
+/// updates.
+/// </param>
 internal sealed record RegionTask(RoundNumber Round, Sha256Digest Model, ulong RunSeed, LocalTraining Local, RegionOrder? Order)
 {
-    /// <summary>The examples that the region has announced: it may not claim more.</summary>
+    /// <summary>The number of examples that the region announced. Its update must not claim more.</summary>
     public long ExamplesMax { get; init; }
 
-    /// <summary>How long the round above still waits.</summary>
+    /// <summary>The time left until the deadline of the parent run's round.</summary>
     public TimeSpan TimeLeft { get; init; }
 
-    /// <summary>The last round above whose committed model has a sum of this region in it, 0 for none; null where the run above does not say it.</summary>
+    /// <summary>
+    /// The last committed parent round that includes a sum from this region, or 0 if there is none. Null if the parent run does
+    /// not report it.
+    /// </summary>
     public RoundNumber? LastCounted { get; init; }
 
-    /// <summary>Why nothing is asked any more, where the run above is over and this only brings its last model; else null.</summary>
+    /// <summary>The reason why the parent run ended, if this task only delivers its final model; otherwise null.</summary>
     public string? End { get; init; }
 
-    /// <summary>What secure aggregation asks of the region among regions; null where sums are sent in the clear.</summary>
+    /// <summary>The parameters of secure aggregation among regions; null if sums are sent unmasked.</summary>
     public MaskedTask? Masked { get; init; }
 
-    /// <summary>What is asked in a computation; null for training.</summary>
+    /// <summary>The query of a computation; null for training.</summary>
     public QueryTask? Query { get; init; }
 
-    /// <summary>The task as a region's client was given it.</summary>
+    /// <summary>Converts the task that the region's client received.</summary>
     public static RegionTask Of(ClientMessage.TrainTask task) =>
         new(task.TrainedFor, task.TrainedFrom, task.RunSeed, task.Local, task.Region)
         {
             TimeLeft = task.TimeLeft, LastCounted = task.LastCounted, Masked = task.Masked, Query = task.Query,
         };
 
-    /// <summary>Whether the same sum answers both.</summary>
+    /// <summary>Whether one sum satisfies both tasks.</summary>
     public bool AsksTheSameAs(RegionTask other) =>
         Round == other.Round && Model == other.Model && RunSeed == other.RunSeed && Local == other.Local && Order?.Scale == other.Order?.Scale
         && Masked?.Setting.Encoding == other.Masked?.Setting.Encoding;

@@ -1,10 +1,13 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>What a client says of its machine, kept up by what its transfers show, and what of it the aggregator has not heard yet.</summary>
-/// <param name="capabilities">What it says from the beginning; null to say nothing ever.</param>
+/// <summary>
+/// Tracks the hardware capabilities that a client reports, updates its link speeds from transfers, and detects changes that
+/// have not been sent to the aggregator.
+/// </summary>
+/// <param name="capabilities">The initial capabilities; null to never report any.</param>
 internal sealed class SelfDescription(Capabilities? capabilities)
 {
-    // A link's speed varies from one transfer to the next; less than this factor would not change what is asked of the centre.
+    // Link speed varies between transfers. A change smaller than this factor would not affect the site's tasks.
     private const double ChangeMin = 1.25;
 
     private Capabilities? _now = capabilities;
@@ -14,7 +17,10 @@ internal sealed class SelfDescription(Capabilities? capabilities)
 
     public void Uploaded(double? bytesPerSecond) => _now = _now is null || bytesPerSecond is null ? _now : _now with { UploadBytesPerSecond = bytesPerSecond };
 
-    /// <summary>What the next greeting says: all in the first one of a session, later only what has changed; null for nothing.</summary>
+    /// <summary>
+    /// Returns the capabilities for the next heartbeat. They are sent in the first heartbeat of a session and after a
+    /// significant change; otherwise the result is null.
+    /// </summary>
     public Capabilities? Tell(bool isFirst)
     {
         bool isNews = isFirst || Differs(_now?.DownloadBytesPerSecond, _told?.DownloadBytesPerSecond) || Differs(_now?.UploadBytesPerSecond, _told?.UploadBytesPerSecond);

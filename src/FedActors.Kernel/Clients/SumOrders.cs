@@ -1,19 +1,21 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>A sum protocol's work on an update before it is uploaded. It runs once, on the work pool.</summary>
+/// <summary>The work that a sum protocol does on an update before the upload. It runs once, on the work pool.</summary>
 public abstract record MaskingOrder(LocalUpdate.Ready Update, long Weight)
 {
-    /// <summary>The body to upload; null if the protocol refuses.</summary>
-    /// <param name="refusal">Why it refuses, as a sentence.</param>
+    /// <summary>Returns the body to upload, or null if the protocol refuses.</summary>
+    /// <param name="refusal">The reason for the refusal.</param>
     public abstract LocalUpdate.Ready? Run(out string? refusal);
 }
 
-/// <summary>A sum protocol's slow answer to a request of the aggregator. It runs once, on the work pool.</summary>
+/// <summary>
+/// The expensive computation of a sum protocol's reply to an aggregator request. It runs once, on the work pool.
+/// </summary>
 public abstract class StageOrder(SecAggStage stage)
 {
     public SecAggStage Stage => stage;
 
-    /// <summary>The reply; null if there is none.</summary>
-    /// <param name="refusal">Why the client will not answer, as a sentence; null if it does.</param>
+    /// <summary>Returns the reply, or null if there is none.</summary>
+    /// <param name="refusal">The reason why the client refuses to reply, or null if it replies.</param>
     public abstract SecAggReply? Run(out string? refusal);
 }

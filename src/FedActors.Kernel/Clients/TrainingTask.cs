@@ -1,30 +1,37 @@
 namespace FedActors.Core.Clients;
 
 /// <summary>One client's work in one round, with everything that makes it reproducible.</summary>
-/// <param name="RunSeed">The seed of the run; random streams are keyed by it, the round and the client.</param>
+/// <param name="RunSeed">The run's random seed. Random streams are keyed by this value, the round and the client.</param>
 /// <param name="Round">The round being trained.</param>
-/// <param name="Client">Whose data.</param>
-/// <param name="Local">Epochs, batch size, learning rate and the rest.</param>
+/// <param name="Client">The client whose data is used.</param>
+/// <param name="Local">The training settings, such as epochs, batch size and learning rate.</param>
 public sealed record TrainingTask(ulong RunSeed, RoundNumber Round, ClientId Client, LocalTraining Local)
 {
-    /// <summary>Once set, training ends after the present step, but not before the first, and what is done is its result.</summary>
+    /// <summary>
+    /// When signalled, training stops after the current step and returns its partial result. At least one step always runs.
+    /// </summary>
     public CancellationToken Enough { get; init; }
 
-    /// <summary>The tensors that the run averages; null for none. A gradient has their changes in their places.</summary>
+    /// <summary>
+    /// The buffer tensors that the run averages, or null if there are none. At their positions, a gradient holds their changes.
+    /// </summary>
     internal IReadOnlyList<TensorShape>? Buffers { get; init; }
 
-    /// <summary>What training minimises beside the loss; null for nothing.</summary>
+    /// <summary>An additional term that training minimises along with the loss, or null if there is none.</summary>
     public LocalObjective? Objective { get; init; }
 
-    /// <summary>Which order of the examples: trainings of one round with other numbers see other batches.</summary>
+    /// <summary>Selects the shuffle of the examples. Within one round, different values produce different batches.</summary>
     public int Draw { get; init; }
 
-    /// <summary>Where a trainer keeps the site's state from round to round; null if nothing is kept.</summary>
+    /// <summary>The store for state that a trainer keeps between rounds, or null if no state is kept.</summary>
     internal ICentreMemory? Memory { get; init; }
 
-    /// <summary>Whether this only makes the site's own model. It is no part of a round, so a trainer's state must not change.</summary>
+    /// <summary>
+    /// Whether this training only produces the site's personal model. It is not part of a round, so it must not change the
+    /// trainer's state.
+    /// </summary>
     internal bool IsPersonalising { get; init; }
 
-    /// <summary>What is asked of a region, whose training is one round of its centres; null for a centre.</summary>
+    /// <summary>The task for a region, whose training is one round among its sites; null for a single site.</summary>
     internal RegionTask? Region { get; init; }
 }

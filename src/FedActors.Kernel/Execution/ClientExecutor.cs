@@ -1,15 +1,17 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Steps one site's <see cref="ClientMachine"/> and performs its effects in order, whoever gives it its turns.</summary>
-/// <param name="machine">Decides everything.</param>
-/// <param name="port">The way to the aggregator.</param>
+/// <summary>
+/// Steps one site's <see cref="ClientMachine"/> and performs its effects in order. It is hosted by an actor or the simulator.
+/// </summary>
+/// <param name="machine">The state machine that makes all decisions.</param>
+/// <param name="port">The connection to the aggregator.</param>
 /// <param name="observe">
-/// Told when training begins, a task ends, something is to be reported or the client stops; may be null.
+/// An optional callback for the start of training, the end of a task, log messages and the client's stop.
 /// </param>
 /// <param name="keepReceipt">
-/// Takes a receipt at once and returns what writes it, which is done on the work pool; null if none is kept.
+/// Accepts a receipt synchronously and returns the action that writes it on the work pool; null if receipts are not saved.
 /// </param>
-/// <param name="finished">Where a finished update outlives the process; null if it does not.</param>
+/// <param name="finished">Persists the finished update across restarts; null to keep it only in memory.</param>
 public sealed class ClientExecutor(
     ClientMachine machine,
     IClientPort port,
@@ -26,7 +28,7 @@ public sealed class ClientExecutor(
     private ClientEffect? _toStore;
     private bool _isStoring;
 
-    /// <summary>Takes one input.</summary>
+    /// <summary>Processes one input.</summary>
     public void Take(ClientInput message, IExecutorHost<ClientInput> host)
     {
         _isStoring &= message is not ClientInput.Stored;
@@ -41,7 +43,8 @@ public sealed class ClientExecutor(
     }
 
     /// <summary>
-    /// Recovers from a failed turn. The machine survives it but its timers do not, so it greets and repeats its step.
+    /// Recovers from a failed turn. The machine survives the failure but its timers do not, so it sends a heartbeat and repeats
+    /// its current step.
     /// </summary>
     public void GoOnAfter(Exception cause, IExecutorHost<ClientInput> host)
     {
@@ -74,7 +77,7 @@ public sealed class ClientExecutor(
             case ClientEffect.AnswerStage answer: Answer(answer.Order, host); break;
             case ClientEffect.Upload upload: port.Upload(upload.Key, upload.Update, host.Self); break;
             case ClientEffect.KeepFinished or ClientEffect.DropFinished:
-                // Each replaces all earlier ones, so only the last is performed.
+                // Each of these effects supersedes the earlier ones, so only the last is performed.
                 _toStore = effect;
                 break;
             case ClientEffect.KeepReceipt keep: KeepReceipt(keep.Receipt, host); break;
@@ -99,7 +102,7 @@ public sealed class ClientExecutor(
                 observe?.Invoke(effect);
                 host.Stop();
                 break;
-            default: throw new Core.InvariantBrokenException($"A client has no way to perform {effect.GetType().Name}.");
+            default: throw new Core.InvariantBrokenException($"A client cannot perform {effect.GetType().Name}.");
         }
     }
 
@@ -135,7 +138,7 @@ public sealed class ClientExecutor(
         timer switch { ClientTimer.Heartbeat => HeartbeatDue, ClientTimer.Retry => RetryDue, _ => TrainingEndDue };
 
     /// <summary>
-    /// One at a time and on the work pool: a large update takes a while to write, and greetings must not wait for it.
+    /// Starts the pending write on the work pool, one at a time. A large update is slow to write and must not delay heartbeats.
     /// </summary>
     private void StartStoring(IExecutorHost<ClientInput> host)
     {
@@ -148,7 +151,7 @@ public sealed class ClientExecutor(
     }
 
     private static string? ErrorOf(WorkOutcome<bool> outcome) =>
-        outcome.Status == WorkStatus.Completed ? null : outcome.Error?.Message ?? "the work pool did not do it";
+        outcome.Status == WorkStatus.Completed ? null : outcome.Error?.Message ?? "the work pool did not run the write";
 
     private static bool Store(IFinishedUpdates store, ClientEffect effect)
     {

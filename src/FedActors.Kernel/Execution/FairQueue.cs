@@ -3,17 +3,17 @@ using System.Diagnostics.CodeAnalysis;
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// Decides which run's task gets a node's next free training slot: that of the run which has used the least time (start-time
-/// fair queueing). Tasks are never interrupted. It has no lock, thread or clock, so the simulator uses it too.
+/// Assigns a node's next free training slot to the run that has used the least time (start-time fair queueing). Tasks are never
+/// pre-empted. The class has no lock, thread or clock, so the simulator uses it too.
 /// </summary>
 /// <remarks>
-/// A run has no task between two rounds. If the slot went to a long task in that moment, a quick run would advance by one round
-/// for each long task. A slot therefore stays reserved for a moment, and the quick run is charged for that time.
+/// A run has no task between two rounds. If a long task took the slot in that gap, a fast run would advance only one round per
+/// long task. The slot therefore stays reserved briefly, and the fast run is charged for that time.
 /// </remarks>
-/// <param name="slots">How many runs may train at once.</param>
+/// <param name="slots">The number of runs that may train concurrently.</param>
 internal sealed class FairQueue<T>(int slots) where T : class
 {
-    // A task waits for a reservation for a tenth of its run's last task, within these bounds.
+    // A task waits for a reserved slot for a tenth of the duration of its run's last task, within the bounds below.
     private const int TaskOverReservation = 10;
     private static readonly TimeSpan ReservationMin = TimeSpan.FromMilliseconds(10), ReservationMax = TimeSpan.FromSeconds(1);
 
@@ -25,7 +25,7 @@ internal sealed class FairQueue<T>(int slots) where T : class
     /// <summary>When to call <see cref="TryStart"/> again if nothing else happens; null unless a reservation blocked it.</summary>
     public TimeSpan? ReservedUntil { get; private set; }
 
-    /// <summary>The runs that train now.</summary>
+    /// <summary>The runs that are currently training.</summary>
     public IEnumerable<string> Training => _accounts.Where(entry => entry.Value.Running > 0).Select(entry => entry.Key);
 
     public void Add(string run, T task, TimeSpan now)
@@ -35,16 +35,16 @@ internal sealed class FairQueue<T>(int slots) where T : class
             _accounts[run] = account = new Account();
         }
 
-        // A new or paused run has saved no credit with which it could shut out the others.
+        // A new or paused run must not accumulate credit, or it could starve the other runs.
         account.Used = Max(account.Used + account.ReservedFor(now), _virtualTime);
         (account.IdleSince, account.Reservation) = (null, TimeSpan.Zero);
         _waiting.Add((account, task));
     }
 
-    /// <summary>Takes back a task that has not started; false if it is not waiting.</summary>
+    /// <summary>Removes a task that has not started. Returns false if the task is not waiting.</summary>
     public bool Remove(T task) => _waiting.RemoveAll(entry => entry.Task == task) > 0;
 
-    /// <summary>Gives the task that starts now. Call it until it returns false, after each other call.</summary>
+    /// <summary>Dequeues the next task that may start. After any other call, call this method until it returns false.</summary>
     public bool TryStart(TimeSpan now, [NotNullWhen(true)] out T? task)
     {
         (task, ReservedUntil) = (null, null);
@@ -59,7 +59,7 @@ internal sealed class FairQueue<T>(int slots) where T : class
             next = _waiting[i].Run.Used < _waiting[next].Run.Used ? i : next;
         }
 
-        // A cancelled task may take a while to notice. Its successor shares the slot unless another run waits for it.
+        // A cancelled task may take a while to stop. The run's next task shares its slot unless another run is waiting.
         Account run = _waiting[next].Run;
         bool sharesSlot = run.Running > 0 && _waiting.Count == 1;
 #if FEDACTORS_PLANTED_BUG
@@ -78,7 +78,7 @@ internal sealed class FairQueue<T>(int slots) where T : class
         return true;
     }
 
-    /// <summary>A task that <see cref="TryStart"/> gave has ended, in whatever way.</summary>
+    /// <summary>Records that a task returned by <see cref="TryStart"/> has ended, successfully or not.</summary>
     public void Finish(string run, TimeSpan elapsed, TimeSpan now)
     {
         Account account = _accounts[run];
@@ -90,7 +90,7 @@ internal sealed class FairQueue<T>(int slots) where T : class
         }
     }
 
-    /// <summary>Drops the account of a run that has ended; it has no effect while the run has a task.</summary>
+    /// <summary>Removes the account of a run that has ended. Has no effect while the run has a task.</summary>
     public void Forget(string run)
     {
         if (_accounts.TryGetValue(run, out Account? account) && account.Running == 0 && !IsWaiting(account))
@@ -150,10 +150,10 @@ internal sealed class FairQueue<T>(int slots) where T : class
 
         public int Running { get; set; }
 
-        /// <summary>When its last task ended; null while it has one.</summary>
+        /// <summary>The time at which the run's last task ended; null while the run has a task.</summary>
         public TimeSpan? IdleSince { get; set; }
 
-        /// <summary>How long after that a slot is kept for it; zero if none is.</summary>
+        /// <summary>How long a slot stays reserved for the run after <see cref="IdleSince"/>; zero if none is reserved.</summary>
         public TimeSpan Reservation { get; set; }
 
         public TimeSpan ReservedFor(TimeSpan now) => IdleSince is { } since ? Min(now - since, Reservation) : TimeSpan.Zero;

@@ -1,49 +1,50 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The round-work seam at the aggregator: what a round's sum means. For the kernel a "model" is the digest of whatever the sites
-/// fetch for a task, and an update is whatever <see cref="Sum"/> adds. Calls come one at a time, in the order below.
+/// The aggregator's extension point for the work of a round: interprets the round's sum. To the kernel, a "model" is the digest
+/// of whatever the sites fetch for a task, and an update is whatever <see cref="Sum"/> adds. Methods are called one at a time,
+/// in the order below.
 /// </summary>
 /// <remarks>
-/// A new kind of aggregation implements this, <see cref="ISiteWork"/> for the sites' half, and <see cref="RoundRules"/> if it
-/// sizes tasks, records metrics or ends a run by itself. The machines and executors do not change. Smaller changes have smaller
-/// seams: another way to hide updates is an <see cref="ISumProtocol"/>; within training, another server step is a Strategy and
-/// another way to combine single updates is an IRobustRule.
+/// A new kind of aggregation implements this interface and <see cref="ISiteWork"/>. It also extends <see cref="RoundRules"/> if
+/// it sizes tasks, records metrics or ends runs. The machines and executors do not change. Smaller changes have narrower
+/// extension points: <see cref="ISumProtocol"/> for hiding updates, Strategy for the server step of training, and IRobustRule
+/// for combining individual updates.
 /// </remarks>
 internal interface IAggregation
 {
-    /// <summary>What the updates are added to; usually the work of the run's <see cref="ISumProtocol"/>.</summary>
+    /// <summary>The accumulator for updates, usually created by the run's <see cref="ISumProtocol"/>.</summary>
     ISumWork Sum { get; }
 
     /// <summary>The length of the sum; 0 before <see cref="Open"/>.</summary>
     int Dimension { get; }
 
-    /// <summary>False if state that every attempt needs is lost for good. The aggregator then ends.</summary>
+    /// <summary>False if state that every attempt needs is permanently lost. The aggregator then stops.</summary>
     bool CanClose => true;
 
-    /// <summary>Loads what the last committed round left, or the initial state if there is none.</summary>
+    /// <summary>Loads the state of the last committed round, or the initial state if there is none.</summary>
     void Open(RoundRecord? last);
 
-    /// <summary>Stores what the first round after <see cref="Open"/> starts from, for the sites to fetch.</summary>
+    /// <summary>Stores the starting model of the first round after <see cref="Open"/>, so that the sites can fetch it.</summary>
     Sha256Digest StoreModel();
 
-    /// <summary>Opens <see cref="Sum"/> for an attempt, with the length that its updates have.</summary>
+    /// <summary>Opens <see cref="Sum"/> for an attempt, sized for that attempt's updates.</summary>
     void OpenSum(RoundEffect.OpenSum attempt);
 
     /// <summary>
-    /// Makes and stores what the next round starts from. The round may still fail, and may be closed again, so the present state
-    /// must stay available.
+    /// Computes and stores the starting model of the next round. The round may still fail and be closed again, so the current
+    /// state must stay available.
     /// </summary>
     /// <param name="total">Reads the sum. Call <see cref="ISumWork.Release"/> before using it.</param>
     CloseResult Close(RoundPlan plan, Func<IClosedSum> total);
 
-    /// <summary>The record is in the journal: what it names must stay in the stores.</summary>
+    /// <summary>Called once the record is in the journal. Everything that the record refers to must stay in the stores.</summary>
     void Keep(RoundRecord committed);
 
-    /// <summary>The result of the last <see cref="Close"/> becomes the present state. Runs on the actor's turn.</summary>
+    /// <summary>Makes the result of the last <see cref="Close"/> the current state. Runs on the actor's turn.</summary>
     void Advance(RoundRecord committed);
 
-    // Only for schedules with effects of their own.
+    // The members below are needed only by schedules that define custom effects.
 
     QueryTask? Query => null;
 

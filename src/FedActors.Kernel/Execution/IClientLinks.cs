@@ -1,6 +1,6 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>The aggregator's way to its clients.</summary>
+/// <summary>The aggregator's outgoing connections to its clients.</summary>
 public interface IClientLinks
 {
     /// <summary>Sends a control message to that incarnation of a client; it may be lost.</summary>
@@ -9,15 +9,17 @@ public interface IClientLinks
     /// <summary>Sends a control message to every connected client; it may be lost.</summary>
     void SendToAll(ClientMessage message);
 
-    /// <summary>What is sent from now on may wait for <see cref="Release"/>, so that several messages to one client travel together.</summary>
+    /// <summary>
+    /// Starts buffering messages until <see cref="Release"/>, so that several messages to one client can be sent together.
+    /// </summary>
     void Hold()
     {
-        // Where messages cost nothing on their way, none waits.
+        // By default, messages are not buffered.
     }
 
-    /// <summary>Sends what waits.</summary>
+    /// <summary>Sends the buffered messages.</summary>
     void Release()
     {
-        // Nothing does.
+        // By default, there is no buffer to flush.
     }
 }

@@ -1,17 +1,24 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>A client's way to the aggregator: control messages on one path, models and updates on another.</summary>
+/// <summary>A client's connection to the aggregator. Control messages use one channel; models and updates use another.</summary>
 public interface IClientPort
 {
     /// <summary>Sends a control message; it may be lost.</summary>
     void Send(AggregatorMessage message);
 
-    /// <summary>Gets a model; answers with <see cref="ClientInput.Fetched"/> or <see cref="ClientInput.FetchFailed"/>.</summary>
+    /// <summary>
+    /// Downloads a model; answers with <see cref="ClientInput.Fetched"/> or <see cref="ClientInput.FetchFailed"/>.
+    /// </summary>
     void Fetch(TaskKey key, Sha256Digest model, IInbox<ClientInput> replyTo);
 
-    /// <summary>Hands an update's body over; answers with <see cref="ClientInput.Uploaded"/> or <see cref="ClientInput.UploadFailed"/>.</summary>
+    /// <summary>
+    /// Uploads an update body; answers with <see cref="ClientInput.Uploaded"/> or <see cref="ClientInput.UploadFailed"/>.
+    /// </summary>
     void Upload(TaskKey key, LocalUpdate.Ready update, IInbox<ClientInput> replyTo);
 
-    /// <summary>Stops the fetch or upload of that task, if one runs; it answers no more, because the same may be started again at once.</summary>
+    /// <summary>
+    /// Cancels the task's download or upload, if one is running. No answer is sent, because the same transfer may be restarted
+    /// immediately.
+    /// </summary>
     void Cancel(TaskKey key);
 }

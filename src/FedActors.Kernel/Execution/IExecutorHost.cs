@@ -1,21 +1,26 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>What an executor needs of whoever gives it its turns: an actor, or the simulator. Called only during a turn.</summary>
-/// <typeparam name="TInput">What the executor takes.</typeparam>
+/// <summary>
+/// The services that an executor needs from its host, which is an actor or the simulator. Called only during a turn.
+/// </summary>
+/// <typeparam name="TInput">The executor's input type.</typeparam>
 public interface IExecutorHost<TInput>
 {
-    /// <summary>Where the executor's own inputs go.</summary>
+    /// <summary>The executor's inbox.</summary>
     IInbox<TInput> Self { get; }
 
-    /// <summary>Brings the input once, after the due time, in place of one of the same key that has not come yet.</summary>
+    /// <summary>Delivers the input once, after the due time. Replaces a pending timer with the same key.</summary>
     void StartTimer(int key, TimeSpan due, TInput input);
 
-    /// <summary>The input of that key does not come any more.</summary>
+    /// <summary>Cancels the pending timer with that key.</summary>
     void CancelTimer(int key);
 
-    /// <summary>Does long work elsewhere. What <paramref name="toInput"/> makes of its end, during a turn, comes as an input; not where the executor has ended meanwhile.</summary>
+    /// <summary>
+    /// Runs long work off the actor's thread. When it ends, <paramref name="toInput"/> converts the outcome during a turn and
+    /// the result is delivered as an input, unless the executor has stopped.
+    /// </summary>
     void RunWork<TResult>(Func<TResult> work, Func<WorkOutcome<TResult>, TInput> toInput);
 
-    /// <summary>The executor takes no inputs after the present one.</summary>
+    /// <summary>Stops the executor after the current input.</summary>
     void Stop();
 }

@@ -1,14 +1,17 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Where update bodies wait between the data path and the sum. Bounded; safe for many threads.</summary>
+/// <summary>Holds uploaded update bodies until they are added to the sum. Bounded and thread-safe.</summary>
 public interface IUpdateStore
 {
-    /// <summary>The body of that client and digest, checked against its digest when it was put down; null where it is not here.</summary>
+    /// <summary>
+    /// Returns the client's body with that digest, or null if it is not stored. The digest was verified when the body was
+    /// stored.
+    /// </summary>
     IUpdateSource? Find(ClientId client, Sha256Digest digest);
 
-    /// <summary>Throws the body away, if that one is still here.</summary>
+    /// <summary>Deletes the body, if it is still stored.</summary>
     void Drop(ClientId client, Sha256Digest digest);
 
-    /// <summary>Throws away whatever that client has put down.</summary>
+    /// <summary>Deletes all bodies of that client.</summary>
     void Drop(ClientId client);
 }

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>A piece of work in a pool; exactly one of its methods is called, once.</summary>
+/// <summary>A unit of work in a pool. Exactly one of its methods is called, exactly once.</summary>
 public interface IWorkItem
 {
-    /// <summary>Does the work on the caller's thread. Never throws: a failure is an outcome.</summary>
+    /// <summary>Runs the work on the calling thread. Never throws; a failure is reported as an outcome.</summary>
     void Execute();
 
-    /// <summary>Gives the work up unrun, because the pool's queue overflowed or the pool closed.</summary>
+    /// <summary>Abandons the work without running it, because the pool's queue overflowed or the pool was closed.</summary>
     void Discard();
 }

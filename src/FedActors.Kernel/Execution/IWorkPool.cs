@@ -1,10 +1,8 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Where long work of actors runs.</summary>
+/// <summary>Runs long work on behalf of actors.</summary>
 public interface IWorkPool
 {
-    /// <summary>
-    /// Takes the item to run it later, first in, first out. A pool that has no place for it discards it or an older one.
-    /// </summary>
+    /// <summary>Queues the item in FIFO order. A full pool discards this item or an older one.</summary>
     void Queue(IWorkItem item);
 }

@@ -1,9 +1,9 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// Steps a run's <see cref="RunMachine"/> and performs its effects in order, whoever gives it its turns. What takes long is
-/// <see cref="RoundWork"/>, done elsewhere, one piece at a time; it comes back as an input, so that a large model never delays a
-/// heartbeat. Only folds of small models are done at once.
+/// Steps a run's <see cref="RunMachine"/> and performs its effects in order. Slow effects (<see cref="RoundWork"/>) run on the
+/// work pool, one at a time, and return their results as inputs, so a large model never delays a heartbeat. Only updates of
+/// small models are added inline.
 /// </summary>
 internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggregation aggregation)
 {
@@ -15,7 +15,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     private readonly Queue<RoundEffect> _waiting = new();
     private bool _isWorking;
 
-    /// <summary>Opens the run, to start it or to resume it from its journal; comes before any input.</summary>
+    /// <summary>Opens the run, either from the start or from its journal. Must be called before any input.</summary>
     public void Begin(IExecutorHost<RunInput> host) =>
         host.RunWork(_work.Open, outcome => outcome.Status == WorkStatus.Completed ? outcome.Result : throw NotOpened(outcome));
 
@@ -32,7 +32,9 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         }
     }
 
-    /// <summary>One step of the machine and its effects; false if a test ends this aggregator in the middle of them.</summary>
+    /// <summary>
+    /// Runs one step of the machine and performs its effects. Returns false if a test kills the aggregator between effects.
+    /// </summary>
     private bool Step(RunInput message, IExecutorHost<RunInput> host)
     {
         _effects.Clear();
@@ -96,8 +98,8 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>
-    /// Starts the next piece of work, in the order in which the machine asked. Each answers with one input. That of a small
-    /// fold, which is done at once, is returned.
+    /// Starts the next work item, in the order requested by the machine. Each item produces one input. For a small update,
+    /// which is added inline, that input is returned.
     /// </summary>
     private RunInput.ForRound? StartWork(IExecutorHost<RunInput> host)
     {
@@ -112,7 +114,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                 case RoundEffect.Fold { Order: var order } when aggregation.Dimension <= ports.FoldInTurnMax:
                     return new RunInput.ForRound(new RoundInput.Folded(order, FoldInTurn(order)));
                 case RoundEffect.Fold { Order: var order }:
-                    // A failure here is not the update's fault, so its sender is asked for it again.
+                    // A failure here is not caused by the update, so the client is asked to upload it again.
                     Run(
                         host, () => new RoundInput.Folded(order, _work.Fold(order)),
                         end => new RoundInput.Folded(order, new AdmissionResult(AdmissionOutcome.BodyMissing, Why(end))));
@@ -127,7 +129,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
                         () => new RoundInput.Committed(CommitOutcome.Unknown));
                     break;
                 case RoundEffect.Job job: Run(host, () => _work.Perform(job), end => job.Failed(Why(end), MayPass(end))); break;
-                default: throw new InvariantBrokenException($"An aggregator has no way to perform {effect.GetType().Name}.");
+                default: throw new InvariantBrokenException($"An aggregator cannot perform {effect.GetType().Name}.");
             }
         }
 
@@ -151,20 +153,20 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
     }
 
     /// <summary>Runs work on the pool.</summary>
-    /// <param name="otherwise">The input for the machine if the work has no result.</param>
+    /// <param name="otherwise">Creates the machine's input if the work does not complete.</param>
     private void Run(IExecutorHost<RunInput> host, Func<RoundInput> work, Func<WorkOutcome<RoundInput>, RoundInput> otherwise)
     {
         _isWorking = true;
         host.RunWork(work, outcome => outcome.Error switch
         {
             OutOfMemoryException error => throw NoMemory(error),
-            // A bug. A retry would only repeat and hide it.
+            // This is a bug. A retry would only repeat and hide it.
             InvariantBrokenException error => throw error,
             _ => new RunInput.ForRound(outcome.Status == WorkStatus.Completed ? outcome.Result : otherwise(outcome)),
         });
     }
 
-    /// <summary>Runs a write to the store. If that fails, its outcome is unknown and the machine asks again.</summary>
+    /// <summary>Runs a write to the store. If the write fails, its outcome is unknown and the machine retries it.</summary>
     private void AskStore(IExecutorHost<RunInput> host, RoundNumber round, Func<RoundInput> work, Func<RoundInput> unknown) =>
         Run(host, work, end =>
     {
@@ -172,7 +174,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         return unknown();
     });
 
-    // Failed work.
+    // Handling of failed work.
 
     private RoundInput NotPerformed(RoundEffect.SumStep step, string reason)
     {
@@ -184,7 +186,7 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
         return _work.Sum.Failed(step, reason);
     }
 
-    /// <summary>Ends the aggregator if the model is gone for good, because no attempt could close without it.</summary>
+    /// <summary>Stops the aggregator if the model is permanently lost, because no attempt could close without it.</summary>
     private RoundInput.CloseFailed NotClosed(RoundNumber round, WorkOutcome<RoundInput> end) =>
         end.Error is MalformedInputException && !aggregation.CanClose
         ? throw end.Error
@@ -197,24 +199,26 @@ internal sealed class RoundExecutor(RunMachine machine, RoundPorts ports, IAggre
 
     private static string Why<TResult>(WorkOutcome<TResult> outcome) =>
         outcome.Error?.Message
-            ?? (outcome.Status == WorkStatus.Rejected ? "the system gives this process no thread for it" : "cancelled");
+            ?? (outcome.Status == WorkStatus.Rejected ? "the operating system could not start a worker thread" : "cancelled");
 
-    /// <summary>Damaged files and lack of memory are reported to the operator as they are. Anything else is a bug.</summary>
+    /// <summary>
+    /// Damaged files and out-of-memory errors are reported to the operator unchanged. Any other failure is a bug.
+    /// </summary>
     private Exception NotOpened(WorkOutcome<RunInput.Start> outcome) => outcome.Error switch
     {
         MalformedInputException or IOException => outcome.Error,
         OutOfMemoryException error => NoMemory(error),
-        _ when outcome.Status == WorkStatus.Rejected => new IOException($"the aggregator cannot begin: {Why(outcome)}"),
+        _ when outcome.Status == WorkStatus.Rejected => new IOException($"the aggregator cannot start: {Why(outcome)}"),
         _ => new InvariantBrokenException($"the journal could not be opened: {Why(outcome)}"),
     };
 
     /// <summary>
-    /// Ends the aggregator: that gives back more memory than anything else could, and whoever leads next, here or on a larger
+    /// Creates the exception that stops the aggregator, which frees the most memory. The next leader, on this or a larger
     /// machine, resumes after the last committed round.
     /// </summary>
     private OutOfMemoryException NoMemory(OutOfMemoryException error) => new(
-        aggregation.Dimension == 0 ? "the memory of this process does not suffice to open the run's model"
-            : $"the memory of this process does not suffice: model and sum of {aggregation.Dimension} parameters take "
-                + $"{BytesPerParameter * (long)aggregation.Dimension >> 20} MiB, and the rest of it more",
+        aggregation.Dimension == 0 ? "not enough memory to load the run's model"
+            : $"not enough memory: the model and the sum of {aggregation.Dimension} parameters alone need "
+                + $"{BytesPerParameter * (long)aggregation.Dimension >> 20} MiB",
         error);
 }

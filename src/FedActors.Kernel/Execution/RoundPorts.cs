@@ -1,68 +1,68 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Everything outside the actor that the kernel needs to lead a run.</summary>
+/// <summary>The external services that the kernel needs to lead a run.</summary>
 public record RoundPorts
 {
     /// <summary>
-    /// The epoch this aggregator leads at; called once, before the journal is read, on the work pool. Where the lease is held
-    /// already it only names it.
+    /// Returns this aggregator's epoch, acquiring the lease if it is not held yet. Called once, on the work pool, before the
+    /// journal is read.
     /// </summary>
     public required Func<Epoch> Lead { get; init; }
 
-    /// <summary>Committed rounds.</summary>
+    /// <summary>The journal of committed rounds.</summary>
     public required IRoundJournal Journal { get; init; }
 
-    /// <summary>Update bodies that have arrived.</summary>
+    /// <summary>The update bodies that have arrived.</summary>
     public required IUpdateStore UpdateStore { get; init; }
 
-    /// <summary>The way to the clients.</summary>
+    /// <summary>The connections to the clients.</summary>
     public required IClientLinks Links { get; init; }
 
     /// <summary>The host's monotonic clock.</summary>
     public required Func<Instant> Clock { get; init; }
 
-    /// <summary>Opens a book of the sites in a cohort; needed for receipts, and by some sum protocols.</summary>
+    /// <summary>Creates the certificate registry for a cohort. Receipts and some sum protocols require it.</summary>
     public Func<ISiteBook>? OpenBook { get; init; }
 
     /// <summary>
-    /// Says why a receipt is refused, as a sentence, or null: for a host that has checked it before, on a thread that others do
-    /// not wait for. Null where the aggregator checks receipts itself, by <see cref="OpenBook"/>.
+    /// Returns the reason why a receipt is invalid, or null if it is valid. A host sets this if it has already verified
+    /// receipts on another thread. If it is null, the aggregator verifies receipts using <see cref="OpenBook"/>.
     /// </summary>
     public Func<SignedReceipt, string?>? ValidateReceipt { get; init; }
 
-    /// <summary>Where receipts are kept; null where they are only stood for by the record.</summary>
+    /// <summary>The store for receipts. If null, only their Merkle root is kept, in the record.</summary>
     public IReceiptStore? Receipts { get; init; }
 
-    /// <summary>This aggregator's identity, by which it countersigns receipts; null where it does not.</summary>
+    /// <summary>The identity with which this aggregator countersigns receipts; null if it does not countersign.</summary>
     public ISiteTrust? Identity { get; init; }
 
-    /// <summary>Told of the last committed round, or that there is none, before its model is read; may be null.</summary>
+    /// <summary>An optional callback that receives the last committed round, or null, before its model is read.</summary>
     public Action<RoundRecord?>? Opened { get; init; }
 
     /// <summary>
-    /// What an operator wants of the run when it is opened; later wishes come as <see cref="RunInput.SetWish"/>. Null for going
-    /// on.
+    /// Returns the run's desired state when the run is opened. Later changes arrive as <see cref="RunInput.SetWish"/>. If null,
+    /// the desired state is to run.
     /// </summary>
     public Func<RunWish>? Wish { get; init; }
 
     /// <summary>
-    /// The longest model whose updates are added on the actor's turn. Adding so few values takes some microseconds, less than
-    /// handing them to another thread and hearing from it; longer ones go to the work pool.
+    /// The largest model dimension whose updates are added on the actor's turn. Adding this few values takes microseconds,
+    /// which is less than a round trip to another thread. Larger updates go to the work pool.
     /// </summary>
     public int FoldInTurnMax { get; init; } = 1 << 14;
 
-    /// <summary>Told what happens, in order, on the actor's turn: it must be quick.</summary>
+    /// <summary>Receives the run's events in order, on the actor's turn. Must return quickly.</summary>
     public Action<Instant, RunEvent>? Observe { get; init; }
 
-    /// <summary>Told when the run is over.</summary>
+    /// <summary>Called when the run has ended.</summary>
     public Action<RunEnd>? Ended { get; init; }
 
-    /// <summary>Told each update that went into the open sum, with its body: for checkers; null in production.</summary>
+    /// <summary>Receives each update that is added to the sum, with its body. Used by checkers; null in production.</summary>
     public Action<FoldOrder, IUpdateSource>? Folded { get; init; }
 
-    /// <summary>Asked before each effect; false where the process has died by then: for rehearsals; null in production.</summary>
+    /// <summary>Called before each effect; returns false to simulate a crash at that point. Null in production.</summary>
     public Func<RoundEffect, bool>? MayPerform { get; init; }
 
-    /// <summary>Asked after each effect; false where the process has died by then: for rehearsals; null in production.</summary>
+    /// <summary>Called after each effect; returns false to simulate a crash at that point. Null in production.</summary>
     public Func<RoundEffect, bool>? MayGoOn { get; init; }
 }

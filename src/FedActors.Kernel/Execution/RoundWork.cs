@@ -1,8 +1,8 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// The slow work of a run: opening the journal, checking and adding updates, closing and committing. It does one piece at a time,
-/// each for an effect of the run's machine. What a sum means, and what is made of it, is up to the <see cref="IAggregation"/>.
+/// The slow work of a run: opening the journal, validating and adding updates, and closing and committing rounds. It performs
+/// one effect of the run's machine at a time. The <see cref="IAggregation"/> interprets the sum.
 /// </summary>
 internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggregation aggregation)
 {
@@ -11,7 +11,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
 
     public ISumWork Sum => aggregation.Sum;
 
-    /// <summary>Starts the run, or resumes it where its journal ends.</summary>
+    /// <summary>Starts the run, or resumes it after the last record of its journal.</summary>
     public RunInput.Start Open()
     {
         Epoch epoch = ports.Lead();
@@ -38,11 +38,12 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
     }
 
     /// <summary>
-    /// An attempt begins. Clearing a large sum takes as long as a fold, so the first work that needs the sum does it.
+    /// Starts an attempt. Clearing a large sum takes as long as adding an update, so it is deferred until the sum is first
+    /// needed.
     /// </summary>
     public void Begin(RoundEffect.OpenSum attempt) => _unopened = attempt;
 
-    /// <summary>Checks an update and adds it.</summary>
+    /// <summary>Validates an update and adds it to the sum.</summary>
     public AdmissionResult Fold(FoldOrder order)
     {
         OpenSum();
@@ -54,7 +55,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         string? refusal = ValidateReceipt(order);
         if (refusal is null && !Sum.IsIntact)
         {
-            return new AdmissionResult(AdmissionOutcome.SumLost, "an update before it broke off in the middle");
+            return new AdmissionResult(AdmissionOutcome.SumLost, "an earlier update was only partly added");
         }
 
         try
@@ -63,7 +64,7 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         }
         catch (Exception error) when (error is not (OutOfMemoryException or InvariantBrokenException))
         {
-            // The body is sent again. If it stayed, it would be found again and still be unreadable.
+            // Drop the body so that the client uploads it again. Otherwise the same unreadable body would be found.
             ports.UpdateStore.Drop(order.Client, order.Body);
             return new AdmissionResult(Sum.IsIntact ? AdmissionOutcome.BodyMissing : AdmissionOutcome.SumLost, error.Message);
         }
@@ -128,9 +129,9 @@ internal sealed class RoundWork(RoundOptions options, RoundPorts ports, IAggrega
         return Sum.Total();
     }
 
-    /// <summary>Why the update is refused for its receipt, as a sentence; null if it has none or a valid one.</summary>
+    /// <summary>Returns the reason why the update's receipt is invalid, or null if the receipt is valid or absent.</summary>
     private string? ValidateReceipt(FoldOrder order) => order.Receipt is not { } receipt ? null
         : ports.ValidateReceipt is { } validate ? validate(receipt)
         : ports.OpenBook is { } open ? receipt.Validate(open())
-        : "this aggregator knows no sites by their certificates, so that it can check no receipt; set run.receipts = off";
+        : "this aggregator has no site certificates, so it cannot verify receipts; set run.receipts = off";
 }

@@ -1,14 +1,12 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>What became of a told message.</summary>
+/// <summary>The result of sending a message to an inbox.</summary>
 public enum TellResult
 {
-    /// <summary>
-    /// The message waits for its turn.
-    /// </summary>
+    /// <summary>The message was queued.</summary>
     Accepted,
 
-    /// <summary>The mailbox is at its capacity and the message was refused.</summary>
+    /// <summary>The mailbox is full and the message was refused.</summary>
     Full,
 
     /// <summary>The actor is stopping or has ended; the message is a dead letter.</summary>

@@ -1,19 +1,19 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>Trains on a fixed number of threads, first asked first trained.</summary>
+/// <summary>Runs training tasks in FIFO order on a fixed number of threads.</summary>
 internal sealed class TrainingPool : ITrainingService, IDisposable
 {
     private readonly Func<ClientId, ISiteWork> _centreOf;
     private readonly WorkPool _pool;
     private readonly ConcurrentDictionary<TaskKey, Training> _open = new();
 
-    // Not disposed: a client's turn may still ask to train after the end, and is then turned away by the count that has reached zero.
+    // Never disposed: a client may still request training after shutdown, and is then rejected because the count is zero.
     private readonly CountdownEvent _atWork = new(1);
 
-    /// <summary>A pool with threads of its own.</summary>
-    /// <param name="centreOf">What a centre brings, from any thread.</param>
-    /// <param name="threads">How many train at the same time.</param>
-    /// <param name="waitingMax">How many may wait: one for each client is enough.</param>
+    /// <summary>Creates a pool with dedicated threads.</summary>
+    /// <param name="centreOf">Returns a site's work. May be called from any thread.</param>
+    /// <param name="threads">The number of tasks that train concurrently.</param>
+    /// <param name="waitingMax">The maximum number of queued tasks. One per client is enough.</param>
     public TrainingPool(Func<ClientId, ISiteWork> centreOf, int threads, int waitingMax)
     {
         _centreOf = centreOf;
@@ -48,7 +48,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
 
     public void Settle(ClientId client, RoundNumber round) => _centreOf(client).Settle(round);
 
-    /// <summary>Stops all training and waits until the last thread has noticed, which it does at its next batch.</summary>
+    /// <summary>Cancels all training and waits for it to stop. Each thread checks for cancellation at its next batch.</summary>
     public void Dispose()
     {
         _pool.Dispose();
@@ -71,7 +71,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
     private sealed class Training(
         TrainingPool pool, TaskKey key, TrainingTask task, ModelVector model, IInbox<ClientInput> replyTo) : IWorkItem
     {
-        // Not disposed: it holds no timer and no handle, and a late Cancel may still reach it.
+        // Never disposed: it holds no timer or handle, and a late Cancel call may still use it.
         private readonly CancellationTokenSource _cancellation = new();
         private readonly CancellationTokenSource _enough = new();
 
@@ -89,7 +89,7 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
         public void Discard()
         {
             pool.Ended(key);
-            replyTo.Tell(new ClientInput.TrainingFailed(key, "the training threads are busy or gone"));
+            replyTo.Tell(new ClientInput.TrainingFailed(key, "the training pool is full or has been shut down"));
         }
 
         private ClientInput Train()
@@ -108,8 +108,10 @@ internal sealed class TrainingPool : ITrainingService, IDisposable
             }
             catch (Exception error)
             {
-                // Whatever a trainer throws is its centre's misfortune, not the run's.
-                return new ClientInput.TrainingFailed(key, $"Training of {task.Client} in round {task.Round} broke: {error.Message}");
+                // An exception in a trainer fails only that site's task, not the run. The node's exit matches this prefix to
+                // withhold the exception text.
+                return new ClientInput.TrainingFailed(key, $"Training of {task.Client} in round {task.Round} broke: "
+                    + $"{error.Message}");
             }
         }
     }

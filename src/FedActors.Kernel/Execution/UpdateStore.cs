@@ -1,22 +1,21 @@
 namespace FedActors.Core.Execution;
 
 /// <summary>
-/// Update bodies in memory, for federations within one process. Each client has room for two bodies, that of its present task and a late one
-/// that is kept for the next attempt; a third replaces the older one, so that nobody can fill the aggregator's memory by sending again. Safe
-/// for many threads.
+/// An in-memory store of update bodies, for federations within one process. Each client can store two bodies: one for its
+/// current task and a late one for the next attempt. A third replaces the older one, so repeated uploads cannot exhaust the
+/// aggregator's memory. Thread-safe.
 /// </summary>
 internal sealed class UpdateStore : IUpdateStore
 {
-    /// <summary>How many bodies one client may have here.</summary>
     public const int BodiesPerClientMax = 2;
 
     private readonly ConcurrentDictionary<ClientId, Waiting> _bodies = new();
 
     public int Count => _bodies.Values.Sum(waiting => waiting.Older is null ? 1 : 2);
 
-    /// <summary>Puts a body down.</summary>
-    /// <param name="digest">SHA-256 of the values, already checked against them.</param>
-    /// <param name="values">float32[d]; not written to any more.</param>
+    /// <summary>Stores a body.</summary>
+    /// <param name="digest">The SHA-256 digest of the values, already verified.</param>
+    /// <param name="values">float32[d]. The caller must not modify the array afterwards.</param>
     public void Put(ClientId client, Sha256Digest digest, float[] values)
     {
         _bodies.AddOrUpdate(
@@ -49,7 +48,6 @@ internal sealed class UpdateStore : IUpdateStore
 
     public void Drop(ClientId client) => _bodies.TryRemove(client, out _);
 
-    /// <summary>Throws everything away.</summary>
     public void Clear() => _bodies.Clear();
 
     private sealed record Waiting(Sha256Digest Digest, UpdateVector Body, Waiting? Older);

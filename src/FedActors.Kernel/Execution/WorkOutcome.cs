@@ -1,22 +1,22 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>The end of a piece of work: its status and, by status, its result or error.</summary>
+/// <summary>The outcome of a work item: its status and either its result or its error.</summary>
 public readonly record struct WorkOutcome<TResult>
 {
     private readonly TResult? _result;
 
-    /// <summary>One that ended so.</summary>
+    /// <summary>Creates an outcome.</summary>
     public WorkOutcome(WorkStatus status, TResult? result, Exception? error) =>
         (Status, _result, Error) = (status, result, error);
 
     /// <summary>How the work ended.</summary>
     public WorkStatus Status { get; }
 
-    /// <summary>What the work threw; null unless it failed.</summary>
+    /// <summary>The exception that the work threw; null unless it failed.</summary>
     public Exception? Error { get; }
 
-    /// <summary>What the work returned; only completed work has a result.</summary>
+    /// <summary>The value that the work returned. Throws unless the work completed.</summary>
     public TResult Result => Status == WorkStatus.Completed
         ? _result!
-        : throw new InvalidOperationException($"The work has no result: it is {Status}, and only Completed work has one.", Error);
+        : throw new InvalidOperationException($"The work has no result because its status is {Status}, not Completed.", Error);
 }

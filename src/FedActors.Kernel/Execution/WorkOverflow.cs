@@ -1,6 +1,6 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>What a work pool with a full queue does with one item more.</summary>
+/// <summary>How a work pool handles a new item when its queue is full.</summary>
 internal enum WorkOverflow
 {
     /// <summary>Discards the new item; its outcome is <see cref="WorkStatus.Rejected"/>.</summary>

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>A fixed number of threads of its own for long work, so that it can never starve the actors' turns.</summary>
+/// <summary>A pool with a fixed number of dedicated threads for long work, so that such work cannot starve the actors.</summary>
 internal sealed class WorkPool : IWorkPool, IDisposable
 {
     private readonly Queue<IWorkItem> _waiting = new();
@@ -12,10 +12,10 @@ internal sealed class WorkPool : IWorkPool, IDisposable
     private int _resting;
     private bool _closed;
 
-    /// <summary>Makes a pool of at most <paramref name="threadsMax"/> threads, each started when first needed.</summary>
-    /// <param name="threadsMax">Items that run at the same time, 1 or more.</param>
-    /// <param name="waitingMax">Items that may wait, 1 or more.</param>
-    /// <param name="overflow">What happens to one item more.</param>
+    /// <summary>Creates a pool of at most <paramref name="threadsMax"/> threads, each started when first needed.</summary>
+    /// <param name="threadsMax">The maximum number of concurrently running items; at least 1.</param>
+    /// <param name="waitingMax">The maximum number of queued items; at least 1.</param>
+    /// <param name="overflow">How to handle a new item when the queue is full.</param>
     public WorkPool(int threadsMax, int waitingMax = 1024, WorkOverflow overflow = WorkOverflow.Reject)
         : this(threadsMax, waitingMax, overflow, thread => thread.Start())
     {
@@ -43,7 +43,7 @@ internal sealed class WorkPool : IWorkPool, IDisposable
         discarded?.Discard();
     }
 
-    /// <summary>Discards what waits and lets the threads end after the item in hand. Does not wait for them.</summary>
+    /// <summary>Discards queued items and lets each thread exit after its current item. Does not wait for the threads.</summary>
     public void Dispose()
     {
         IWorkItem[] left;
@@ -71,7 +71,8 @@ internal sealed class WorkPool : IWorkPool, IDisposable
     }
 
     /// <summary>
-    /// Where the system gives no thread, those that run do the work; where none runs, whoever asked hears that nobody does, and may ask again.
+    /// Tries to start a thread. If that fails, the existing threads do the work. If there are none, the item is rejected and
+    /// the caller may retry.
     /// </summary>
     private bool TryStart()
     {

@@ -1,17 +1,17 @@
 namespace FedActors.Core.Execution;
 
-/// <summary>How a piece of work ended.</summary>
+/// <summary>How a work item ended.</summary>
 public enum WorkStatus
 {
-    /// <summary>It returned a result.</summary>
+    /// <summary>The work returned a result.</summary>
     Completed,
 
-    /// <summary>It threw.</summary>
+    /// <summary>The work threw an exception.</summary>
     Failed,
 
-    /// <summary>It was cancelled before or while it ran.</summary>
+    /// <summary>The work was cancelled before or while it ran.</summary>
     Cancelled,
 
-    /// <summary>The work pool's queue was full, or the system gave it no thread, so it never ran.</summary>
+    /// <summary>The work never ran, because the pool's queue was full or no thread could be started.</summary>
     Rejected,
 }

@@ -1,12 +1,15 @@
 namespace FedActors.Core.Files;
 
-/// <summary>Puts whole files down so that after a crash they are there completely or not at all.</summary>
+/// <summary>Writes files atomically: after a crash, a file is either complete or absent.</summary>
 internal static class DurableFile
 {
-    /// <summary>Writes beside the place, flushes to the disk, moves into place, flushes the directory. What fails leaves the place as it was.</summary>
-    /// <param name="path">The place; <c>.tmp</c> is appended for the file beside it.</param>
-    /// <param name="mode">Who may read it; null leaves that to the process's own settings.</param>
-    /// <param name="isDurable">Whether it must outlive a power cut; otherwise nothing is waited for.</param>
+    /// <summary>
+    /// Writes a temporary file, flushes it, renames it to the target and flushes the directory. A failure leaves the target
+    /// unchanged.
+    /// </summary>
+    /// <param name="path">The target path. The temporary file has the same path with <c>.tmp</c> appended.</param>
+    /// <param name="mode">The file permissions; null uses the process's defaults.</param>
+    /// <param name="isDurable">Whether the file must survive a power failure. If false, nothing is flushed.</param>
     public static void Replace(string path, Action<Stream> write, UnixFileMode? mode = null, bool isDurable = true, IDisk? disk = null)
     {
         disk ??= LocalDisk.Instance;
@@ -26,7 +29,7 @@ internal static class DurableFile
         }
         catch
         {
-            // After a failed flush this also gives the file up: the next attempt writes another one.
+            // This also discards a file whose flush failed. The next attempt writes a new one.
             Discard(temporary);
             throw;
         }
@@ -37,10 +40,10 @@ internal static class DurableFile
         }
     }
 
-    /// <summary>Puts a text down that can be made again: whole, but not waited for.</summary>
+    /// <summary>Writes a text file atomically but without flushing. Use it for files that can be regenerated.</summary>
     public static void Write(string path, string text) => Replace(path, file => file.Write(Encoding.UTF8.GetBytes(text)), isDurable: false);
 
-    /// <summary>Deletes a file that is not needed, if the disk lets it; one that stays is cleared when its directory is opened the next time.</summary>
+    /// <summary>Tries to delete an unneeded file. A file that remains is removed the next time its directory is opened.</summary>
     public static bool Discard(string path)
     {
         try
@@ -55,18 +58,18 @@ internal static class DurableFile
     }
 }
 
-/// <summary>Tells a disk without room, which somebody will free, from one that fails.</summary>
+/// <summary>Distinguishes a full disk, which an operator can fix, from a failing one.</summary>
 internal static class DiskRoom
 {
     private const int NoSpace = 28, ReadOnly = 30, QuotaLinux = 122, QuotaApple = 69;
     private const int WindowsDiskFull = 112, WindowsHandleDiskFull = 39, WindowsQuota = 1295, WindowsWriteProtect = 19;
 
-    /// <summary>Whether the disk, or what this user may have of it, is used up.</summary>
+    /// <summary>Whether the error means that the disk is full or the user's quota is exhausted.</summary>
     public static bool IsUsedUp(IOException error) => OperatingSystem.IsWindows()
         ? (error.HResult & 0xFFFF) is WindowsDiskFull or WindowsHandleDiskFull or WindowsQuota
         : IsUsedUp(error.HResult);
 
-    /// <summary>Whether that error of a Unix system says so: ENOSPC or EDQUOT.</summary>
+    /// <summary>Whether the Unix error code is ENOSPC or EDQUOT.</summary>
     public static bool IsUsedUp(int systemError) => systemError is NoSpace || systemError == (OperatingSystem.IsMacOS() ? QuotaApple : QuotaLinux);
 
     public static bool IsReadOnly(IOException error) => (error.HResult & 0xFFFF) == (OperatingSystem.IsWindows() ? WindowsWriteProtect : ReadOnly);

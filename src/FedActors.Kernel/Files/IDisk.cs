@@ -1,16 +1,18 @@
 namespace FedActors.Core.Files;
 
-/// <summary>What durable files need of the operating system, and the place where tests let it fail.</summary>
+/// <summary>The operating system calls that durable files need. Tests replace them to inject failures.</summary>
 internal interface IDisk
 {
-    /// <summary>Makes a file, in the place of one that is there; what is written to it is held back nowhere in this process.</summary>
-    /// <param name="mode">Who may read it, from its first moment on; null leaves that to the process's own settings.</param>
+    /// <summary>Creates or replaces a file. The returned stream is unbuffered.</summary>
+    /// <param name="mode">The file permissions, applied at creation; null uses the process's defaults.</param>
     Stream Create(string path, UnixFileMode? mode);
 
-    /// <summary>Waits until a file made here is on the disk.</summary>
-    /// <exception cref="IOException">It is not; what of it is there nobody knows, and the system would not say so again: give the file up.</exception>
+    /// <summary>Blocks until a file from <see cref="Create"/> is on disk.</summary>
+    /// <exception cref="IOException">
+    /// The flush failed. The file's content is unknown and a second flush would not report the error, so discard the file.
+    /// </exception>
     void Flush(Stream file);
 
-    /// <summary>Waits until the names in a directory are on the disk.</summary>
+    /// <summary>Blocks until the directory's entries are on disk.</summary>
     void FlushDirectory(string directory);
 }

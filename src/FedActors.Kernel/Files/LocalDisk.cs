@@ -17,7 +17,7 @@ internal sealed partial class LocalDisk : IDisk
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.Write, Share = FileShare.None, BufferSize = 0 };
         if (mode is not null && !OperatingSystem.IsWindows())
         {
-            // What lies there would keep its mode.
+            // An existing file would keep its permissions.
             File.Delete(path);
             (options.Mode, options.UnixCreateMode) = (FileMode.CreateNew, mode);
         }
@@ -28,8 +28,8 @@ internal sealed partial class LocalDisk : IDisk
     public void Flush(Stream file) => ((FileStream)file).Flush(flushToDisk: true);
 
     /// <summary>
-    /// Lets the system begin to put a stretch of a file on the disk while more is written, so that whoever flushes a long one waits for its end
-    /// and not for all of it. Only a hint: what fails here fails the flush, which tells.
+    /// Asks the operating system to start writing back a range of a file, so that the final flush of a large file waits only
+    /// for its tail. This is only a hint: any error is reported by the flush.
     /// </summary>
     public static void Begin(Stream file, long from, long count)
     {
@@ -39,7 +39,7 @@ internal sealed partial class LocalDisk : IDisk
         }
     }
 
-    /// <remarks>Windows has no such call and journals names itself.</remarks>
+    /// <remarks>Does nothing on Windows, which has no such call and journals directory entries itself.</remarks>
     public void FlushDirectory(string directory)
     {
         if (OperatingSystem.IsWindows())

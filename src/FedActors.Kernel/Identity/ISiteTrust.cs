@@ -1,41 +1,41 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>This site's identity, and how it knows others by theirs.</summary>
+/// <summary>This site's identity, and the means to verify the identities of other sites.</summary>
 public interface ISiteTrust : ISiteSigner
 {
-    /// <summary>What proves the key that <see cref="ISiteSigner.Sign"/> uses: a certificate in a real cluster.</summary>
+    /// <summary>
+    /// The credential for the key that <see cref="ISiteSigner.Sign"/> uses. In a real cluster it is a certificate.
+    /// </summary>
     byte[] Certificate { get; }
 
-    /// <summary>An empty book of who sits in which slot.</summary>
+    /// <summary>Creates an empty registry that maps slots to sites.</summary>
     ISiteBook OpenBook();
 }
 
-/// <summary>The identity key of this site: what it signs, others can hold it to.</summary>
+/// <summary>Signs with this site's identity key, so that others can attribute the signed data to the site.</summary>
 public interface ISiteSigner
 {
     byte[] Sign(ReadOnlySpan<byte> text);
 }
 
-/// <summary>Who sits in which slot of one cohort, by certificates.</summary>
+/// <summary>Maps the slots of one cohort to sites, based on their certificates.</summary>
 public interface ISiteBook : ISiteVerifier
 {
     /// <summary>
-    /// Notes a slot's site. Refused are certificates that no trusted authority issued to a site, or that have expired or been revoked, and a
-    /// site that sits in another slot already.
+    /// Registers the site of a slot. Refuses a certificate that is expired, revoked or not issued to a site by a trusted
+    /// certificate authority, and a site that already occupies another slot.
     /// </summary>
-    /// <param name="refusal">Why it is refused, as a sentence; null where it is not.</param>
-    /// <returns>The site's number; only where it is not refused.</returns>
+    /// <param name="refusal">The reason for the refusal, or null if the site was registered.</param>
+    /// <returns>The site's number. Valid only if there is no refusal.</returns>
     ClientId Note(int slot, ReadOnlySpan<byte> certificate, out string? refusal);
 }
 
 /// <summary>
-/// Knows which site sits in which slot of a cohort, from certificates and not from the aggregator's word, so that one site never answers
-/// for two slots.
+/// Verifies signatures by slot. The sites are identified by their certificates, not by the aggregator, so one site can never
+/// answer for two slots.
 /// </summary>
 public interface ISiteVerifier
 {
-    /// <summary>
-    /// Whether the site of that slot signed exactly these bytes; false for a slot without a site and for any malformed signature.
-    /// </summary>
+    /// <summary>Whether the slot's site signed exactly these bytes. False for an empty slot or a malformed signature.</summary>
     bool Verify(int slot, ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature);
 }

@@ -3,8 +3,8 @@ using System.ComponentModel.DataAnnotations;
 namespace FedActors.Core.Identity;
 
 /// <summary>
-/// The dense number of a centre within a run's population. The roster ties it to the site's name once; machines and messages then
-/// carry four bytes instead of a string.
+/// The dense number of a site within a run's population. The roster maps it to the site's name once, so that machines and
+/// messages carry four bytes instead of a string.
 /// </summary>
 /// <param name="Value">Zero or more.</param>
 public readonly record struct ClientId(int Value) : IComparable<ClientId>
@@ -16,8 +16,10 @@ public readonly record struct ClientId(int Value) : IComparable<ClientId>
     public override string ToString() => $"client-{Value}";
 }
 
-/// <summary>Which life of a process this is: a restarted node has a greater incarnation than before, and the greatest one wins.</summary>
-/// <param name="Value">One or more for a living process.</param>
+/// <summary>
+/// The generation number of a node process. A restarted node has a higher incarnation, and the highest one wins.
+/// </summary>
+/// <param name="Value">One or more for a running process.</param>
 public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
 {
     public int CompareTo(Incarnation other) => Value.CompareTo(other.Value);
@@ -25,22 +27,24 @@ public readonly record struct Incarnation(long Value) : IComparable<Incarnation>
     public override string ToString() => $"#{Value}";
 }
 
-/// <summary>Who a centre is: the name people know it by, and the number that machines and messages carry instead.</summary>
-/// <param name="Name">1 to 63 characters of a-z, 0-9 and hyphen; what its certificate says.</param>
-/// <param name="Client">Its number, from its certificate too, so that the same kits give the same run wherever they join first.</param>
+/// <summary>A site's human-readable name, and the number that machines and messages use instead.</summary>
+/// <param name="Name">The name in the site's certificate: 1 to 63 characters of a-z, 0-9 and hyphen.</param>
+/// <param name="Client">
+/// The site's number. It also comes from the certificate, so the same kits give the same run regardless of join order.
+/// </param>
 public readonly record struct SiteName(string Name, ClientId Client)
 {
     public override string ToString() => $"{Name} ({Client})";
 }
 
 /// <summary>A site that has joined at least once.</summary>
-/// <param name="Incarnation">How many lives it has had, the present one included.</param>
-/// <param name="FirstSeen">When it first joined, by the store's clock.</param>
-/// <param name="LastSeen">When its present process first connected, by the store's clock.</param>
+/// <param name="Incarnation">The number of node processes that the site has had, including the current one.</param>
+/// <param name="FirstSeen">The time at which the site first joined, by the store's clock.</param>
+/// <param name="LastSeen">The time at which the site's current process first connected, by the store's clock.</param>
 public sealed record RegisteredSite(SiteName Site, Incarnation Incarnation, DateTimeOffset FirstSeen, DateTimeOffset LastSeen);
 
-/// <summary>Names one piece of local training: the key by which a task, its update and every answer to it are idempotent.</summary>
-/// <param name="Slot">The client's place in the cohort, counted from 0.</param>
+/// <summary>Identifies one local training task. It is the idempotency key of the task, its update and every answer.</summary>
+/// <param name="Slot">The client's zero-based position in the cohort.</param>
 public readonly record struct TaskKey([property: Range(1, int.MaxValue)] RoundNumber Round, int Attempt, int Slot) : IComparable<TaskKey>
 {
     public int CompareTo(TaskKey other) => (Round.Value, Attempt, Slot).CompareTo((other.Round.Value, other.Attempt, other.Slot));
@@ -48,11 +52,11 @@ public readonly record struct TaskKey([property: Range(1, int.MaxValue)] RoundNu
     public override string ToString() => $"round {Round} attempt {Attempt} slot {Slot}";
 }
 
-/// <summary>The number of a round within its run, counted from 1; 0 names the initial model, before any round.</summary>
+/// <summary>The number of a round within its run, starting at 1. Round 0 denotes the initial model.</summary>
 /// <param name="Value">Zero or more.</param>
 public readonly record struct RoundNumber(int Value) : IComparable<RoundNumber>
 {
-    /// <summary>Nothing is committed yet.</summary>
+    /// <summary>Round 0: the state before any round is committed.</summary>
     public static RoundNumber Initial => new(0);
 
     /// <summary>The round after this one.</summary>
@@ -65,8 +69,10 @@ public readonly record struct RoundNumber(int Value) : IComparable<RoundNumber>
     public override string ToString() => Value.ToString();
 }
 
-/// <summary>The fencing token of an aggregator's lease: a commit that carries an older epoch than the journal's is refused.</summary>
-/// <param name="Value">One or more once a lease was taken.</param>
+/// <summary>
+/// The fencing token of an aggregator's lease. The journal refuses a commit with an older epoch than its current one.
+/// </summary>
+/// <param name="Value">One or more once a lease has been acquired.</param>
 public readonly record struct Epoch(long Value) : IComparable<Epoch>
 {
     public int CompareTo(Epoch other) => Value.CompareTo(other.Value);

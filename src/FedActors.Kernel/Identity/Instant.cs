@@ -1,26 +1,28 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>A moment as the host's monotonic clock tells it. Machines never read a clock: every input comes with its moment.</summary>
+/// <summary>
+/// A point in time on the host's monotonic clock. Machines never read a clock; every input comes with its time.
+/// </summary>
 /// <param name="Microseconds">Microseconds since 1970-01-01 UTC in real runs, since the start in simulated ones.</param>
 public readonly record struct Instant(long Microseconds) : IComparable<Instant>
 {
-    /// <summary>The moment that much later.</summary>
+    /// <summary>Adds a duration to an instant.</summary>
     public static Instant operator +(Instant moment, TimeSpan span) => new(moment.Microseconds + (span.Ticks / TimeSpan.TicksPerMicrosecond));
 
-    /// <summary>How much later the first moment is than the second.</summary>
+    /// <summary>Returns the duration between two instants.</summary>
     public static TimeSpan operator -(Instant later, Instant earlier) =>
         new((later.Microseconds - earlier.Microseconds) * TimeSpan.TicksPerMicrosecond);
 
-    /// <summary>Whether the first moment comes before the second.</summary>
+    /// <summary>Whether the first instant is earlier than the second.</summary>
     public static bool operator <(Instant first, Instant second) => first.Microseconds < second.Microseconds;
 
-    /// <summary>Whether the first moment comes after the second.</summary>
+    /// <summary>Whether the first instant is later than the second.</summary>
     public static bool operator >(Instant first, Instant second) => first.Microseconds > second.Microseconds;
 
-    /// <summary>Whether the first moment is not after the second.</summary>
+    /// <summary>Whether the first instant is earlier than or equal to the second.</summary>
     public static bool operator <=(Instant first, Instant second) => first.Microseconds <= second.Microseconds;
 
-    /// <summary>Whether the first moment is not before the second.</summary>
+    /// <summary>Whether the first instant is later than or equal to the second.</summary>
     public static bool operator >=(Instant first, Instant second) => first.Microseconds >= second.Microseconds;
 
     /// <inheritdoc/>

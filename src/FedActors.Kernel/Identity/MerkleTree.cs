@@ -1,10 +1,10 @@
 namespace FedActors.Core.Identity;
 
-/// <summary>One digest for a list of texts, and short proofs that a text is in the list.</summary>
+/// <summary>Computes the Merkle root of a list of byte strings, and inclusion proofs for its items.</summary>
 /// <remarks>
-/// B. Laurie, A. Langley, E. Kasper, "Certificate Transparency", RFC 6962, section 2.1; proofs as in RFC 9162, section 2.1.3. Leaves and inner
-/// nodes are hashed with different first bytes, so that neither can be shown in the place of the other; an odd node at the end of a level
-/// moves up as it is.
+/// B. Laurie, A. Langley, E. Kasper, "Certificate Transparency", RFC 6962, section 2.1; proofs as in RFC 9162, section 2.1.3.
+/// Leaves and inner nodes are hashed with different prefix bytes, so that one cannot be passed off as the other. An unpaired
+/// node at the end of a level moves up unchanged.
 /// </remarks>
 internal static class MerkleTree
 {
@@ -19,18 +19,20 @@ internal static class MerkleTree
         return Sha256Digest.Of(prefixed);
     }
 
-    /// <summary>The root over the leaves in their order; of none, the digest of nothing.</summary>
+    /// <summary>Returns the root of the ordered leaves. The root of an empty list is the digest of the empty string.</summary>
     public static Sha256Digest Root(IReadOnlyList<Sha256Digest> leaves) =>
         leaves.Count == 0 ? Sha256Digest.Of(ReadOnlySpan<byte>.Empty) : Levels(leaves)[^1][0];
 
-    /// <summary>For each leaf the digests that lead from it to the root, from the bottom upwards.</summary>
+    /// <summary>Returns the inclusion proof of each leaf: the sibling digests on its path to the root, bottom up.</summary>
     public static IReadOnlyList<IReadOnlyList<Sha256Digest>> Proofs(IReadOnlyList<Sha256Digest> leaves)
     {
         List<Sha256Digest[]> levels = leaves.Count == 0 ? [] : Levels(leaves);
         return [.. Enumerable.Range(0, leaves.Count).Select(index => Proof(levels, index))];
     }
 
-    /// <summary>Whether the leaf is at that place of the list with that root; false for a path that is too short or too long.</summary>
+    /// <summary>
+    /// Verifies that the leaf is at that index of the list with that root. False if the path has the wrong length.
+    /// </summary>
     public static bool Includes(Sha256Digest leaf, int index, int count, IReadOnlyList<Sha256Digest> path, Sha256Digest root)
     {
         if (index < 0 || index >= count)
@@ -44,7 +46,7 @@ internal static class MerkleTree
         {
             if (place == last && place % 2 == 0)
             {
-                // The odd node at the end of its level: it has no neighbour.
+                // The unpaired node at the end of a level has no sibling.
                 continue;
             }
 

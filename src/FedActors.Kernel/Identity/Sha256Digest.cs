@@ -2,7 +2,7 @@ using System.Buffers.Binary;
 
 namespace FedActors.Core.Identity;
 
-/// <summary>A SHA-256 digest: the name of a model, an update or a record, equal exactly where the bytes are.</summary>
+/// <summary>A SHA-256 digest, which identifies a model, an update or a record by its content.</summary>
 public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFormattable
 {
     public const int Digits = 2 * SHA256.HashSizeInBytes;
@@ -48,16 +48,19 @@ public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFor
     {
         if (text.Length != Digits)
         {
-            throw new FormatException($"A SHA-256 digest is written as 64 hexadecimal digits; found {text.Length} characters.");
+            throw new FormatException($"A SHA-256 digest must have 64 hexadecimal digits; found {text.Length} characters.");
         }
 
         Span<byte> bytes = stackalloc byte[SHA256.HashSizeInBytes];
         return Convert.FromHexString(text, bytes, out _, out _) == OperationStatus.Done
             ? new Sha256Digest(bytes)
-            : throw new FormatException("A SHA-256 digest is written as 64 hexadecimal digits; found another character among them.");
+            : throw new FormatException("A SHA-256 digest must have 64 hexadecimal digits; found a character that is not a "
+                + "hexadecimal digit.");
     }
 
-    /// <summary>Reads 64 hexadecimal digits in lower case, as addresses and names of files have them; null where the text is something else.</summary>
+    /// <summary>
+    /// Parses 64 lower-case hexadecimal digits, as used in URLs and file names. Returns null for any other text.
+    /// </summary>
     public static Sha256Digest? ReadName(string text) => text.Length == Digits && text.All(char.IsAsciiHexDigitLower) ? Parse(text) : null;
 
     public void CopyTo(Span<byte> destination)
@@ -75,7 +78,7 @@ public readonly record struct Sha256Digest : IComparable<Sha256Digest>, ISpanFor
         return bytes;
     }
 
-    /// <summary>The first 12 hexadecimal digits, for people.</summary>
+    /// <summary>The first 12 hexadecimal digits, for display.</summary>
     public string Short => _a.ToString("x16")[..12];
 
     public int CompareTo(Sha256Digest other)

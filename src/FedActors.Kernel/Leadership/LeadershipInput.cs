@@ -1,44 +1,44 @@
 namespace FedActors.Core.Leadership;
 
-/// <summary>Everything that can happen to a seed's leadership.</summary>
+/// <summary>An input to a seed node's leadership machine.</summary>
 public abstract record LeadershipInput
 {
     private LeadershipInput()
     {
     }
 
-    /// <summary>The seed serves from now on.</summary>
+    /// <summary>The seed node has started serving.</summary>
     public sealed record Start : LeadershipInput;
 
-    /// <summary>The store answered a claim or a look.</summary>
+    /// <summary>The store answered a lease claim or a lease read.</summary>
     /// <param name="AskedAt">
-    /// When this seed's monotonic clock had the call begin: the moment of the step that asked for it, or later, but never after the call
-    /// began, because the leader's own deadline counts from here.
+    /// The time on this seed node's monotonic clock when the call started. It must lie between the step that requested the call
+    /// and the call's actual start, because the leader's deadline is measured from it.
     /// </param>
     public sealed record StoreAnswered(LeaseView View, Instant AskedAt) : LeadershipInput;
 
-    /// <summary>The store did not answer a claim or a look in time, or answered with an error; what became of a claim is not known.</summary>
+    /// <summary>A lease claim or read timed out or failed. The outcome of a claim is unknown.</summary>
     public sealed record StoreFailed(string Reason, Instant AskedAt) : LeadershipInput;
 
     /// <summary>
-    /// The process that leads in that epoch is known to be gone: its session broke and its machine refuses another. Silence is no such
-    /// knowledge.
+    /// The leader of that epoch is known to be down: its session broke and its host refuses new connections. A timeout alone is
+    /// not sufficient evidence.
     /// </summary>
     public sealed record LeaderGone(Epoch Epoch) : LeadershipInput;
 
-    /// <summary>The leader of that epoch says that it gives the lease up.</summary>
+    /// <summary>The leader of that epoch has announced that it is releasing the lease.</summary>
     public sealed record LeaderResigned(Epoch Epoch) : LeadershipInput;
 
     public sealed record TimerDue(LeadershipTimer Timer) : LeadershipInput;
 
-    /// <summary>This seed's aggregator of that epoch has ended by itself: it was fenced, or it failed.</summary>
+    /// <summary>This seed node's aggregator for that epoch has stopped because it was fenced or failed.</summary>
     public sealed record Resigned(Epoch Epoch, string Reason) : LeadershipInput;
 
-    /// <summary>The seed is to stop: give the lease up and claim no more.</summary>
+    /// <summary>The seed node is shutting down: release the lease and stop claiming it.</summary>
     public sealed record Stop : LeadershipInput;
 }
 
-/// <summary>Everything a leadership machine asks of its host; performed in order.</summary>
+/// <summary>An action that the leadership machine requests from its host. Effects are performed in order.</summary>
 public abstract record LeadershipEffect
 {
     private LeadershipEffect()
@@ -46,48 +46,48 @@ public abstract record LeadershipEffect
     }
 
     /// <summary>
-    /// Claim the lease; answered by exactly one <see cref="LeadershipInput.StoreAnswered"/> or <see cref="LeadershipInput.StoreFailed"/>.
-    /// Until then there is no other claim or look.
+    /// Claim the lease; answered by exactly one <see cref="LeadershipInput.StoreAnswered"/> or
+    /// <see cref="LeadershipInput.StoreFailed"/>. At most one claim or read is in flight.
     /// </summary>
     public sealed record Claim(Epoch? Over) : LeadershipEffect;
 
-    /// <summary>Only look how the lease stands; answered like a claim.</summary>
+    /// <summary>Read the lease without claiming it; answered like a claim.</summary>
     public sealed record Look : LeadershipEffect;
 
-    /// <summary>Give the lease up; not answered. The host performs it after every claim it was asked for before.</summary>
+    /// <summary>Release the lease; not answered. The host performs it after all earlier claims.</summary>
     public sealed record Release(Epoch Epoch) : LeadershipEffect;
 
-    /// <summary>Start an aggregator of that epoch. No epoch is led twice.</summary>
+    /// <summary>Start an aggregator for that epoch. Each epoch is led at most once.</summary>
     public sealed record Lead(Epoch Epoch) : LeadershipEffect;
 
-    /// <summary>The aggregator of that epoch decides nothing from now on; it may be gone already.</summary>
+    /// <summary>Stop the aggregator of that epoch from making further decisions. It may already have stopped.</summary>
     public sealed record StepDown(Epoch Epoch, string Reason) : LeadershipEffect;
 
-    /// <summary>Another seed leads: nodes are sent there, and its process is watched.</summary>
+    /// <summary>Another seed node is the leader: redirect nodes to it and monitor its process.</summary>
     public sealed record Follow(SeedIncarnation Leader, string Address, Epoch Epoch) : LeadershipEffect;
 
     public sealed record NoLeader(string Reason) : LeadershipEffect;
 
-    /// <summary>Set the named timer, replacing one of the same name.</summary>
+    /// <summary>Start the timer, replacing a pending timer of the same kind.</summary>
     public sealed record SetTimer(LeadershipTimer Timer, TimeSpan Due) : LeadershipEffect;
 
-    /// <summary>Cancel the named timer; one that is not set is no error.</summary>
+    /// <summary>Cancel the timer, if it is pending.</summary>
     public sealed record CancelTimer(LeadershipTimer Timer) : LeadershipEffect;
 
-    /// <summary>Something a person or a log wants to know.</summary>
+    /// <summary>Publish an event to the observers.</summary>
     public sealed record Report(LeadershipEvent Event) : LeadershipEffect;
 }
 
 public enum LeadershipTimer
 {
-    /// <summary>The store is to be asked again: to renew, to claim, or to look.</summary>
+    /// <summary>Contact the store again to renew, claim or read the lease.</summary>
     Claim,
 
-    /// <summary>The leader's own deadline: unless renewed by then, it stops deciding.</summary>
+    /// <summary>The leader's local deadline. If the lease is not renewed by then, the leader steps down.</summary>
     Demote,
 }
 
-/// <summary>What a leadership machine tells its observers: logs, metrics, status pages. Losing one changes nothing.</summary>
+/// <summary>An event for logs, metrics and status pages. Losing an event does not affect correctness.</summary>
 public abstract record LeadershipEvent
 {
     private LeadershipEvent()
@@ -96,22 +96,27 @@ public abstract record LeadershipEvent
 
     public sealed record Led(Epoch Epoch) : LeadershipEvent;
 
-    /// <summary>This seed no longer leads.</summary>
+    /// <summary>This seed node is no longer the leader.</summary>
     public sealed record SteppedDown(Epoch Epoch, string Reason) : LeadershipEvent;
 
     public sealed record Followed(SeedIncarnation Leader, string Address, Epoch Epoch) : LeadershipEvent;
 
-    /// <summary>The leader that was followed is gone, or its lease is.</summary>
+    /// <summary>The leader that this seed node followed is down or has lost its lease.</summary>
     public sealed record LeaderLost(Epoch Epoch, string Reason) : LeadershipEvent;
 
-    /// <summary>The store does not answer; told once until it does again.</summary>
+    /// <summary>The store is unreachable. Reported once per outage.</summary>
     public sealed record StoreLost(string Reason, Instant Since) : LeadershipEvent;
 
     public sealed record StoreBack(Instant Since, int Tries) : LeadershipEvent;
 
-    /// <summary>The store knows an older epoch than it had told: it was reset, or restored from a copy. Nobody leads until it has caught up.</summary>
+    /// <summary>
+    /// The store returned an older epoch than before, so it was reset or restored from a backup. There is no leader until its
+    /// epoch has caught up.
+    /// </summary>
     public sealed record StoreWentBack(Epoch Seen, Epoch Found) : LeadershipEvent;
 
-    /// <summary>After an aggregator that ended by itself this seed leaves the lease to others for a while.</summary>
+    /// <summary>
+    /// This seed node's aggregator stopped unexpectedly, so it leaves the lease to other seed nodes for a while.
+    /// </summary>
     public sealed record Waits(TimeSpan Wait, string Reason) : LeadershipEvent;
 }

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Leadership;
 
 /// <summary>
-/// One seed's part in having one leader: claim the lease, renew it, stop deciding in time, follow another, take over. Pure: time, answers and
-/// timers arrive as inputs. The store keeps leaders apart by fencing, so everything here is only about how soon there is one again.
+/// The leader election state machine of one seed node: it claims and renews the lease, steps down in time, follows another
+/// leader and takes over. It is pure: time, store answers and timers arrive as inputs. Safety comes from fencing in the store,
+/// so this machine affects only the failover time.
 /// </summary>
 public sealed class LeadershipMachine
 {
@@ -13,7 +14,8 @@ public sealed class LeadershipMachine
     private readonly SeededRandom _jitter;
     private readonly FalseDeaths _falselyGone = new();
 
-    // Either a claim is under way or the claim timer is set: an answer, a failure or the timer brings the next claim.
+    // At any time, either a claim is in flight or the claim timer is set. An answer, a failure or the timer triggers the next
+    // claim.
     private Instant? _asked;
     private Epoch? _askedOver;
     private bool _onlyLooked;
@@ -28,7 +30,7 @@ public sealed class LeadershipMachine
     private int _failures;
     private Instant _failingSince;
 
-    /// <summary>A seed that has not started; <see cref="LeadershipInput.Start"/> starts it.</summary>
+    /// <summary>Creates a machine that is idle until it receives <see cref="LeadershipInput.Start"/>.</summary>
     public LeadershipMachine(SeedIncarnation self, LeadershipOptions options)
     {
         _self = self;
@@ -38,20 +40,23 @@ public sealed class LeadershipMachine
 
     public LeadershipState State { get; private set; }
 
-    /// <summary>The greatest epoch this seed has heard of; 0 before the first.</summary>
+    /// <summary>The highest epoch that this seed node has seen, or 0 if it has seen none.</summary>
     public Epoch Epoch => _seen;
 
-    /// <summary>Until when this leader may decide unless it renews, by its own monotonic clock; null where it does not lead.</summary>
+    /// <summary>
+    /// The time on the local monotonic clock at which this leader steps down unless it renews the lease; null if it is not the
+    /// leader.
+    /// </summary>
     public Instant? LeadsUntil { get; private set; }
 
     public Instant? StoreLostSince => _failures > 0 ? _failingSince : null;
 
-    /// <summary>One thing that happened; what is to be done is added to <paramref name="effects"/>.</summary>
+    /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
     public void Step(Instant now, LeadershipInput input, List<LeadershipEffect> effects)
     {
         if (LeadsUntil is { } deadline && now >= deadline)
         {
-            // Before anything else: a process that stood still must not act on what waited for it.
+            // Check the deadline first: a process that was suspended must not act on queued inputs as the leader.
             Expire(effects);
         }
 
@@ -66,7 +71,7 @@ public sealed class LeadershipMachine
             case LeadershipInput.LeaderResigned gone: OnLeaderResigned(gone.Epoch, effects); break;
             case LeadershipInput.Resigned resigned: OnResigned(now, resigned, effects); break;
             case LeadershipInput.Stop: OnStop(effects); break;
-            default: throw new InvariantBrokenException($"Leadership has no step for {input.GetType().Name}.");
+            default: throw new InvariantBrokenException($"The leadership machine cannot handle {input.GetType().Name}.");
         }
     }
 
@@ -81,7 +86,7 @@ public sealed class LeadershipMachine
         _askedOver = null;
         _waitUntil = _waitUntil is { } until && now < until ? until : null;
 
-        // Who may not hear the answer must not claim either: a claim that succeeds unheard keeps the lease from those who could use it.
+        // While the store is unreliable, only read the lease. A claim whose answer is lost would block the other seed nodes.
         _onlyLooked = _waitUntil is not null || (_failures > 0 && State != LeadershipState.Leader);
         if (_onlyLooked)
         {
@@ -110,8 +115,9 @@ public sealed class LeadershipMachine
     {
         if (State == LeadershipState.Follower && _followed?.Epoch == epoch)
         {
-            // The lease is free: standbys that collide cost one of them a question, waiting would cost everybody the wait.
-            Lose("the leader gave the lease up", effects);
+            // The lease is free, so claim it without jitter. A collision costs one extra request, whereas a delay stalls the
+            // whole cluster.
+            Lose("the leader released the lease", effects);
             ClaimWithin(TimeSpan.Zero, effects);
         }
     }
@@ -151,7 +157,7 @@ public sealed class LeadershipMachine
 
     private void OnStoreWentBack(LeaseView view, List<LeadershipEffect> effects)
     {
-        string reason = $"the store knows epoch {view.Epoch} and had told of {_seen}: it was reset or restored from a copy";
+        string reason = $"the store returned epoch {view.Epoch} after epoch {_seen}: it was reset or restored from a backup";
         Demote(reason, effects);
         Lose(reason, effects);
         ReleaseIfHeld(view, effects);
@@ -183,7 +189,7 @@ public sealed class LeadershipMachine
         if (State == LeadershipState.Leader)
         {
             effects.Add(new LeadershipEffect.Release(_led));
-            Demote("this seed stops", effects);
+            Demote("this seed node is stopping", effects);
         }
 
         State = LeadershipState.Stopped;
@@ -220,7 +226,7 @@ public sealed class LeadershipMachine
         }
     }
 
-    /// <summary>Whether this is the end of the claim under way, rather than an answer that comes again or was overtaken.</summary>
+    /// <summary>Ends the claim in flight. Returns false if the answer is a duplicate or belongs to an earlier claim.</summary>
     private bool EndClaim(Instant askedAt)
     {
         if (_asked is not { } asked || askedAt < asked)
@@ -257,7 +263,7 @@ public sealed class LeadershipMachine
 
     private static TimeSpan Doubled(TimeSpan first, int times, TimeSpan longest) => Least(first * Math.Pow(2, Math.Min(times, 20)), longest);
 
-    // What the store's answers mean.
+    // Handling of the store's answers.
 
     private void OnAnswered(Instant now, LeadershipInput.StoreAnswered answer, List<LeadershipEffect> effects)
     {
@@ -274,7 +280,7 @@ public sealed class LeadershipMachine
         }
         else if (view.Epoch.CompareTo(_seen) < 0)
         {
-            // An answer that was overtaken by a later one says nothing; the answer to the present question must not know less.
+            // A stale answer is ignored. An older epoch in the answer to the current request means that the store lost data.
             if (isAwaited)
             {
                 OnStoreWentBack(view, effects);
@@ -297,7 +303,7 @@ public sealed class LeadershipMachine
 
         if (view.IsHeldBy(_self))
         {
-            // An overtaken answer may be too old to lead by; the next claim's answer tells.
+            // A stale answer may be too old to justify leadership. Wait for the answer to the next claim.
             if (isAwaited)
             {
                 OnHeld(now, view, askedAt, effects);
@@ -305,7 +311,7 @@ public sealed class LeadershipMachine
         }
         else
         {
-            Demote("the lease was given up", effects);
+            Demote("the lease was released", effects);
             OnNotHeld(now, view, effects);
         }
     }
@@ -320,13 +326,14 @@ public sealed class LeadershipMachine
         }
         else if (_waitUntil is not null || (State != LeadershipState.Leader && deadline <= now))
         {
-            // A lease that this seed may not or cannot use in time is better left to others.
+            // This seed node must not use the lease, or cannot use it in time, so it leaves it to others.
             ReleaseIfHeld(view, effects);
             SetClaimTimer(_options.RetryDelayMax, effects);
         }
         else if (State != LeadershipState.Leader && view.Epoch.CompareTo(_led) <= 0)
         {
-            // It led that epoch before and stepped down; its aggregator's last orders may still be under way, so it takes a new one.
+            // This seed node already led that epoch and stepped down. Its old aggregator's writes may still be in flight, so it
+            // claims a new epoch.
             _over = view.Epoch;
             SetClaimTimer(_askedOver == view.Epoch ? _options.RetryDelay : TimeSpan.Zero, effects);
         }
@@ -359,25 +366,26 @@ public sealed class LeadershipMachine
         _overlongSince = view.Left > _options.TimeToLive ? _overlongSince ?? now : null;
         if (view.Left <= TimeSpan.Zero || view.Holder is not { } holder || view.Address is not { } address)
         {
-            Lose("nobody holds the lease", effects);
+            Lose("no seed node holds the lease", effects);
             SetClaimTimer(_waitUntil is { } until && until > now ? Least(_options.RenewInterval, until - now)
                 : _onlyLooked ? TimeSpan.Zero
                 : _options.RetryDelay, effects);
         }
         else if (_over == view.Epoch && _askedOver != view.Epoch)
         {
-            // Its holder became known to be gone while this answer was under way.
+            // The holder was found to be down while this answer was in flight.
             SetClaimTimer(Jitter(), effects);
         }
         else if (now - _overlongSince > _options.TimeToLive && _askedOver != view.Epoch)
         {
-            // No claim gives that much: the database's clock was set back, and the holder has not renewed the lease since.
+            // No claim grants that much time, so the database's clock was set back and the holder has not renewed the lease
+            // since.
             _over = view.Epoch;
             SetClaimTimer(Jitter(), effects);
         }
         else if (holder.Name == _self.Name && _askedOver != view.Epoch && _falselyGone.MayDeclare(holder))
         {
-            // An earlier life of this very seed: the one process that is surely gone.
+            // The holder is an earlier incarnation of this seed node, so it is certainly down.
             _falselyGone.Declare(holder, view.Epoch);
             _over = view.Epoch;
             SetClaimTimer(TimeSpan.Zero, effects);
@@ -394,7 +402,7 @@ public sealed class LeadershipMachine
         State = LeadershipState.Follower;
         if (view.Epoch.CompareTo(_led) > 0)
         {
-            // Someone else does what this seed's aggregator could not.
+            // Another seed node has taken over from this one's failed aggregator, so the back-off ends.
             _waitUntil = null;
         }
 
@@ -407,10 +415,10 @@ public sealed class LeadershipMachine
     }
 }
 
-/// <summary>What a seed is in its cluster at this moment.</summary>
+/// <summary>A seed node's current role in its cluster.</summary>
 public enum LeadershipState
 {
-    /// <summary>No leader is known; the seed claims the lease as soon as it may.</summary>
+    /// <summary>No leader is known. The seed node claims the lease as soon as it is allowed to.</summary>
     Candidate,
     Follower,
     Leader,

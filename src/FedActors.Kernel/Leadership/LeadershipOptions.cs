@@ -1,31 +1,34 @@
 namespace FedActors.Core.Leadership;
 
-/// <summary>The times of the lease. Whoever commits is decided by the store alone: these only bound how long nobody does.</summary>
+/// <summary>The lease timings. They bound only the time without a leader; the store alone decides who may commit.</summary>
 public sealed record LeadershipOptions
 {
     /// <summary>How long the lease lasts unless it is renewed, by the store's clock.</summary>
     public TimeSpan TimeToLive { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>How often the leader renews it, and how often a follower looks for another leader.</summary>
+    /// <summary>The interval at which the leader renews the lease and a standby checks for a new leader.</summary>
     public TimeSpan RenewInterval { get; init; } = TimeSpan.FromSeconds(0.75);
 
     /// <summary>
-    /// How long after the start of the last successful claim a leader decides, by its own monotonic clock; so much less than
-    /// <see cref="TimeToLive"/> that its clock may run a quarter too slow.
+    /// How long a leader stays active after the start of its last successful claim, by its local monotonic clock. The margin
+    /// below <see cref="TimeToLive"/> tolerates a clock that runs 25% slow.
     /// </summary>
     public TimeSpan DemoteAfter { get; init; } = TimeSpan.FromSeconds(2.25);
 
-    /// <summary>The longest wait before the lease of a leader that is gone is taken; drawn anew each time, so that standbys do not collide.</summary>
+    /// <summary>The maximum random delay before claiming the lease of a failed leader, so that standbys do not collide.</summary>
     public TimeSpan TakeOverJitterMax { get; init; } = TimeSpan.FromMilliseconds(100);
 
-    /// <summary>The first wait before a store that did not answer is asked again; doubled with each failure, at most <see cref="RetryDelayMax"/>.</summary>
+    /// <summary>
+    /// The delay before the first retry of a failed store request. It doubles with each failure, up to
+    /// <see cref="RetryDelayMax"/>.
+    /// </summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(0.25);
 
     public TimeSpan RetryDelayMax { get; init; } = TimeSpan.FromSeconds(1);
 
     /// <summary>
-    /// How long this seed claims nothing after its aggregator has ended by itself; doubled each time it happens again, at most
-    /// <see cref="ResignedWaitMax"/>, and short again once it has led that long.
+    /// How long this seed node refrains from claiming the lease after its aggregator stops unexpectedly. The delay doubles on
+    /// each repeat, up to <see cref="ResignedWaitMax"/>, and resets once the seed node has led for that long.
     /// </summary>
     public TimeSpan ResignedWait { get; init; } = TimeSpan.FromSeconds(1);
 
@@ -33,13 +36,16 @@ public sealed record LeadershipOptions
 
     public ulong JitterSeed { get; init; }
 
-    /// <summary>Checks every bound.</summary>
-    /// <exception cref="ArgumentException">A setting is out of range; the message names it, what was found and what is allowed.</exception>
+    /// <summary>Validates all settings and returns this instance.</summary>
+    /// <exception cref="ArgumentException">
+    /// A setting is out of range. The message gives its name, its value and the allowed range.
+    /// </exception>
     public LeadershipOptions Validated()
     {
         Require(TimeToLive >= TimeSpan.FromMilliseconds(100) && TimeToLive <= TimeSpan.FromMinutes(10), "lease time-to-live", TimeToLive, "0.1 s to 10 minutes");
         Require(DemoteAfter > TimeSpan.Zero && DemoteAfter < TimeToLive, "demote-after", DemoteAfter, $"more than zero, less than the time-to-live {TimeToLive}");
-        Require(RenewInterval > TimeSpan.Zero && RenewInterval <= DemoteAfter / 2, "renew-interval", RenewInterval, $"more than zero, at most half of demote-after {DemoteAfter}, so that one lost renewal costs no leader");
+        Require(RenewInterval > TimeSpan.Zero && RenewInterval <= DemoteAfter / 2, "renew-interval", RenewInterval,
+            $"more than zero, at most half of demote-after {DemoteAfter}, so that the leader survives one lost renewal");
         Require(TakeOverJitterMax >= TimeSpan.Zero && TakeOverJitterMax <= TimeToLive, "take-over-jitter-max", TakeOverJitterMax, $"zero to the time-to-live {TimeToLive}");
         RequireWaits("retry-delay", RetryDelay, RetryDelayMax);
         RequireWaits("resigned-wait", ResignedWait, ResignedWaitMax);

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Leadership;
 
-/// <summary>How the lease stood at one moment.</summary>
-/// <param name="Holder">Who holds it, or held it last; null where nobody ever did.</param>
-/// <param name="Address">Where the holder is reached; null where nobody ever held it.</param>
-/// <param name="Epoch">The holder's fencing token; 0 where nobody ever held it.</param>
-/// <param name="Left">How long it still lasts by the store's clock; zero or less once it has expired or was released.</param>
+/// <summary>A snapshot of the lease.</summary>
+/// <param name="Holder">The current or last holder; null if the lease has never been held.</param>
+/// <param name="Address">The holder's address; null if the lease has never been held.</param>
+/// <param name="Epoch">The holder's fencing token; 0 if the lease has never been held.</param>
+/// <param name="Left">The remaining time by the store's clock; zero or less once the lease has expired or been released.</param>
 public sealed record LeaseView(SeedIncarnation? Holder, string? Address, Epoch Epoch, TimeSpan Left)
 {
     public static LeaseView Never { get; } = new(null, null, default, TimeSpan.Zero);
@@ -12,11 +12,11 @@ public sealed record LeaseView(SeedIncarnation? Holder, string? Address, Epoch E
     public bool IsHeldBy(SeedIncarnation seed) => Holder == seed && Left > TimeSpan.Zero;
 }
 
-/// <summary>A wish to hold the lease.</summary>
-/// <param name="Address">Where nodes and seeds reach the claimant: an https address.</param>
+/// <summary>A request to acquire or renew the lease.</summary>
+/// <param name="Address">The HTTPS address at which nodes and other seed nodes reach the claimant.</param>
 /// <param name="TimeToLive">How long the lease lasts unless it is renewed, by the store's clock.</param>
 /// <param name="Over">
-/// The epoch whose holder is known to be dead: the lease is taken from it although it has not expired. Null waits for the expiry. Safe even
-/// where the holder lives after all, because it is fenced.
+/// The epoch whose holder is known to be down, so that its lease may be taken before it expires; null to wait for expiry. This
+/// is safe even if the holder is still running, because it is fenced.
 /// </param>
 public sealed record LeaseClaim(SeedIncarnation Holder, string Address, TimeSpan TimeToLive, Epoch? Over = null);

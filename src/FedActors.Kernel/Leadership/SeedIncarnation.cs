@@ -1,26 +1,30 @@
 namespace FedActors.Core.Leadership;
 
-/// <summary>One life of a seed process: a restarted seed is another holder, so that it never inherits its own old epoch.</summary>
-/// <param name="Boot">128 random bits, drawn when the process started.</param>
+/// <summary>
+/// Identifies one process of a seed node. A restarted seed node is a different lease holder, so it never inherits its old
+/// epoch.
+/// </summary>
+/// <param name="Boot">128 random bits, generated when the process started.</param>
 public readonly record struct SeedIncarnation(string Name, Guid Boot)
 {
-    /// <summary>The form in which stores keep it: name, slash, 32 hexadecimal digits.</summary>
+    /// <summary>Returns the stored form: the name, a slash and 32 hexadecimal digits.</summary>
     public override string ToString() => $"{Name}/{Boot:n}";
 
-    /// <summary>Reads <see cref="ToString"/>'s form.</summary>
-    /// <exception cref="FormatException">The text is of another form.</exception>
+    /// <summary>Parses the format of <see cref="ToString"/>.</summary>
+    /// <exception cref="FormatException">The text has a different format.</exception>
     public static SeedIncarnation Parse(string text)
     {
         int slash = text.LastIndexOf('/');
         return slash > 0 && Guid.TryParseExact(text[(slash + 1)..], "n", out Guid boot)
             ? new SeedIncarnation(text[..slash], boot)
-            : throw new FormatException($"\"{text}\" is not a seed's incarnation; the form is name/32 hexadecimal digits.");
+            : throw new FormatException($"\"{text}\" is not a seed node incarnation; expected a name, a slash and 32 "
+                + "hexadecimal digits.");
     }
 }
 
 /// <summary>
-/// Processes that were said to be gone and held a later lease nevertheless. Two seeds that refuse each other's sessions would otherwise take
-/// the lease from each other for ever; of whom it was said wrongly once, it is not believed again.
+/// Remembers processes that were declared down but later held the lease again. Further failure reports about such a process are
+/// ignored. Otherwise, two seed nodes that refuse each other's sessions would take the lease from each other forever.
 /// </summary>
 internal sealed class FalseDeaths
 {
@@ -28,7 +32,7 @@ internal sealed class FalseDeaths
 
     private readonly List<(SeedIncarnation Seed, Epoch Epoch, bool Falsely)> _declared = [];
 
-    /// <summary>Whether that process may be taken for gone.</summary>
+    /// <summary>Whether that process may be declared down.</summary>
     public bool MayDeclare(SeedIncarnation seed) => !_declared.Exists(entry => entry.Seed == seed && entry.Falsely);
 
     public void Declare(SeedIncarnation seed, Epoch epoch)

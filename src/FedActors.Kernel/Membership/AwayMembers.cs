@@ -1,12 +1,15 @@
 namespace FedActors.Core.Membership;
 
-/// <summary>Members without a session, in the order in which their time to come back runs out. At most one entry counts for each member.</summary>
+/// <summary>
+/// Members that have lost their session, ordered by the end of their reconnect grace period. Only the latest entry of each
+/// member is valid.
+/// </summary>
 internal sealed class AwayMembers
 {
     private readonly Queue<(ClientId Client, Incarnation Incarnation, Instant Until)> _order = new();
     private readonly Dictionary<ClientId, Instant> _until = [];
 
-    /// <summary>When the next one's time runs out, or null where nobody is away.</summary>
+    /// <summary>The time at which the next grace period ends, or null if no member is away.</summary>
     public Instant? Next
     {
         get
@@ -31,10 +34,10 @@ internal sealed class AwayMembers
         _order.Enqueue((client, incarnation, until));
     }
 
-    /// <summary>A member is back, or lost for another reason.</summary>
+    /// <summary>Removes a member that has reconnected or was lost for another reason.</summary>
     public bool Remove(ClientId client) => _until.Remove(client);
 
-    /// <summary>Takes out one whose time has run out by now, or null.</summary>
+    /// <summary>Removes and returns a member whose grace period has expired, or returns null.</summary>
     public (ClientId Client, Incarnation Incarnation)? TakeExpired(Instant now)
     {
         if (Next is not { } until || until > now)

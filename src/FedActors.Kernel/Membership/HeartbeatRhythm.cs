@@ -1,24 +1,26 @@
 namespace FedActors.Core.Membership;
 
-/// <summary>How regularly one member has greeted so far, in eight bytes, and how suspicious its present silence is for that.</summary>
+/// <summary>
+/// A phi accrual failure detector for one member. It keeps the mean and variance of the heartbeat intervals in eight bytes.
+/// </summary>
 /// <remarks>
-/// N. Hayashibara, X. Défago, R. Yared, T. Katayama, "The phi accrual failure detector", SRDS 2004, equations 1 to 3: phi = -log10 of the
-/// probability that a greeting comes later than now, were intervals normally distributed. Deviations: mean and variance are exponentially
-/// weighted instead of taken over a window, the mean is never below the interval that members are told to keep, the deviation never below
-/// 100 ms, and an acceptable pause is added to the mean (all but the first as in Akka's detector). The normal distribution's tail is the
-/// logistic approximation of S. Bowling et al., JIEM 2009, equation 6.
+/// N. Hayashibara, X. Défago, R. Yared, T. Katayama, "The phi accrual failure detector", SRDS 2004, equations 1 to 3: phi =
+/// -log10 of the probability that a heartbeat arrives later than now, assuming normally distributed intervals. Differences from
+/// the paper: mean and variance are exponentially weighted instead of windowed; the mean is at least the configured heartbeat
+/// interval; the standard deviation is at least 100 ms; an acceptable pause is added to the mean. All but the first match
+/// Akka's detector. The normal tail uses the logistic approximation of S. Bowling et al., JIEM 2009, equation 6.
 /// </remarks>
 internal struct HeartbeatRhythm
 {
-    // One interval's share in mean and variance: the last sixteen or so count.
+    // The weight of one interval in the mean and variance, so that roughly the last sixteen intervals matter.
     private const float Share = 1f / 16;
     private const double DeviationMin = 0.1, SecondsMax = 3600;
 
     private float _mean;
     private float _variance;
 
-    /// <summary>Takes in the time between two greetings.</summary>
-    /// <param name="interval">Zero or more; beyond an hour it counts as an hour.</param>
+    /// <summary>Records the interval between two heartbeats.</summary>
+    /// <param name="interval">Zero or more. Values above one hour are clamped.</param>
     public void Observe(TimeSpan interval)
     {
         var seconds = (float)Math.Clamp(interval.TotalSeconds, 0, SecondsMax);
@@ -33,24 +35,31 @@ internal struct HeartbeatRhythm
         _variance = (1 - Share) * (_variance + (Share * off * off));
     }
 
-    /// <summary>phi: 1 is wrong once in ten times, 8 once in 10^8.</summary>
+    /// <summary>
+    /// Returns phi. Declaring the member failed at phi = 1 is wrong once in 10 times; at phi = 8, once in 10^8.
+    /// </summary>
     public readonly double Phi(TimeSpan silence, TimeSpan expected, TimeSpan pause)
     {
         double mean = Math.Max(_mean, expected.TotalSeconds) + pause.TotalSeconds;
         double y = (silence.TotalSeconds - mean) / Math.Max(Math.Sqrt(_variance), DeviationMin);
         double odds = y * (1.5976 + (0.070566 * y * y));
 
-        // log10(1 + e^odds), without overflow where the silence is long.
+        // log10(1 + e^odds), without overflow after a long silence.
         return odds > 500 ? odds * Math.Log10(Math.E) : Math.Log10(1 + Math.Exp(odds));
     }
 }
 
-/// <summary>When a member that has fallen silent is taken for lost before <c>run.silence-max</c> is over.</summary>
+/// <summary>Controls when the failure detector declares a silent member lost before <c>run.silence-max</c> expires.</summary>
 public sealed record SuspicionOptions
 {
-    /// <summary>Suspicion beyond this takes a member for lost: 8 errs once in 10^8 greetings that come as before. Zero suspects nobody.</summary>
+    /// <summary>
+    /// A member is declared lost when phi exceeds this value. At 8, one in 10^8 regular heartbeats causes a false alarm. Zero
+    /// disables the detector.
+    /// </summary>
     public double PhiMax { get; init; } = 8;
 
-    /// <summary>A pause between greetings that raises no suspicion: garbage collection, a busy machine, a message sent twice.</summary>
+    /// <summary>
+    /// The acceptable pause between heartbeats, which allows for garbage collection, a busy machine or a retransmission.
+    /// </summary>
     public TimeSpan PauseMin { get; init; } = TimeSpan.FromSeconds(3);
 }

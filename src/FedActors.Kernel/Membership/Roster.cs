@@ -1,12 +1,12 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// Who is a member now: one compact entry per client number. What it hands out for selection is in the order of client numbers, so that
-/// the order of joining does not change a run.
+/// The current members, with one compact entry per client number. Candidates for selection are ordered by client number, so the
+/// join order does not affect a run.
 /// </summary>
 public sealed class Roster
 {
-    /// <summary>The greatest population one roster holds; sixteen million entries of 40 bytes.</summary>
+    /// <summary>The maximum population of a roster: sixteen million entries of 40 bytes.</summary>
     public const int PopulationMax = 1 << 24;
 
     private Entry[] _entries = [];
@@ -18,11 +18,11 @@ public sealed class Roster
 
     public int Busy { get; private set; }
 
-    /// <summary>How many of the busy ones somebody still counts on.</summary>
+    /// <summary>The number of busy members that are not overdue.</summary>
     public int Awaited => Busy - _overdue;
 
-    /// <summary>A greeting or heartbeat.</summary>
-    /// <param name="examples">How many examples it trains on; negative numbers count as none.</param>
+    /// <summary>Records a member's first or subsequent heartbeat.</summary>
+    /// <param name="examples">The member's number of training examples. Negative values count as zero.</param>
     public JoinOutcome Greet(ClientId client, Incarnation incarnation, long examples, Instant now)
     {
         ref Entry entry = ref EntryOf(client);
@@ -32,7 +32,7 @@ public sealed class Roster
             : JoinOutcome.StillHere;
         if (outcome == JoinOutcome.Superseded || incarnation.Value < entry.Incarnation.Value)
         {
-            // A member that was removed may come back, but never as an older life of itself.
+            // A removed member may rejoin, but never with an older incarnation.
             return JoinOutcome.Superseded;
         }
 
@@ -52,14 +52,14 @@ public sealed class Roster
             _availableIsStale = true;
         }
 
-        // Whoever gets its first example, or loses its last, changes who can be selected.
+        // A member becomes selectable when it gets its first example, and unselectable when it loses its last.
         _availableIsStale |= (entry.Examples > 0) != (examples > 0);
         entry.Examples = Math.Max(examples, 0);
         entry.HeardAt = now;
         return outcome;
     }
 
-    /// <summary>Notes that a member was heard without greeting.</summary>
+    /// <summary>Records that a message other than a heartbeat arrived from a member.</summary>
     public bool Hear(ClientId client, Incarnation incarnation, Instant now)
     {
         if (!IsMember(client, incarnation))
@@ -76,7 +76,7 @@ public sealed class Roster
         && _entries[client.Value].IsMember
         && _entries[client.Value].Incarnation == incarnation;
 
-    /// <summary>Whether that client can be asked, even if it is busy with an earlier task.</summary>
+    /// <summary>Whether the client can be given a task, even if it is still busy with an earlier one.</summary>
     internal bool IsPresent(ClientId client) => (uint)client.Value < (uint)_entries.Length
         && _entries[client.Value] is { IsMember: true, IsAway: false, IsUnfit: false, Examples: > 0 };
 
@@ -101,7 +101,7 @@ public sealed class Roster
         return true;
     }
 
-    /// <summary>A busy member is not selected; one that finished or was released is.</summary>
+    /// <summary>Marks a member as busy or free. Busy members are not selected.</summary>
     public void SetBusy(ClientId client, bool busy)
     {
         if ((uint)client.Value < (uint)_entries.Length && _entries[client.Value].IsBusy != busy)
@@ -114,7 +114,9 @@ public sealed class Roster
         }
     }
 
-    /// <summary>Nobody counts any longer on those who are busy now. They stay busy, and what they bring is welcome.</summary>
+    /// <summary>
+    /// Marks all busy members as overdue. They stay busy and their updates are still accepted, but they are no longer awaited.
+    /// </summary>
     public void SetOverdue()
     {
         for (int id = 0; id < _entries.Length; id++)
@@ -125,7 +127,10 @@ public sealed class Roster
         _overdue = Busy;
     }
 
-    /// <summary>A member without a session is not selected until it is back; its silence meanwhile is no part of its rhythm.</summary>
+    /// <summary>
+    /// Marks a member as having no session. It is not selected until it reconnects, and the gap is excluded from its heartbeat
+    /// statistics.
+    /// </summary>
     public void SetAway(ClientId client, bool away)
     {
         if ((uint)client.Value < (uint)_entries.Length && _entries[client.Value].IsAway != away)
@@ -135,7 +140,7 @@ public sealed class Roster
         }
     }
 
-    /// <summary>A member whose machine cannot do the run's tasks stays a member and is not selected.</summary>
+    /// <summary>Marks a member whose machine cannot run the run's tasks. It remains a member but is not selected.</summary>
     public void SetUnfit(ClientId client, bool unfit)
     {
         if ((uint)client.Value < (uint)_entries.Length && _entries[client.Value].IsUnfit != unfit)
@@ -145,7 +150,7 @@ public sealed class Roster
         }
     }
 
-    /// <summary>The members that can be selected, in the order of their numbers. Valid until the next change.</summary>
+    /// <summary>Returns the selectable members, ordered by client number. The span is valid until the roster changes.</summary>
     public ReadOnlySpan<int> Available()
     {
         if (_availableIsStale)
@@ -168,7 +173,7 @@ public sealed class Roster
 
     internal IEnumerable<long> Examples => _entries.Where(entry => entry is { IsMember: true, IsUnfit: false, Examples: > 0 }).Select(entry => entry.Examples);
 
-    /// <summary>The members not heard since the given moment, in the order of their numbers.</summary>
+    /// <summary>Returns the members that have sent nothing since the given time, ordered by client number.</summary>
     public IReadOnlyList<(ClientId Client, Incarnation Incarnation)> SilentSince(Instant moment)
     {
         var silent = new List<(ClientId, Incarnation)>();
@@ -183,7 +188,7 @@ public sealed class Roster
         return silent;
     }
 
-    /// <summary>The members whose silence is suspicious for how regularly they have greeted, in the order of their numbers.</summary>
+    /// <summary>Returns the members that the failure detector suspects, ordered by client number.</summary>
     public IReadOnlyList<(ClientId Client, Incarnation Incarnation)> Suspects(Instant now, SuspicionOptions options, TimeSpan expected)
     {
         var suspects = new List<(ClientId, Incarnation)>();
@@ -200,7 +205,9 @@ public sealed class Roster
         return suspects;
     }
 
-    /// <summary>Nobody could be heard for so long: it is no one's silence.</summary>
+    /// <summary>
+    /// Discounts a period in which the aggregator itself was stalled, so that it does not count as the members' silence.
+    /// </summary>
     public void Excuse(TimeSpan standstill, Instant now)
     {
         foreach (ref Entry entry in _entries.AsSpan())
@@ -216,7 +223,8 @@ public sealed class Roster
     {
         if ((uint)client.Value >= PopulationMax)
         {
-            throw new ArgumentOutOfRangeException(nameof(client), client.Value, $"Client numbers run from 0 to {PopulationMax - 1}.");
+            throw new ArgumentOutOfRangeException(nameof(client), client.Value, "Client numbers must be from 0 to "
+                + $"{PopulationMax - 1}.");
         }
 
         if (client.Value >= _entries.Length)
@@ -246,9 +254,9 @@ public enum JoinOutcome
     Joined,
     StillHere,
 
-    /// <summary>A known site in a newer incarnation: the older one is lost.</summary>
+    /// <summary>A known site joined with a newer incarnation. The older incarnation is considered lost.</summary>
     Restarted,
 
-    /// <summary>An older incarnation than the one known: it must stop.</summary>
+    /// <summary>The incarnation is older than the known one, and must stop.</summary>
     Superseded,
 }

@@ -3,10 +3,13 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Protocol;
 
-/// <summary>What a centre says of its machine, for people, selection and task sizing. Claims only: no sum, no weight and no record of a round depends on them.</summary>
-/// <param name="ExamplesPerClass">Its examples by class, where its policy lets that be told; else null.</param>
-/// <param name="DownloadBytesPerSecond">Measured on its last download; null before the first.</param>
-/// <param name="UploadBytesPerSecond">Measured on its last upload; null before the first.</param>
+/// <summary>
+/// A site's self-reported hardware, used for display, selection and task sizing. The values are unverified, so no sum, weight
+/// or round record depends on them.
+/// </summary>
+/// <param name="ExamplesPerClass">The site's example count per class, or null if its policy does not disclose it.</param>
+/// <param name="DownloadBytesPerSecond">The speed of the last download; null before the first.</param>
+/// <param name="UploadBytesPerSecond">The speed of the last upload; null before the first.</param>
 public sealed record Capabilities(
     int Cores,
     long MemoryBytes,
@@ -15,23 +18,24 @@ public sealed record Capabilities(
     double? DownloadBytesPerSecond = null,
     double? UploadBytesPerSecond = null)
 {
-    /// <summary>With more classes than this nothing is said of them.</summary>
+    /// <summary>Per-class counts are not reported if there are more classes than this.</summary>
     public const int ClassesMax = 4096;
 
     private const int CoresMax = 1 << 16, TrainersMax = 16, TrainerNameMax = 64;
 
-    /// <summary>Whether the node can put named metrics into a masked update; nodes of earlier releases cannot.</summary>
+    /// <summary>Whether the node can embed named metrics in a masked update. Nodes of earlier releases cannot.</summary>
     [DefaultValue(false)]
     public bool MasksMetrics { get; init; }
 
-    /// <summary>Why these claims are not kept, as a sentence; null where they are.</summary>
+    /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     public string? Validate() =>
-        Cores is < 1 or > CoresMax ? $"{Cores} cores are claimed; 1 to {CoresMax} are allowed"
-        : MemoryBytes < 0 ? $"{MemoryBytes} bytes of memory are claimed; zero or more are allowed"
-        : Trainers.Count > TrainersMax ? $"{Trainers.Count} trainers are named; {TrainersMax} are allowed"
+        Cores is < 1 or > CoresMax ? $"{Cores} cores were reported; 1 to {CoresMax} are allowed"
+        : MemoryBytes < 0 ? $"{MemoryBytes} bytes of memory were reported; the value must not be negative"
+        : Trainers.Count > TrainersMax ? $"{Trainers.Count} trainers were reported; at most {TrainersMax} are allowed"
         : Trainers.Any(name => name is null || name.Length is 0 or > TrainerNameMax) ? $"a trainer's name must have 1 to {TrainerNameMax} characters"
-        : ExamplesPerClass is { Count: > ClassesMax } classes ? $"{classes.Count} classes are named; {ClassesMax} are allowed"
-        : ExamplesPerClass is { } counts && counts.Any(count => count < 0) ? "a class has fewer than no examples"
+        : ExamplesPerClass is { Count: > ClassesMax } classes ? $"{classes.Count} classes were reported; at most {ClassesMax} "
+            + "are allowed"
+        : ExamplesPerClass is { } counts && counts.Any(count => count < 0) ? "a class has a negative number of examples"
         : IsNoSpeed(DownloadBytesPerSecond) || IsNoSpeed(UploadBytesPerSecond) ? "a link's speed must be finite and above zero"
         : null;
 

@@ -10,33 +10,40 @@ public abstract record ClientMessage
     }
 
     /// <summary>
-    /// Train this; answered by <see cref="AggregatorMessage.TaskAccepted"/> or <see cref="AggregatorMessage.TaskDeclined"/>,
-    /// repeated until then.
+    /// A training task. It is resent until the client answers with <see cref="AggregatorMessage.TaskAccepted"/> or
+    /// <see cref="AggregatorMessage.TaskDeclined"/>.
     /// </summary>
     /// <param name="Model">Digest of the global model to start from.</param>
-    /// <param name="Local">Epochs, batch size, learning rate and the rest.</param>
-    /// <param name="TimeLeft">How long the round still waits; longer training is in vain.</param>
-    /// <param name="Masked">The terms of secure aggregation; null if the update is sent in the clear.</param>
-    /// <param name="Terms">What the run promises, for the site's policy; null from older aggregators.</param>
-    /// <param name="TrainFor">The site stops training after this time and sends what it has; null for no limit.</param>
-    /// <param name="Deferred">Names an earlier training whose kept update is wanted, only with masks; otherwise null.</param>
-    /// <param name="IsKept">Whether the site only reports its update as ready, and keeps it for a deferred task.</param>
+    /// <param name="Local">The training settings, such as epochs, batch size and learning rate.</param>
+    /// <param name="TimeLeft">The time left until the round's deadline.</param>
+    /// <param name="Masked">The secure aggregation parameters; null if the update is sent unmasked.</param>
+    /// <param name="Terms">The run's guarantees, which the site's policy checks; null from older aggregators.</param>
+    /// <param name="TrainFor">The site stops training after this time and sends its partial result; null for no limit.</param>
+    /// <param name="Deferred">
+    /// Identifies an earlier training whose deferred update is now requested, masked; otherwise null.
+    /// </param>
+    /// <param name="IsKept">
+    /// Whether the site only reports that its update is ready, and keeps it until a later task requests it.
+    /// </param>
     /// <param name="LastCounted">
-    /// The last committed round that counted an update of this site, 0 for none. Null if sites keep no state that depends on
-    /// it, or if answers to updates suffice. Regions whose sums are added always get it, unless a new leader does not know it.
+    /// The last committed round that counted an update from this site, or 0 if there is none. Null if sites keep no state that
+    /// depends on it, or if the answers to updates suffice. Regions whose sums are added always receive it, unless a new leader
+    /// does not know it.
     /// </param>
     public sealed record TrainTask(
         TaskKey Key, Sha256Digest Model, ulong RunSeed, LocalTraining Local, TimeSpan TimeLeft, TimeSpan? TrainFor = null,
         MaskedTask? Masked = null, RunTerms? Terms = null, DeferredUpdate? Deferred = null, bool IsKept = false,
         RoundNumber? LastCounted = null) : ClientMessage
     {
-        /// <summary>Lets the node compute the last record's hash; null before the first, and from older aggregators.</summary>
+        /// <summary>
+        /// Lets the node compute the hash of the last record; null in the first round and from older aggregators.
+        /// </summary>
         public RecordLink? After { get; init; }
 
-        /// <summary>What is asked of a region; null for sites.</summary>
+        /// <summary>The additional parameters for a region; null for a single site.</summary>
         public RegionOrder? Region { get; init; }
 
-        /// <summary>What is asked in a computation, whose query the task names as its model; null for training.</summary>
+        /// <summary>Describes the query of a computation, which <see cref="Model"/> then identifies; null for training.</summary>
         public QueryTask? Query { get; init; }
 
         /// <summary>Whether the update leaves the site masked or encrypted.</summary>
@@ -46,8 +53,8 @@ public abstract record ClientMessage
         public string? Trace { get; init; }
 
         /// <summary>
-        /// The commit that this task continues from; null if the task does not say. The record's hash is computed from the
-        /// task's own model and round, so it belongs to a record that names them.
+        /// Returns the commit that this task continues from, or null if the task does not identify it. The record's hash is
+        /// computed from the task's model and round, which binds the task to that record.
         /// </summary>
         public RoundCommitted? GoesOnFrom()
         {
@@ -60,7 +67,9 @@ public abstract record ClientMessage
             return new RoundCommitted(round, Model, link.HashOf(run, round, Model), link.Previous);
         }
 
-        /// <summary>What may leave beside the update. Measurements have no noise, so a masked or private run gets none.</summary>
+        /// <summary>
+        /// The metrics that may be sent with the update. Measurements carry no noise, so a masked or private run gets none.
+        /// </summary>
         public SiteMetrics MayBeTold =>
             Terms?.Privacy is not null || HidesUpdate || IsKept ? SiteMetrics.Examples | SiteMetrics.Steps
             // With example privacy the trainer reports losses only if the site has enabled that.
@@ -69,7 +78,8 @@ public abstract record ClientMessage
             : SiteMetrics.All;
 
         /// <summary>
-        /// Whether named metrics may leave under the update's masks. They get no noise, so a private run has none.
+        /// Whether named metrics may be embedded in the masked update. They carry no noise, so a private run does not allow
+        /// them.
         /// </summary>
         internal bool MayMaskMetrics =>
             Masked is { NoiseDeviation: null, Setting.MetricSlots: > 0 } && !IsKept && Terms?.Privacy is null
@@ -83,43 +93,46 @@ public abstract record ClientMessage
             TrainedFor == other.TrainedFor && TrainedFrom == other.TrainedFrom && RunSeed == other.RunSeed && Local == other.Local
             && Region?.Scale == other.Region?.Scale && SumRing == other.SumRing;
 
-        /// <summary>The ring in which a region's sum is masked; null for a site, whose update is the same in any.</summary>
+        /// <summary>
+        /// The ring in which a region's sum is masked; null for a single site, whose update does not depend on the ring.
+        /// </summary>
         internal RingEncoding? SumRing => Region is null ? null : Masked?.Setting.Encoding;
     }
 
     /// <summary>
-    /// Begin the next stage of secure aggregation; answered by <see cref="AggregatorMessage.Secured"/>, repeated until then.
+    /// Starts the next stage of secure aggregation. It is resent until the client answers with
+    /// <see cref="AggregatorMessage.Secured"/>.
     /// </summary>
     public sealed record Secure(TaskKey Key, SecAggAsk Ask) : ClientMessage;
 
-    /// <summary>What became of the update for that task.</summary>
-    /// <param name="Outcome">Counted, or why not.</param>
+    /// <summary>The aggregator's answer to an update.</summary>
+    /// <param name="Outcome">Whether the update was counted, or why it was not.</param>
     public sealed record Answer(
         [property: JsonPropertyName("task")] TaskKey Key, UpdateAnswer Outcome, [property: Sentence] string? Detail = null)
         : ClientMessage;
 
-    /// <summary>The round closed without this client: stop training.</summary>
+    /// <summary>The round closed without this client, which should stop training.</summary>
     public sealed record Cancel([property: JsonPropertyName("task")] TaskKey Key) : ClientMessage;
 
-    /// <summary>That round is committed: its update need not be kept any longer.</summary>
+    /// <summary>The round is committed, so the client can delete its update.</summary>
     /// <param name="NextModel">
-    /// Digest of the model it made, from which the next round starts; null from older aggregators.
+    /// The digest of the resulting model, from which the next round starts; null from older aggregators.
     /// </param>
-    /// <param name="Record">Hash of the round's record; null as above.</param>
-    /// <param name="Previous">Hash of the record before it; null as above.</param>
+    /// <param name="Record">The hash of the round's record; null from older aggregators.</param>
+    /// <param name="Previous">The hash of the previous record; null from older aggregators.</param>
     public sealed record RoundCommitted(
         RoundNumber Round, Sha256Digest? NextModel = null, Sha256Digest? Record = null,
         Sha256Digest? Previous = null) : ClientMessage;
 
     /// <summary>
-    /// The receipt of a counted update, countersigned; sent once, and its loss costs the site no more than the receipt.
+    /// The countersigned receipt of a counted update. It is sent once; if it is lost, the site merely lacks the receipt.
     /// </summary>
     public sealed record Receipted(CountersignedReceipt Receipt) : ClientMessage;
 
-    /// <summary>The run is over: stop whatever is being done for it, nothing will be answered any more.</summary>
+    /// <summary>The run has ended. The client should stop all work for it, because no further message will be answered.</summary>
     public sealed record RunEnded([property: Sentence] string Reason) : ClientMessage;
 
-    /// <summary>A newer incarnation of this site has joined: this one must stop.</summary>
+    /// <summary>A newer incarnation of this site has joined, so this one must stop.</summary>
     public sealed record Superseded([property: Range(1, long.MaxValue)] Incarnation Newer) : ClientMessage;
 }
 
@@ -130,38 +143,38 @@ public abstract record AggregatorMessage
     {
     }
 
-    /// <summary>Sent on joining and as heartbeat, so that a new aggregator knows its members within one interval.</summary>
-    /// <param name="Examples">How many examples this site trains on; no update of it may claim more.</param>
-    /// <param name="Working">The task at hand, or null: tells the aggregator which members are free for a new one.</param>
+    /// <summary>Sent on joining and as a heartbeat, so that a new aggregator learns its members within one interval.</summary>
+    /// <param name="Examples">The site's number of training examples. Its updates must not claim more.</param>
+    /// <param name="Working">The client's current task, or null if it is free for a new one.</param>
     /// <param name="Capabilities">
-    /// What the site's machine can do: in the first greeting of each session and where it has changed, else null.
+    /// The site's hardware. Sent in the first heartbeat of each session and after a change; otherwise null.
     /// </param>
     public sealed record Hello(long Examples, TaskKey? Working, Capabilities? Capabilities = null) : AggregatorMessage
     {
-        /// <summary>What this region's sites are; null for a site.</summary>
+        /// <summary>The number and weights of a region's sites; null for a single site.</summary>
         public RegionSize? Region { get; init; }
     }
 
     /// <summary>The client leaves and abandons its task.</summary>
     public sealed record Goodbye : AggregatorMessage;
 
-    /// <summary>The task has arrived and is being worked on.</summary>
+    /// <summary>The client has received the task and is working on it.</summary>
     public sealed record TaskAccepted([property: JsonPropertyName("task")] TaskKey Key) : AggregatorMessage;
 
-    /// <summary>There will be no update for this task.</summary>
+    /// <summary>The client will not deliver an update for this task.</summary>
     public sealed record TaskDeclined([property: JsonPropertyName("task")] TaskKey Key, [property: Sentence] string Reason)
         : AggregatorMessage;
 
-    /// <summary>An answer in a stage of secure aggregation.</summary>
+    /// <summary>The client's reply in a stage of secure aggregation.</summary>
     public sealed record Secured(TaskKey Key, SecAggReply Reply) : AggregatorMessage;
 
     /// <summary>
-    /// The update's body has been handed over on the data path; answered by <see cref="ClientMessage.Answer"/>, repeated until
-    /// then.
+    /// The update body has been uploaded. This message is resent until the aggregator replies with
+    /// <see cref="ClientMessage.Answer"/>.
     /// </summary>
     public sealed record UpdateReady(TaskKey Key, UpdateNote Note) : AggregatorMessage;
 }
 
-/// <summary>Marks a sentence for people: the session protocol cuts it where it is longer than the other side takes.</summary>
+/// <summary>Marks human-readable text, which the session protocol truncates to the length that the peer accepts.</summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class SentenceAttribute : Attribute;

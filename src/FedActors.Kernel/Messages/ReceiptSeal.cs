@@ -4,23 +4,25 @@ using System.Security.Cryptography.X509Certificates;
 
 namespace FedActors.Core.Receipts;
 
-/// <summary>What makes an offered update a receipt: all else that was signed the aggregator knows.</summary>
-/// <param name="Nonce">128 bits drawn at the site.</param>
+/// <summary>
+/// The signature data that turns an offered update into a receipt. The aggregator already knows the other signed fields.
+/// </summary>
+/// <param name="Nonce">128 random bits generated at the site.</param>
 /// <param name="Model">Digest of the model that the update was trained from.</param>
-/// <param name="Certificate">Whose key signed; at most <see cref="CertificateBytesMax"/>.</param>
-/// <param name="Signature">By that key over the receipt's text; at most <see cref="SignatureBytesMax"/>.</param>
+/// <param name="Certificate">The signer's certificate; at most <see cref="CertificateBytesMax"/> bytes.</param>
+/// <param name="Signature">The signature over the receipt's text; at most <see cref="SignatureBytesMax"/> bytes.</param>
 public sealed record ReceiptSeal(
     Guid Nonce, Sha256Digest Model, byte[] Certificate, [property: JsonPropertyOrder(1), Length(1, ReceiptSeal.SignatureBytesMax)] byte[] Signature)
 {
-    /// <summary>A certificate of ours on P-256 has some 700 bytes.</summary>
+    /// <summary>The maximum certificate size. A P-256 certificate issued by FedActors has about 700 bytes.</summary>
     public const int CertificateBytesMax = 4096;
 
-    /// <summary>Room for RSA of 4096 bits, which an operator's own authority may use.</summary>
+    /// <summary>The maximum signature size. It allows for RSA-4096, which an external certificate authority may use.</summary>
     public const int SignatureBytesMax = 512;
 
     private const int NonceBytes = 16;
 
-    /// <summary>Whose key signed; empty in a session that has said it before.</summary>
+    /// <summary>The signer's certificate; empty if it was already sent in this session.</summary>
     [DefaultValue(null), Length(1, CertificateBytesMax)]
     public byte[] Certificate { get; init; } = Certificate ?? [];
 
@@ -42,10 +44,10 @@ public sealed record ReceiptSeal(
     public override int GetHashCode() => Nonce.GetHashCode();
 }
 
-/// <summary>Signatures by the key of a certificate; who issued the certificate is another question.</summary>
+/// <summary>Verifies signatures against a certificate's public key. It does not validate the certificate's issuer.</summary>
 internal static class CertificateSignature
 {
-    /// <summary>Whether the certificate's key, one on P-256, signed exactly these bytes; false for anything that is no certificate.</summary>
+    /// <summary>Whether the certificate's P-256 key signed exactly these bytes. False if the certificate is malformed.</summary>
     public static bool Verifies(byte[] certificate, ReadOnlySpan<byte> text, ReadOnlySpan<byte> signature)
     {
         try
@@ -56,7 +58,7 @@ internal static class CertificateSignature
         }
         catch (CryptographicException)
         {
-            // Whoever sent these bytes chose them: no certificate is one answer more, not an accident.
+            // The bytes are untrusted input, so a malformed certificate is an expected outcome.
             return false;
         }
     }

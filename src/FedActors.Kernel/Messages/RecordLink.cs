@@ -1,14 +1,16 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What a node must be told of a committed round's record, beside the model it made, to compute the record's hash.</summary>
-/// <param name="Previous">The hash of the record before; 64 zeros for round 1.</param>
-/// <param name="Body">SHA-256 of the record's canonical JSON, which names the cohort and is not for nodes.</param>
+/// <summary>The two digests that a node needs, besides the resulting model, to compute the hash of a round's record.</summary>
+/// <param name="Previous">The hash of the previous record; 64 zeros for round 1.</param>
+/// <param name="Body">
+/// The SHA-256 digest of the record's canonical JSON. Nodes do not receive the JSON, because it lists the cohort.
+/// </param>
 public sealed record RecordLink(Sha256Digest Previous, Sha256Digest Body)
 {
-    // Every centre of one process is told the same link.
+    // Cached because all sites in one process share the same link.
     private Cached<Named> _named;
 
-    /// <summary>The record's hash.</summary>
+    /// <summary>Computes the record's hash.</summary>
     public Sha256Digest HashOf(string runId, RoundNumber round, Sha256Digest nextModel)
     {
         if (_named.Of(this) is { } named && named.RunId == runId && named.Round == round && named.NextModel == nextModel)

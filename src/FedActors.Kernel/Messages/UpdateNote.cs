@@ -3,14 +3,18 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Protocol;
 
-/// <summary>What a client says about its finished update on the control path; the body itself travels on the data path.</summary>
+/// <summary>The metadata of a finished update, sent on the control path. The body is sent separately on the data path.</summary>
 /// <param name="Body">SHA-256 of the update's little-endian float32[d].</param>
-/// <param name="TrainLoss">Mean training loss per example, finite; null where nothing was trained.</param>
-/// <param name="GlobalLoss">Loss of the received model on the local examples, where the task asked for it; else null.</param>
-/// <param name="GlobalAccuracy">Accuracy of the received model on the local examples, where it was measured; else null.</param>
-/// <param name="WithinClip">Whether the update was within the clip bound before it was clipped, where the task asked for it; else null.</param>
-/// <param name="Seal">What makes the offer a receipt; null where the site signs none.</param>
-/// <param name="Score">How the received model does on the examples that the site keeps for testing, where the task asked for it; else null.</param>
+/// <param name="TrainLoss">The finite mean training loss per example; null if nothing was trained.</param>
+/// <param name="GlobalLoss">The loss of the received model on the local examples; null unless the task requested it.</param>
+/// <param name="GlobalAccuracy">The accuracy of the received model on the local examples; null if it was not measured.</param>
+/// <param name="WithinClip">
+/// Whether the update was within the clip bound before clipping; null unless the task requested it.
+/// </param>
+/// <param name="Seal">The receipt's signature data; null if the site signs no receipts.</param>
+/// <param name="Score">
+/// The score of the received model on the site's held-out examples; null unless the task requested it.
+/// </param>
 public sealed record UpdateNote(
     Sha256Digest Body,
     long Examples,
@@ -23,15 +27,18 @@ public sealed record UpdateNote(
     SiteScore? Score = null)
 {
     /// <summary>
-    /// What a site announces if it counts its examples only while it trains. An announcement is an upper bound that the sum leaves
-    /// room for; the weight is the count in the update.
+    /// The example count announced by a site that counts its examples only during training. It is an upper bound for sizing the
+    /// sum; the actual weight is the count in the update.
     /// </summary>
     internal const long ExamplesOpen = (1 << 20) - 1;
 
-    /// <summary>What a region's sum consists of; null for the update of a centre.</summary>
+    /// <summary>The site count and weight of a region's sum; null for a single site's update.</summary>
     public RegionShare? Region { get; init; }
 
-    /// <summary>A script's metrics of its training and of the received model; null for none. Beside a masked update, only their names.</summary>
+    /// <summary>
+    /// A script's training metrics and its metrics for the received model; null if there are none. With a masked update, only
+    /// the names are sent.
+    /// </summary>
     [MaxLength(SecAggSetting.MetricSlotsMax)]
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
@@ -39,49 +46,54 @@ public sealed record UpdateNote(
     [DefaultValue(false)]
     public bool HasMetricProblem { get; init; }
 
-    /// <summary>Why this note cannot be admitted, as a sentence; null where it can.</summary>
-    /// <param name="examplesMax">The examples its centre announced.</param>
+    /// <summary>Returns the reason why this note is invalid, or null if it is valid.</summary>
+    /// <param name="examplesMax">The number of examples that the site announced.</param>
     public string? Validate(long examplesMax)
     {
         if (Examples < 1 || Examples > examplesMax)
         {
-            return $"the update claims {Examples} examples; this centre announced {examplesMax}, so 1 to {examplesMax} are allowed";
+            return $"the update claims {Examples} examples; this site announced {examplesMax}, so 1 to {examplesMax} are allowed";
         }
 
-        // One infinite number would be the whole round's mean.
+        // A single infinite value would make the whole round's mean infinite.
         return TrainLoss is { } train && !double.IsFinite(train) ? $"the update's training loss is {train}; it must be finite"
             : GlobalLoss is { } global && !double.IsFinite(global) ? $"the loss of the received model is {global}; it must be finite"
-            : GlobalAccuracy is { } accuracy && accuracy is not (>= 0 and <= 1) ? $"the accuracy of the received model is {accuracy}; it must lie in 0 to 1"
+            : GlobalAccuracy is { } accuracy && accuracy is not (>= 0 and <= 1) ? "the accuracy of the received model is "
+                + $"{accuracy}; it must be from 0 to 1"
             : Score is { } score && !double.IsFinite(score.Value) ? $"the {score.By.Name()} of the received model is {score.Value}; it must be finite"
             : NamedMetrics.Validate(Metrics);
     }
 }
 
-/// <summary>What became of an update. Every update gets an answer; the sender repeats itself until it has one.</summary>
+/// <summary>
+/// The outcome of an offered update. Every update gets an answer, and the client repeats its offer until it has one.
+/// </summary>
 public enum UpdateAnswer
 {
     Counted,
 
-    /// <summary>Its round had closed; folded into the open round at a discounted weight.</summary>
+    /// <summary>The update's round had closed, so it was added to the open round at a discounted weight.</summary>
     CountedLate,
 
-    /// <summary>Its round had closed and policy refuses late updates.</summary>
+    /// <summary>The update's round had closed, and the run refuses late updates.</summary>
     RefusedLate,
 
-    /// <summary>Another update of this client for the same task was already taken.</summary>
+    /// <summary>Another update from this client for the same task was already accepted.</summary>
     RefusedSecond,
 
-    /// <summary>The client was not asked for this task, or is an older incarnation.</summary>
+    /// <summary>The client was not given this task, or is an older incarnation.</summary>
     RefusedUnknownTask,
 
     /// <summary>The body failed admission: wrong shape, NaN, out of range, or more examples claimed than announced.</summary>
     RefusedInvalid,
 
-    /// <summary>The body is not here (any more); send it again.</summary>
+    /// <summary>The aggregator does not have the body. The client must upload it again.</summary>
     BodyMissing,
 }
 
-/// <summary>What a centre has trained before and is asked for now, so that it can be masked together with the work of others.</summary>
-/// <param name="Weight">What it weighs in the sum, 1 or more.</param>
+/// <summary>
+/// Identifies an update that a site trained earlier and must now send, so that it can be masked with other sites' updates.
+/// </summary>
+/// <param name="Weight">The update's weight in the sum; at least 1.</param>
 public sealed record DeferredUpdate(
     [property: Range(1, int.MaxValue)] RoundNumber Round, Sha256Digest Model, [property: Range(1, long.MaxValue)] long Weight);

@@ -1,31 +1,35 @@
 namespace FedActors.Core.Receipts;
 
-/// <summary>What a site says of an update it hands over, in words that it signs.</summary>
-/// <param name="Body">Digest of the body as it was sent: of the masked one where updates are masked.</param>
-/// <param name="Nonce">128 bits drawn at the site, so that two receipts never have the same words.</param>
+/// <summary>The statement that a site signs about an update that it submits.</summary>
+/// <param name="Body">The digest of the body as it was sent, after any masking.</param>
+/// <param name="Nonce">128 random bits generated at the site, so that no two receipts are identical.</param>
 public sealed record UpdateReceipt(
     string RunId, TaskKey Key, ClientId Client, Sha256Digest Model, Sha256Digest Body, long Examples, Guid Nonce, Sha256Digest Certificate)
 {
     private const int FormatVersion = 1;
 
-    /// <summary>Canonical JSON: fixed order of members, no white space. It names itself, so that nothing else can be taken for it.</summary>
+    /// <summary>
+    /// Returns the canonical JSON, with a fixed member order and no white space. It starts with a type tag for domain
+    /// separation.
+    /// </summary>
     public byte[] Text() => Encoding.UTF8.GetBytes(
         $$"""{"receipt":"fedactors-update","format":{{FormatVersion}},"run":"{{JsonEncodedText.Encode(RunId)}}","round":{{Key.Round.Value}},"attempt":{{Key.Attempt}},"slot":"""
         + $$"""{{Key.Slot}},"client":{{Client.Value}},"model":"{{Model}}","body":"{{Body}}","examples":{{Examples}},"nonce":"{{Nonce:N}}","certificate":"{{Certificate}}"}""");
 }
 
-/// <summary>A receipt with the site's signature: what the aggregator keeps and what a round's record stands for.</summary>
+/// <summary>A receipt with the site's signature. The aggregator stores it, and the round's record commits to it.</summary>
 public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 {
     public Sha256Digest Leaf => MerkleTree.Leaf([.. Receipt.Text(), .. Seal.Signature]);
 
-    /// <summary>Why this is not what that client signed, as a sentence; null where it is.</summary>
+    /// <summary>Returns the reason why the receipt's certificate or signature is invalid, or null if both are valid.</summary>
     public string? Validate(ISiteBook book)
     {
         ClientId site = book.Note(Receipt.Key.Slot, Seal.Certificate, out string? refusal);
-        return refusal is not null ? $"the receipt's certificate is refused: {refusal}"
-            : site != Receipt.Client ? $"the receipt is signed by site {site}; the update is that of site {Receipt.Client}"
-            : !book.Verify(Receipt.Key.Slot, Receipt.Text(), Seal.Signature) ? "the receipt's signature does not fit its words"
+        return refusal is not null ? $"the receipt's certificate was refused: {refusal}"
+            : site != Receipt.Client ? $"the receipt is signed by site {site}, but the update is from site {Receipt.Client}"
+            : !book.Verify(Receipt.Key.Slot, Receipt.Text(), Seal.Signature) ? "the receipt's signature does not match its "
+                + "content"
             : null;
     }
 
@@ -34,24 +38,28 @@ public sealed record SignedReceipt(UpdateReceipt Receipt, ReceiptSeal Seal)
 }
 
 /// <summary>
-/// A receipt that the aggregator has committed: with the proof that it is among those of the round, and the aggregator's signature that the
-/// round's record is this one. Whoever has it can show later that the update was counted, or that a record was changed.
+/// A committed receipt, with its inclusion proof and the aggregator's signature over the round's record hash. The holder can
+/// later prove that the update was counted, or that the record was altered.
 /// </summary>
-/// <param name="Round">The round that counted it: a later one than the receipt's where it was carried over.</param>
-/// <param name="Index">The receipt's place among them.</param>
-/// <param name="Certificate">The aggregator's; at most <see cref="ReceiptSeal.CertificateBytesMax"/>.</param>
-/// <param name="Signature">The aggregator's, over <see cref="Text"/>.</param>
+/// <param name="Round">
+/// The round that counted the update. It is later than the receipt's round if the update was carried over.
+/// </param>
+/// <param name="Index">The receipt's index among the round's receipts.</param>
+/// <param name="Certificate">The aggregator's certificate; at most <see cref="ReceiptSeal.CertificateBytesMax"/> bytes.</param>
+/// <param name="Signature">The aggregator's signature over <see cref="Text"/>.</param>
 public sealed record CountersignedReceipt(
     SignedReceipt Signed, Sha256Digest Record, RoundNumber Round, Sha256Digest Root, int Index, int Count, IReadOnlyList<Sha256Digest> Path,
     byte[] Certificate, byte[] Signature)
 {
-    /// <summary>The longest path: no cohort has more than 2^31 members.</summary>
+    /// <summary>The maximum length of an inclusion proof. No cohort has more than 2^31 members.</summary>
     public const int PathMax = 31;
 
-    /// <summary>The form whose countersignature was made for each receipt alone. Such ones are read and checked, and made no more.</summary>
+    /// <summary>
+    /// The legacy format, with a separate countersignature per receipt. It is still read and verified, but no longer written.
+    /// </summary>
     public const int FormatOfOne = 1;
 
-    /// <summary>The form whose countersignature is that of the round's root: one for all, which the proof leads to.</summary>
+    /// <summary>The format with one countersignature over the round's Merkle root, to which each receipt's proof leads.</summary>
     public const int FormatOfRound = 2;
 
     public int Format { get; init; } = FormatOfRound;

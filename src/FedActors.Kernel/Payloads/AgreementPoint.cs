@@ -2,10 +2,10 @@ using System.Numerics;
 
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>The public half of a P-256 key: a point that is on the curve and not at infinity.</summary>
+/// <summary>A P-256 public key: a point on the curve other than the point at infinity.</summary>
 public sealed class AgreementPoint
 {
-    /// <summary>0x04, then both coordinates, big-endian (SEC 1, uncompressed).</summary>
+    /// <summary>The encoded length: 0x04 followed by both coordinates, big-endian (SEC 1, uncompressed).</summary>
     public const int Length = 65;
 
     private const int CoordinateLength = 32;
@@ -22,10 +22,10 @@ public sealed class AgreementPoint
 
     private AgreementPoint(byte[] bytes) => _bytes = bytes;
 
-    /// <summary>Reads a point from anyone; null where it is not one of the curve.</summary>
+    /// <summary>Parses an untrusted point. Returns null if it is not on the curve.</summary>
     public static AgreementPoint? Read(ReadOnlySpan<byte> bytes)
     {
-        // Infinity is written in one byte, so that its length gives it away.
+        // The point at infinity is encoded in one byte, so the length check rejects it.
         return bytes.Length == Length && bytes[0] == Uncompressed
             && IsOnCurve(new BigInteger(bytes.Slice(1, CoordinateLength), isUnsigned: true, isBigEndian: true),
                 new BigInteger(bytes[(1 + CoordinateLength)..], isUnsigned: true, isBigEndian: true))
@@ -40,7 +40,8 @@ public sealed class AgreementPoint
     internal ReadOnlySpan<byte> Y => _bytes.AsSpan(1 + CoordinateLength);
 
     /// <summary>
-    /// As the library wants it: imported once and only where it is used, because importing checks the point again and takes as long as an agreement.
+    /// The point as a .NET key. It is imported lazily and cached, because the import validates the point again and costs as
+    /// much as a key agreement.
     /// </summary>
     internal ECDiffieHellmanPublicKey Key => _key ??= Import(_bytes);
 
@@ -54,7 +55,10 @@ public sealed class AgreementPoint
         return imported.PublicKey;
     }
 
-    /// <summary>y^2 = x^3 - 3x + b with both below the prime, so that a point has one name. The numbers are public: no secret is timed.</summary>
+    /// <summary>
+    /// Checks y^2 = x^3 - 3x + b, with both coordinates below the prime so that the encoding is unique. The values are public,
+    /// so constant time is not required.
+    /// </summary>
     private static bool IsOnCurve(BigInteger x, BigInteger y) => x < FieldPrime && y < FieldPrime
         && (((((x * x) - 3) * x) + CurveB - (y * y)) % FieldPrime).IsZero;
 

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The best committed model up to a round. Every record has it, so that whoever goes on with the run knows it from the last one.</summary>
+/// <summary>
+/// The best committed model up to a round. Every record contains it, so a new leader reads it from the last record.
+/// </summary>
 public sealed record BestModel(ModelMeasure By, RoundNumber Round, Sha256Digest Model, double Value)
 {
     /// <summary>The script's metric, if <see cref="By"/> is <see cref="ModelMeasure.Named"/>; else null.</summary>

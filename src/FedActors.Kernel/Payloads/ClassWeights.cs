@@ -1,30 +1,38 @@
 namespace FedActors.Core.Clients;
 
-/// <summary>How much an example of each class weighs in the loss that centres minimise; what they measure is not weighted.</summary>
-/// <param name="numbers">One for each class in their order, zero or more and not all zero; empty to balance the classes.</param>
+/// <summary>Per-class weights in the sites' training loss. Reported metrics are not weighted.</summary>
+/// <param name="numbers">
+/// One non-negative weight per class, in class order and not all zero; empty to balance the classes.
+/// </param>
 public sealed class ClassWeights(IReadOnlyList<double> numbers) : IEquatable<ClassWeights>
 {
-    /// <summary>No more classes have weights of their own.</summary>
+    /// <summary>The maximum number of classes with explicit weights.</summary>
     public const int ClassesMax = 10_000;
 
-    /// <summary>The greatest weight.</summary>
+    /// <summary>The maximum weight.</summary>
     public const double WeightMax = 1e6;
 
-    /// <summary>Every class weighs the same in all: each centre's examples by one over how many it has of their class.</summary>
+    /// <summary>
+    /// Gives every class the same total weight: each example is weighted by the inverse of its class's count at the site.
+    /// </summary>
     public static ClassWeights Balanced { get; } = new([]);
 
-    /// <summary>The weights by class; empty where the classes are balanced.</summary>
-    /// <remarks>It can be set so that what nodes keep as JSON has it, where properties without a setter are left out. Files of earlier releases may lack it.</remarks>
+    /// <summary>The weights by class; empty if the classes are balanced.</summary>
+    /// <remarks>
+    /// The property has a setter because nodes omit read-only properties from their JSON files. Files of earlier releases may
+    /// lack it.
+    /// </remarks>
     public IReadOnlyList<double> Numbers { get; init; } = numbers ?? [];
 
-    /// <summary>Whether they follow from how many examples of each class a centre has.</summary>
+    /// <summary>Whether the weights are derived from each site's class counts.</summary>
     public bool IsBalanced => Numbers.Count == 0;
 
-    /// <summary>What cannot be, as a sentence; null where it can.</summary>
+    /// <summary>Returns a validation error, or null if the weights are valid.</summary>
     public string? Flaw() =>
         IsBalanced ? null
-        : Numbers.Any(weight => weight is not (>= 0 and <= WeightMax)) ? $"{this} are the weights; each must lie in 0 to {WeightMax}"
-        : Numbers.All(weight => weight == 0) ? "all weights are 0, so that nothing would be learnt"
+        : Numbers.Any(weight => weight is not (>= 0 and <= WeightMax)) ? $"the weights are {this}; each must be from 0 to "
+            + $"{WeightMax}"
+        : Numbers.All(weight => weight == 0) ? "all weights are 0; at least one must be positive"
         : null;
 
     /// <inheritdoc/>

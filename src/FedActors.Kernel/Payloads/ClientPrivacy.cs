@@ -1,8 +1,8 @@
 namespace FedActors.Core.Privacy;
 
 /// <summary>
-/// Client-level differential privacy of a run: two sets of centres that differ in one centre lead to nearly the same models. Every update is
-/// clipped, counts once, and the noise hides whether it was there.
+/// A run's client-level differential privacy: two sets of sites that differ in one site produce nearly the same models. Every
+/// update is clipped and counted once, and the noise hides whether it was included.
 /// </summary>
 /// <remarks>B. McMahan, D. Ramage, K. Talwar, L. Zhang, "Learning differentially private recurrent language models", ICLR 2018.</remarks>
 public sealed record ClientPrivacy
@@ -11,19 +11,19 @@ public sealed record ClientPrivacy
 
     public NoiseKind Noise { get; init; }
 
-    /// <summary>The population's name in the ledger: runs on the same centres' data share a budget.</summary>
+    /// <summary>The population's name in the privacy ledger. Runs on the same sites' data share a budget.</summary>
     public string Population { get; init; } = "default";
 
-    /// <summary>n: how many centres the population has; each takes part in a round with probability cohort / n.</summary>
+    /// <summary>n: the number of sites in the population. Each takes part in a round with probability cohort / n.</summary>
     public required int PopulationSize { get; init; }
 
-    /// <summary>C: the bound on an update's Euclidean norm, positive; the first one where it is adapted.</summary>
+    /// <summary>C: the positive bound on an update's Euclidean norm. With adaptive clipping it is the initial bound.</summary>
     public double ClipNorm { get; init; } = 1;
 
-    /// <summary>z: the noise's standard deviation over the sensitivity, positive.</summary>
+    /// <summary>z: the noise's standard deviation divided by the sensitivity; positive.</summary>
     public required double NoiseMultiplier { get; init; }
 
-    /// <summary>The most epsilon that may ever be spent on the population, positive.</summary>
+    /// <summary>The maximum total epsilon that may be spent on the population; positive.</summary>
     public required double EpsilonMax { get; init; }
 
     /// <summary>delta: in (0, 1 / n).</summary>
@@ -33,19 +33,19 @@ public sealed record ClientPrivacy
 
     public AdaptiveClipOptions AdaptiveClip { get; init; } = new();
 
-    /// <summary>q: the probability with which a centre takes part in a round.</summary>
+    /// <summary>Returns q, the probability that a site takes part in a round.</summary>
     public double SamplingRate(int cohort) => Math.Min(1, (double)cohort / PopulationSize);
 
     /// <summary>
-    /// q as it is accounted: where centres add the noise themselves they know that they take part, and so may others, so that no
-    /// amplification by sampling is claimed.
+    /// Returns q for privacy accounting. With distributed noise, participation is not secret, so no amplification by sampling
+    /// is claimed.
     /// </summary>
     public double AccountedRate(int cohort) => Mechanism == PrivacyMechanism.Distributed ? 1 : SamplingRate(cohort);
 
-    /// <summary>sigma_b, where the clip bound is adapted.</summary>
+    /// <summary>Returns sigma_b for adaptive clipping.</summary>
     public double CountNoise(int cohort) => AdaptiveClip.CountNoise ?? cohort / 20.0;
 
-    /// <summary>Why these settings contradict themselves, as a sentence that begins with the setting's name; null where they do not.</summary>
+    /// <summary>Returns a validation error that starts with the setting's name, or null if the settings are consistent.</summary>
     public string? Validate(int cohort)
     {
         if (PopulationSize < cohort)
@@ -70,14 +70,14 @@ public sealed record ClientPrivacy
 
         if (!(Delta > 0 && Delta < 1.0 / PopulationSize))
         {
-            return $"delta is {Delta}; allowed: above 0 and below 1 / population-size = {1.0 / PopulationSize:R}, because a delta of 1 / n would allow the data of "
-                + "one centre in n to be published";
+            return $"delta is {Delta}; allowed: above 0 and below 1 / population-size = {1.0 / PopulationSize:R}, because a "
+                + "delta of 1 / n would allow the data of one site in n to be published";
         }
 
         if (Noise == NoiseKind.Skellam && (Mechanism != PrivacyMechanism.Distributed || Accountant != AccountantKind.Rdp))
         {
-            return $"noise is skellam with mechanism {Mechanism} and accountant {Accountant}; allowed: distributed and rdp, because it is made for sums of many shares, and only "
-                + "its Renyi divergence is known";
+            return $"noise is skellam with mechanism {Mechanism} and accountant {Accountant}; allowed: distributed and rdp, "
+                + "because Skellam noise is designed for sums of many shares and only its Renyi divergence is known";
         }
 
         if (!AdaptiveClip.Enabled)
@@ -95,12 +95,12 @@ public sealed record ClientPrivacy
     }
 }
 
-/// <summary>How epsilon is computed from what was released.</summary>
+/// <summary>The method that computes epsilon from the recorded releases.</summary>
 public enum AccountantKind
 {
-    /// <summary>By the distribution of the privacy loss: the tightest.</summary>
+    /// <summary>Privacy loss distributions, which give the tightest bound.</summary>
     Pld,
 
-    /// <summary>By Rényi divergences: quicker, some per cent to a fifth above.</summary>
+    /// <summary>Rényi differential privacy: faster, but epsilon is a few per cent to 20% higher.</summary>
     Rdp,
 }

@@ -1,21 +1,23 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>How a model does on a set of examples.</summary>
-/// <param name="Examples">How many examples were used, one or more.</param>
+/// <summary>A model's results on a set of examples.</summary>
+/// <param name="Examples">The number of examples used; at least 1.</param>
 /// <param name="Loss">Mean loss per example, in nats for cross-entropy; NaN if the model has diverged.</param>
-/// <param name="Accuracy">Share of examples classified correctly in [0, 1], or null for regression.</param>
+/// <param name="Accuracy">The fraction of examples classified correctly, in [0, 1], or null for regression.</param>
 public sealed record Evaluation(long Examples, double Loss, double? Accuracy)
 {
-    /// <summary>A script's metrics; null for other models. If it is not null, a loss that is NaN was not measured.</summary>
+    /// <summary>
+    /// A script's metrics; null for other models. If this is not null, a NaN loss means that the loss was not measured.
+    /// </summary>
     public IReadOnlyList<NamedMetric>? Metrics { get; init; }
 
-    /// <summary>Why the evaluation failed or a metric is left out, as a sentence; null if nothing is missing.</summary>
+    /// <summary>The reason why the evaluation failed or a metric was omitted; null if nothing is missing.</summary>
     public string? Problem { get; init; }
 
     /// <summary>The loss; null if it was not measured.</summary>
     internal double? MeasuredLoss => Metrics is not null && double.IsNaN(Loss) ? null : Loss;
 
-    /// <summary>The metrics that <see cref="Loss"/> and <see cref="Accuracy"/> do not repeat.</summary>
+    /// <summary>The metrics other than <see cref="Loss"/> and <see cref="Accuracy"/>.</summary>
     internal IEnumerable<NamedMetric> FurtherMetrics =>
         Metrics?.Where(metric => metric.Name != "loss" && (metric.Name != "accuracy" || Accuracy is null) && double.IsFinite(metric.Value)) ?? [];
 }

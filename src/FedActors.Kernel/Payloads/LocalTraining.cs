@@ -3,14 +3,14 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Clients;
 
-/// <summary>How a centre trains in a round: the client half of FedAvg's hyper-parameters.</summary>
+/// <summary>A site's training settings for a round: the client-side hyperparameters of FedAvg.</summary>
 public sealed record LocalTraining
 {
     /// <summary>E: passes over the local examples, one or more.</summary>
     [Range(1, int.MaxValue)]
     public int Epochs { get; init; } = 1;
 
-    /// <summary>B: examples per mini-batch; 0 takes all examples as one batch.</summary>
+    /// <summary>B: examples per mini-batch; 0 uses all examples as one batch.</summary>
     public int BatchSize { get; init; } = 10;
 
     /// <summary>The local step size, positive.</summary>
@@ -40,48 +40,62 @@ public sealed record LocalTraining
     [Range(double.Epsilon, double.MaxValue)]
     public double AdamEpsilon { get; init; } = 1e-8;
 
-    /// <summary>At most this many optimiser steps per round; 0 sets no bound. Lets a slow centre do less rather than nothing.</summary>
+    /// <summary>
+    /// The maximum number of optimiser steps per round; 0 for no limit. It lets a slow site deliver partial work.
+    /// </summary>
     public int StepsMax { get; init; }
 
-    /// <summary>Do not train, return the mean gradient at the received model: over all local examples, or over one batch where <see cref="StepsMax"/> is 1.</summary>
+    /// <summary>
+    /// Whether to return the mean gradient at the received model instead of training. It covers all local examples, or one
+    /// batch if <see cref="StepsMax"/> is 1.
+    /// </summary>
     public bool GradientOnly { get; init; }
 
-    /// <summary>Also measure the received global model on the local examples before training (one more forward pass).</summary>
+    /// <summary>
+    /// Whether to evaluate the received global model on the local examples before training, which costs one more forward pass.
+    /// </summary>
     public bool EvaluateFirst { get; init; }
 
-    /// <summary>C: an update longer than this Euclidean norm is scaled down to it before it leaves; positive, or null to send it as it is.</summary>
+    /// <summary>
+    /// C: an update with a larger Euclidean norm is scaled down to this norm before it is sent. Positive, or null for no
+    /// clipping.
+    /// </summary>
     [Range(double.Epsilon, double.MaxValue)]
     public double? ClipNorm { get; init; }
 
-    /// <summary>Whether the centre says whether its update was within <see cref="ClipNorm"/>: a clip bound that adapts counts those.</summary>
+    /// <summary>
+    /// Whether the site reports if its update was within <see cref="ClipNorm"/>. Adaptive clipping counts these reports.
+    /// </summary>
     [DefaultValue(false)]
     public bool TellWithinClip { get; init; }
 
-    /// <summary>Whether the centre sends its whole model in the place of what has changed: FedAsync mixes models.</summary>
+    /// <summary>Whether the site sends its whole model instead of the difference, as FedAsync requires.</summary>
     [DefaultValue(false)]
     public bool SendsModel { get; init; }
 
-    /// <summary>Protects each example of a centre from all who see its updates; null trains without.</summary>
+    /// <summary>
+    /// Protects each of a site's examples from anyone who sees its updates; null to train without example-level privacy.
+    /// </summary>
     public ExamplePrivacy? ExamplePrivacy { get; init; }
 
-    /// <summary>Whose half of which strategy the centre does; null where it simply trains.</summary>
+    /// <summary>The strategy whose client side the site runs; null for plain local training.</summary>
     public StrategyTerms? Strategy { get; init; }
 
-    /// <summary>In how few bytes the update leaves the centre.</summary>
+    /// <summary>How the update is compressed before it is sent.</summary>
     public UpdateCompression Compression { get; init; } = UpdateCompression.None;
 
-    /// <summary>How much an example of each class weighs in the loss; null where all weigh the same.</summary>
+    /// <summary>The per-class weights in the loss; null for equal weights.</summary>
     [MaxLength(Clients.ClassWeights.ClassesMax), Range(0, double.MaxValue)]
     public ClassWeights? ClassWeights { get; init; }
 
-    /// <summary>What to measure of the received model on the examples that a site keeps for testing; null measures nothing.</summary>
+    /// <summary>The metric to compute for the received model on the site's held-out examples; null for none.</summary>
     public ModelMeasure? Measure { get; init; }
 
-    /// <summary>Whether a site has its script evaluate the received model on its test data, and reports the named metrics.</summary>
+    /// <summary>Whether the site's script evaluates the received model on its test data and reports the named metrics.</summary>
     [DefaultValue(false)]
     public bool WantsMetrics { get; init; }
 
-    /// <summary>How many optimiser steps this asks of a centre with so many examples, one or more.</summary>
+    /// <summary>Returns the number of optimiser steps for a site with that many examples; at least 1.</summary>
     public int StepsOn(long examples)
     {
         double batches = BatchSize == 0 ? 1 : Math.Ceiling((double)examples / BatchSize);
@@ -89,32 +103,34 @@ public sealed record LocalTraining
         return (int)Math.Max(1, StepsMax > 0 ? Math.Min(steps, StepsMax) : steps);
     }
 
-    /// <summary>How many steps one pass over so many examples takes, one or more.</summary>
+    /// <summary>Returns the number of steps in one epoch over that many examples; at least 1.</summary>
     public int StepsPerPass(long examples) =>
         BatchSize == 0 || GradientOnly || BatchSize >= examples ? 1 : (int)Math.Min(int.MaxValue, (examples + BatchSize - 1) / BatchSize);
 
     /// <summary>
-    /// With <see cref="ExamplePrivacy"/>, the probability with which each of so many examples is in a step's batch: batches then have
-    /// <see cref="BatchSize"/> examples on average. In (0, 1].
+    /// Returns the probability, in (0, 1], that an example is in a step's batch under <see cref="ExamplePrivacy"/>. Batches
+    /// then have <see cref="BatchSize"/> examples on average.
     /// </summary>
     public double SamplingRateOn(long examples) =>
         BatchSize == 0 || GradientOnly || BatchSize >= examples ? 1 : (double)BatchSize / examples;
 }
 
-/// <summary>The optimiser a centre runs on its own data.</summary>
+/// <summary>The optimiser that a site runs on its local data.</summary>
 public enum LocalOptimizer
 {
-    /// <summary>Stochastic gradient descent, with heavy-ball momentum where it is not zero.</summary>
+    /// <summary>Stochastic gradient descent, with optional heavy-ball momentum.</summary>
     Sgd,
 
     /// <summary>Adam (Kingma and Ba 2015) with bias correction; its moments start at zero in every round.</summary>
     Adam,
 }
 
-/// <summary>What local training minimises beside the loss F: F(w) + mu/2 |w - anchor|^2 + correction . w.</summary>
+/// <summary>
+/// Additional terms of the local objective. With loss F, training minimises F(w) + mu/2 |w - anchor|^2 + correction . w.
+/// </summary>
 public sealed record LocalObjective
 {
-    /// <summary>mu, zero or more: how strongly the weights are held to the anchor.</summary>
+    /// <summary>mu: the strength of the pull towards the anchor; zero or more.</summary>
     public double Proximal { get; init; }
 
     /// <summary>float32[d]; null for the model that training starts from.</summary>

@@ -1,13 +1,13 @@
 namespace FedActors.Core.Metrics;
 
 /// <summary>What <c>run.best-by</c> compares: a built-in measure or a script's metric, with its direction.</summary>
-/// <param name="Name">As the setting or the script spells it.</param>
+/// <param name="Name">The metric's name, as spelt in the setting or the script.</param>
 /// <param name="IsMoreBetter">Whether a greater value is better.</param>
 public sealed record MetricGoal(string Name, bool IsMoreBetter)
 {
     internal static MetricGoal Of(ModelMeasure measure) => new(measure.Name(), measure.IsMoreBetter());
 
-    /// <summary>The direction of a metric that the built-in evaluation of scripts reports; null for any other name.</summary>
+    /// <summary>Returns the direction of a metric from the built-in evaluation of scripts, or null for any other name.</summary>
     internal static MetricDirection? DirectionOf(string name) => name switch
     {
         "dice" or "micro-f1" => MetricDirection.Max,

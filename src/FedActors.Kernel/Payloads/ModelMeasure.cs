@@ -1,15 +1,15 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>One number that tells better models from worse ones.</summary>
+/// <summary>A scalar metric for comparing models.</summary>
 public enum ModelMeasure
 {
-    /// <summary>The mean loss of an example; less is better.</summary>
+    /// <summary>The mean loss per example; lower is better.</summary>
     Loss,
 
-    /// <summary>The share of examples whose class is predicted right.</summary>
+    /// <summary>The fraction of examples that are classified correctly.</summary>
     Accuracy,
 
-    /// <summary>The area under the receiver's operating curve.</summary>
+    /// <summary>The area under the ROC curve.</summary>
     Auc,
 
     /// <summary>Precision, averaged over classes.</summary>
@@ -21,12 +21,12 @@ public enum ModelMeasure
     /// <summary>F1, averaged over classes.</summary>
     F1,
 
-    /// <summary>The mean distance of values from the true ones; less is better.</summary>
+    /// <summary>The mean absolute difference between predicted and true values; lower is better.</summary>
     MeanAbsoluteError,
 
-    /// <summary>The share of the true values' variance that is explained.</summary>
+    /// <summary>The fraction of the true values' variance that the model explains.</summary>
     R2,
 
-    /// <summary>A metric that a script names; a <see cref="MetricGoal"/> says which.</summary>
+    /// <summary>A metric defined by a script and identified by a <see cref="MetricGoal"/>.</summary>
     Named,
 }

@@ -2,14 +2,16 @@ namespace FedActors.Core.Payloads;
 
 internal static class ModelMeasures
 {
-    /// <summary>Their names in settings, messages and records, in the order of their numbers.</summary>
+    /// <summary>The measures' names in settings, messages and records, in enum order.</summary>
     public static IReadOnlyList<string> Names { get; } = ["loss", "accuracy", "auc", "precision", "recall", "f1", "mean-absolute-error", "r2"];
 
     public static bool IsMoreBetter(this ModelMeasure measure) => measure is not (ModelMeasure.Loss or ModelMeasure.MeanAbsoluteError);
 
     public static bool IsBetter(this ModelMeasure measure, double value, double than) => measure.IsMoreBetter() ? value > than : value < than;
 
-    /// <summary>Whether it is a measure of models that tell classes; null where it is one of any model.</summary>
+    /// <summary>
+    /// Returns true for a classification measure, false for a regression measure, and null if it applies to any model.
+    /// </summary>
     public static bool? IsOfClasses(this ModelMeasure measure) => measure switch
     {
         ModelMeasure.Loss or ModelMeasure.Named => null,

@@ -2,19 +2,23 @@ using System.ComponentModel;
 
 namespace FedActors.Core.Metrics;
 
-/// <summary>A metric that a script names. Totals and counts of sites are added, and the value follows from the sums.</summary>
-/// <param name="Name">The script's text: 1 to 64 bytes without control characters.</param>
-/// <param name="Kind">How the value follows from total and count.</param>
+/// <summary>
+/// A metric defined by a script. The sites' totals and counts are summed, and the value is computed from the sums.
+/// </summary>
+/// <param name="Name">The name chosen by the script: 1 to 64 bytes without control characters.</param>
+/// <param name="Kind">How the value is computed from the total and the count.</param>
 /// <param name="Total">The sum over examples, tokens or pixels.</param>
-/// <param name="Count">How many they are; zero or more.</param>
+/// <param name="Count">The number of examples, tokens or pixels; zero or more.</param>
 public sealed record NamedMetric(string Name, MetricKind Kind, double Total, double Count)
 {
     internal const int NameBytesMax = 64;
 
-    /// <summary>Totals and counts are smaller than this, 2^64, so that masked sums hold them.</summary>
+    /// <summary>The exclusive bound on totals and counts, 2^64, so that they fit into masked sums.</summary>
     internal const double SizeEnd = 18446744073709551616.0;
 
-    /// <summary>Whether it was reported during local training; otherwise it is of the global model on test data.</summary>
+    /// <summary>
+    /// True if the metric was reported during local training; false if it describes the global model on test data.
+    /// </summary>
     [DefaultValue(false), JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsOfTraining { get; init; }
 
@@ -28,10 +32,10 @@ public sealed record NamedMetric(string Name, MetricKind Kind, double Total, dou
         _ => Total / Count,
     };
 
-    /// <summary>Its name in tables and exports, where training and test figures stand side by side.</summary>
+    /// <summary>The metric's name in tables and exports, which show training and test metrics side by side.</summary>
     internal string Label => IsOfTraining ? (Name.StartsWith("train_", StringComparison.Ordinal) ? Name : $"train_{Name}") : LabelOf(Name);
 
-    /// <summary>The label of a metric of evaluation.</summary>
+    /// <summary>Returns the label of an evaluation metric.</summary>
     internal static string LabelOf(string name) => name is "loss" or "accuracy" ? $"test_{name}" : name;
 
     internal bool IsValid => IsName(Name) && Enum.IsDefined(Kind) && Math.Abs(Total) < SizeEnd && Count is >= 0 and < SizeEnd;
@@ -40,7 +44,7 @@ public sealed record NamedMetric(string Name, MetricKind Kind, double Total, dou
         !string.IsNullOrWhiteSpace(name) && Encoding.UTF8.GetByteCount(name) <= NameBytesMax && !name.Any(char.IsControl);
 }
 
-/// <summary>How the value of a <see cref="NamedMetric"/> follows from its total and count.</summary>
+/// <summary>How the value of a <see cref="NamedMetric"/> is computed from its total and count.</summary>
 [JsonConverter(typeof(JsonStringEnumConverter<MetricKind>))]
 public enum MetricKind
 {

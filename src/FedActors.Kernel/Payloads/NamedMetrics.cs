@@ -1,22 +1,23 @@
 namespace FedActors.Core.Payloads;
 
-/// <summary>Lists of named metrics. Null stands for an empty list, so that JSON leaves it out.</summary>
+/// <summary>Operations on lists of named metrics. An empty list is represented by null, so that JSON omits it.</summary>
 internal static class NamedMetrics
 {
-    /// <summary>The most metrics of an evaluation, and of a training.</summary>
+    /// <summary>The maximum number of evaluation metrics, and separately of training metrics.</summary>
     public const int CountMax = 32;
 
-    /// <summary>Why a site's list cannot be admitted, as a clause; null if it can.</summary>
+    /// <summary>Returns the reason why a site's list is invalid, or null if it is valid.</summary>
     public static string? Validate(IReadOnlyList<NamedMetric>? metrics) => metrics is null ? null
         : metrics.Any(metric => metric is not { IsValid: true })
             ? $"a named metric needs a name of 1 to {NamedMetric.NameBytesMax} bytes, a finite total and a count of 0 or more"
         : metrics.CountBy(metric => metric.IsOfTraining).Any(group => group.Value > CountMax)
             ? $"there are more than {CountMax} named metrics"
-        : metrics.DistinctBy(metric => (metric.IsOfTraining, metric.Name)).Count() < metrics.Count ? "a metric is named twice"
+        : metrics.DistinctBy(metric => (metric.IsOfTraining, metric.Name)).Count() < metrics.Count ?
+            "two metrics have the same name"
         : null;
 
-    /// <summary>Adds up the metrics of sites in the given order. A metric without a finite value is left out.</summary>
-    /// <param name="problem">Names a metric that is left out although sites have counted something; null if there is none.</param>
+    /// <summary>Sums the sites' metrics in the given order. A metric without a finite value is omitted.</summary>
+    /// <param name="problem">Describes a metric that sites reported but that had to be omitted; null if there is none.</param>
     public static IReadOnlyList<NamedMetric>? Pool(IEnumerable<IEnumerable<NamedMetric>?> sites, out string? problem)
     {
         problem = null;
@@ -34,16 +35,16 @@ internal static class NamedMetrics
             }
             else
             {
-                problem ??= $"The metric \"{sum.Name}\" has {(sum.Count == 0 ? "a count of 0" : "no finite value")} over all sites. "
-                    + "Check the test data and the count that the script gives.";
+                problem ??= $"The metric \"{sum.Name}\" has {(sum.Count == 0 ? "a count of 0" : "no finite value")} over all "
+                    + "sites. Check the test data and the count that the script gives.";
             }
         }
 
-        // Sites that do not keep to the limit together must not make records and tables grow with their number.
+        // Cap the combined list, so that records and tables do not grow with the number of sites that use different names.
         return pooled.Take(2 * CountMax).OrNull();
     }
 
-    /// <summary>Names the metrics of evaluation that only some of the evaluating sites give; null if there are none.</summary>
+    /// <summary>Describes the evaluation metrics that only some of the evaluating sites report; null if there are none.</summary>
     public static string? Partial(IEnumerable<IEnumerable<NamedMetric>?> sites)
     {
         NamedMetric[][] tested = [.. sites.Select(site => site.Tested().ToArray()).Where(site => site.Length > 0)];
@@ -64,15 +65,15 @@ internal static class NamedMetrics
     public static IReadOnlyList<NamedMetric>? OrNull(this IEnumerable<NamedMetric>? metrics) =>
         metrics?.ToArray() is { Length: > 0 } some ? some : null;
 
-    /// <summary>The metrics of evaluation.</summary>
+    /// <summary>Returns the evaluation metrics.</summary>
     public static IEnumerable<NamedMetric> Tested(this IEnumerable<NamedMetric>? metrics) =>
         metrics?.Where(metric => !metric.IsOfTraining) ?? [];
 
-    /// <summary>The metrics of training.</summary>
+    /// <summary>Returns the training metrics.</summary>
     public static IEnumerable<NamedMetric> Trained(this IEnumerable<NamedMetric>? metrics) =>
         metrics?.Where(metric => metric.IsOfTraining) ?? [];
 
-    /// <summary>The value of a metric of evaluation; null if there is none.</summary>
+    /// <summary>Returns the value of an evaluation metric, or null if it is absent.</summary>
     public static double? ValueOf(this IEnumerable<NamedMetric>? metrics, string name) =>
         metrics.Tested().FirstOrDefault(metric => metric.Name == name && double.IsFinite(metric.Value))?.Value;
 

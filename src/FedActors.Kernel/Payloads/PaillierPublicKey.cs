@@ -2,21 +2,21 @@ using System.Numerics;
 
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>The public half of a Paillier key: whoever has it can encrypt and add, and learns nothing of what is added. Safe for many threads.</summary>
+/// <summary>A Paillier public key, which allows encryption and homomorphic addition but not decryption. Thread-safe.</summary>
 /// <remarks>
-/// P. Paillier, "Public-key cryptosystems based on composite degree residuosity classes", EUROCRYPT 1999, with g = n + 1 and the short blinding exponents of
-/// I. Damgård, M. Jurik, J. Nielsen, "A generalization of Paillier's public-key system with applications to electronic voting", 2010: powers of one residue,
-/// which the owner of the key publishes, take the place of powers of random numbers. An owner who publishes a bad one opens what is encrypted for it, which
-/// it could do anyway.
+/// P. Paillier, "Public-key cryptosystems based on composite degree residuosity classes", EUROCRYPT 1999, with g = n + 1 and
+/// the short blinding exponents of I. Damgård, M. Jurik, J. Nielsen, "A generalization of Paillier's public-key system with
+/// applications to electronic voting", 2010: powers of one residue, published by the key's owner, replace powers of random
+/// numbers. A weak residue exposes only data that the owner could decrypt anyway.
 /// </remarks>
 public sealed class PaillierPublicKey
 {
     public const int BitsMin = 2048;
 
-    /// <summary>The longest modulus that is accepted, in bits: encryption takes the third power of its length.</summary>
+    /// <summary>The maximum modulus length in bits. Encryption time grows with the cube of the length.</summary>
     public const int BitsMax = 8192;
 
-    /// <summary>Lengths are multiples of this, so that halves and exponents are whole bytes.</summary>
+    /// <summary>Key lengths are multiples of this value, so that half-lengths and exponents are whole bytes.</summary>
     public const int BitsStep = 16;
 
     internal PaillierPublicKey(BigInteger modulus, BigInteger residue)
@@ -37,12 +37,12 @@ public sealed class PaillierPublicKey
 
     public static int CipherLengthOf(int bits) => bits / 4;
 
-    /// <summary>The length of a public key of so many bits, in bytes: n and a residue modulo its square.</summary>
+    /// <summary>Returns the size in bytes of a public key with that many bits: n and a residue modulo n^2.</summary>
     public static int LengthOf(int bits) => (bits / 8) + CipherLengthOf(bits);
 
     public static bool IsLength(int bits) => bits is >= BitsMin and <= BitsMax && bits % BitsStep == 0;
 
-    /// <summary>Reads a key from anyone; null where its length or one of its numbers cannot be that of a key.</summary>
+    /// <summary>Parses an untrusted key. Returns null if its length or one of its numbers is invalid.</summary>
     public static PaillierPublicKey? Read(ReadOnlySpan<byte> bytes)
     {
         int bits = bytes.Length / 3 * 8;
@@ -56,7 +56,7 @@ public sealed class PaillierPublicKey
         return modulus.GetBitLength() == bits && !modulus.IsEven && residue > 1 && residue < modulus * modulus ? new PaillierPublicKey(modulus, residue) : null;
     }
 
-    /// <summary>n and the residue, big-endian.</summary>
+    /// <summary>Serialises n and the residue, big-endian.</summary>
     public byte[] ToArray()
     {
         var bytes = new byte[LengthOf(Bits)];
@@ -65,10 +65,10 @@ public sealed class PaillierPublicKey
         return bytes;
     }
 
-    /// <summary>The cipher text of the sum modulo n.</summary>
+    /// <summary>Returns the ciphertext of the sum of both plaintexts modulo n.</summary>
     public BigInteger Add(BigInteger one, BigInteger other) => one * other % Square;
 
-    /// <summary>Whether that number can be a cipher text: from 1 to below n^2, and without a factor in common with n.</summary>
+    /// <summary>Whether the number is a valid ciphertext: in [1, n^2) and coprime to n.</summary>
     public bool IsCipher(BigInteger number) =>
         number.Sign > 0 && number < Square && BigInteger.GreatestCommonDivisor(number, Modulus).IsOne;
 
@@ -80,15 +80,15 @@ public sealed class PaillierPublicKey
 }
 
 /// <summary>
-/// Many numbers of <see cref="NumberBits"/> bits in one cipher text: each lies in a field wide enough for the sum over the whole cohort. The field above them holds a
-/// tag, by which whoever decrypts knows whose numbers are in the sum.
+/// Packs many numbers of <see cref="NumberBits"/> bits into one ciphertext. Each has a bit field wide enough for the sum over
+/// the whole cohort. The topmost field holds a tag, from which the key holder can verify which clients are in the sum.
 /// </summary>
 public readonly record struct PaillierPacking
 {
-    /// <summary>The width of the prime field in which encrypted sums are shared.</summary>
+    /// <summary>The width of the prime field in which encrypted sums are secret-shared.</summary>
     internal const int NumberBits = 61;
 
-    /// <summary>Sums stay below this size, so that their signs can be told.</summary>
+    /// <summary>The exclusive bound on a sum's magnitude, so that its sign can be recovered.</summary>
     internal const double SizeEnd = 1L << (NumberBits - 1);
 
     public PaillierPacking(int keyBits, int summands)
@@ -97,10 +97,10 @@ public readonly record struct PaillierPacking
         PerCipher = ((keyBits - 1) / FieldBits) - 1;
     }
 
-    /// <summary>The width of a number's field in bits; sums over the cohort cannot leave it.</summary>
+    /// <summary>The width of one number's field in bits. A sum over the cohort cannot overflow it.</summary>
     public int FieldBits { get; }
 
-    /// <summary>How many numbers share a cipher text.</summary>
+    /// <summary>The number of values packed into one ciphertext.</summary>
     public int PerCipher { get; }
 
     public int CiphersFor(int numbers) => (numbers + PerCipher - 1) / PerCipher;

@@ -4,7 +4,7 @@ public enum ReceiptDemand
 {
     Off,
 
-    /// <summary>Sites that can sign do; the receipts are kept. An update without one counts too.</summary>
+    /// <summary>Sites sign receipts if they can, and the receipts are stored. An update without a receipt still counts.</summary>
     Accepted,
     Required,
 }

@@ -1,14 +1,15 @@
 namespace FedActors.Core.Regions;
 
-/// <summary>What a region's sum consists of; the same two numbers stand at the head of its body, whose digest is signed.</summary>
-/// <param name="Centres">How many updates are in it.</param>
-/// <param name="Weight">What they weigh together.</param>
+/// <summary>The size of a region's sum. The same two numbers are in the header of its body, whose digest is signed.</summary>
+/// <param name="Centres">The number of updates in the sum.</param>
+/// <param name="Weight">The total weight of those updates.</param>
 public sealed record RegionShare(int Centres, long Weight)
 {
-    /// <summary>Why it cannot be admitted, as a sentence; null where it can.</summary>
+    /// <summary>Returns the reason why these values are invalid, or null if they are valid.</summary>
     /// <param name="weightMax">The weight that the region announced.</param>
     public string? Validate(long weightMax) =>
         Weight < 1 || Weight > weightMax ? $"the region's sum has weight {Weight}; {weightMax} was announced, so 1 to {weightMax} are allowed"
-        : Centres < 1 || Centres > Weight ? $"the region's sum has weight {Weight} and is said to be of {Centres} centres; 1 to {Weight} are possible"
+        : Centres < 1 || Centres > Weight ? $"the region's sum has weight {Weight} but claims {Centres} sites; 1 to {Weight} "
+            + "are possible"
         : null;
 }

@@ -3,21 +3,24 @@ using System.Buffers.Binary;
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>
-/// How an update enters a ring of 2^32 or 2^64: clamped to [-C, C], multiplied by weight and 2^s, rounded; the weight itself is the last element.
-/// The scale is chosen so that no sum over a cohort can leave the ring.
+/// Encodes an update in the ring of integers modulo 2^32 or 2^64: each value is clamped to [-C, C], multiplied by the weight
+/// and 2^s, and rounded. The last element is the weight. The scale is chosen so that a sum over the cohort cannot overflow.
 /// </summary>
-/// <param name="ValueMax">C: greatest size of an element, positive and finite.</param>
+/// <param name="ValueMax">C: the maximum magnitude of an element; positive and finite.</param>
 /// <param name="NoiseMax">
-/// Room for the noise of one client, in units. Noise beyond it is not cut: it may wrap around, which costs accuracy and never privacy.
+/// The headroom for one client's noise, in ring units. Larger noise is not clipped and may wrap around, which affects accuracy
+/// but never privacy.
 /// </param>
 public readonly record struct RingEncoding(int RingBits, float ValueMax, long WeightMax, int Exponent, long NoiseMax = 0)
 {
-    /// <summary>A coarser ring would drown the update in rounding: an element has at least so many levels from -C to C.</summary>
+    /// <summary>
+    /// The minimum number of quantisation levels from -C to C. With fewer, rounding error would dominate the update.
+    /// </summary>
     public const int LevelsMin = 16;
 
     private const int ChunkLength = 1024;
 
-    /// <summary>The finest scale there is; the coarsest has its negative.</summary>
+    /// <summary>The exponent of the finest scale. The coarsest scale has the negated exponent.</summary>
     public const int ExponentMax = 60;
 
     // An element must be exact in float64 before it is rounded.
@@ -25,11 +28,11 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     public int ElementLength => RingBits / 8;
 
-    /// <summary>The greatest size of one client's element, in units, without noise.</summary>
+    /// <summary>The maximum magnitude of one client's element, in ring units, without noise.</summary>
     public double TermSizeMax => Math.Ceiling((double)ValueMax * WeightMax * Math.ScaleB(1, Exponent));
 
-    /// <summary>The finest scale at which a sum over the cohort stays in the ring.</summary>
-    /// <param name="noiseMax">Room for the noise of one client, in units of the ring.</param>
+    /// <summary>Returns the finest encoding in which a sum over the cohort cannot overflow.</summary>
+    /// <param name="noiseMax">The headroom for one client's noise, in ring units.</param>
     /// <exception cref="ArgumentException">There is no such scale.</exception>
     public static RingEncoding For(int ringBits, float valueMax, long weightMax, int cohort, long noiseMax = 0)
     {
@@ -45,42 +48,51 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         if (2 * valueMax * Math.ScaleB(1, ExponentMax) < LevelsMin)
         {
             throw new ArgumentException(
-                $"Elements up to {valueMax:R} have fewer than {LevelsMin} levels at the finest scale of a ring, 2^-{ExponentMax}: take a wider clip.", nameof(valueMax));
+                $"Elements up to {valueMax:R} have fewer than {LevelsMin} levels at the finest ring scale, 2^-{ExponentMax}: "
+                + "use a larger clip bound.", nameof(valueMax));
         }
 
         throw new ArgumentException(
-            $"A ring of {ringBits} bits has no room for {cohort} clients with elements up to {valueMax:R}, weights up to {weightMax} and noise up to {noiseMax}: "
-            + "take 64 bits, a smaller greatest weight, or a tighter clip.", nameof(ringBits));
+            $"A ring of {ringBits} bits is too small for {cohort} clients with elements up to {valueMax:R}, weights up to "
+            + $"{weightMax} and noise up to {noiseMax}: use 64 bits, a smaller maximum weight, or a smaller clip "
+            + "bound.", nameof(ringBits));
     }
 
-    /// <summary>Why n clients could overflow the ring, or an element has too few levels; null where neither is so.</summary>
+    /// <summary>
+    /// Returns an error if the cohort could overflow the ring or an element has too few levels; otherwise null.
+    /// </summary>
     public SecAggException? Validate(int cohort)
     {
         double end = Math.ScaleB(1, RingBits - 1), levels = 2 * ValueMax * Math.ScaleB(1, Exponent);
         return RingBits is not (32 or 64) || !(ValueMax > 0 && float.IsFinite(ValueMax)) || WeightMax < 1 || NoiseMax < 0 || Exponent is < -ExponentMax or > ExponentMax || cohort < 1
-                ? new(SecAggRule.Setting, $"The ring has {RingBits} bits (32 or 64), elements up to {ValueMax:R} (positive), weights up to {WeightMax} (1 or more), "
-                    + $"scale 2^{Exponent} (2^-{ExponentMax} to 2^{ExponentMax}), noise up to {NoiseMax} (0 or more), {cohort} clients (1 or more).")
+                ? new(SecAggRule.Setting, $"The ring encoding is invalid. Found (allowed): {RingBits} bits (32 or 64), elements "
+                    + $"up to {ValueMax:R} (positive), weights up to {WeightMax} (1 or more), scale 2^{Exponent} "
+                    + $"(2^-{ExponentMax} to 2^{ExponentMax}), noise up to {NoiseMax} (0 or more), {cohort} clients (1 or "
+                    + "more).")
             : TermSizeMax > TermMax || cohort * (TermSizeMax + NoiseMax + 1) >= end || cohort * (double)WeightMax >= end
-                ? new(SecAggRule.RingTooSmall, $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could leave a ring of {RingBits} "
-                    + "bits; take more bits, a smaller weight, or a coarser scale.")
+                ? new(SecAggRule.RingTooSmall, $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and "
+                    + $"weights up to {WeightMax} could overflow a ring of {RingBits} bits; use more bits, a smaller weight, or "
+                    + "a coarser scale.")
             : levels < LevelsMin
-                ? new(SecAggRule.RingTooSmall, $"An element from -{ValueMax:R} to {ValueMax:R} has {levels:R} levels; at least {LevelsMin} are wanted. Take a ring of 64 bits.")
+                ? new(SecAggRule.RingTooSmall, $"An element from -{ValueMax:R} to {ValueMax:R} has {levels:R} levels; at least "
+                    + $"{LevelsMin} are required. Use a ring of 64 bits.")
             : null;
     }
 
-    /// <summary>The same for the field in which encrypted sums are shared, which is somewhat smaller than the ring.</summary>
+    /// <summary>
+    /// Like <see cref="Validate"/>, but also checks the slightly smaller prime field in which encrypted sums are shared.
+    /// </summary>
     public SecAggException? ValidateField(int cohort) =>
         cohort * (TermSizeMax + NoiseMax + 1) < PaillierPacking.SizeEnd && cohort * (double)WeightMax < PaillierPacking.SizeEnd ? Validate(cohort) : new(
             SecAggRule.RingTooSmall,
-            $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could leave the field of {PaillierPacking.NumberBits} bits in which encrypted "
-            + "sums are shared; take a smaller weight, or a coarser scale.");
+            $"{cohort} clients with elements up to {TermSizeMax + NoiseMax:R} units and weights up to {WeightMax} could "
+            + $"overflow the field of {PaillierPacking.NumberBits} bits in which encrypted sums are shared; use a smaller "
+            + "weight, or a coarser scale.");
 
     /// <summary>Writes a client's vector: the update's elements, then its weight.</summary>
     /// <param name="update">float32[d]; finite, clamped to ValueMax element by element.</param>
     /// <param name="ring">Bytes of d + 1 elements, little-endian.</param>
-    /// <param name="rounding">
-    /// For stochastic rounding, so that the mean of what is rounded is exact; null rounds to nearest, ties to even.
-    /// </param>
+    /// <param name="rounding">The randomness for unbiased stochastic rounding; null rounds to nearest, ties to even.</param>
     /// <exception cref="ArgumentException">A length or the weight is wrong, or an element is not finite.</exception>
     [SkipLocalsInit]
     public void Encode(ReadOnlySpan<float> update, long weight, Span<byte> ring, ISecretRandomness? rounding = null, RingNoise? noise = null)
@@ -123,7 +135,7 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         }
     }
 
-    /// <summary>Reads elements and divides them: units to values, over a divisor such as the total weight.</summary>
+    /// <summary>Decodes elements from ring units to values, and divides them by a divisor such as the total weight.</summary>
     /// <param name="ring">As many elements as <paramref name="values"/>, little-endian.</param>
     [SkipLocalsInit]
     public void Decode(ReadOnlySpan<byte> ring, double divisor, Span<double> values)
@@ -161,13 +173,14 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
 
     private double Clamped(float value) => float.IsFinite(value)
         ? Math.Clamp(value, -ValueMax, ValueMax)
-        : throw new ArgumentException($"An element of the update is {value}; only finite ones can be summed. Nothing was sent.");
+        : throw new ArgumentException($"An element of the update is {value}; only finite values can be summed. Nothing was "
+            + "sent.");
 
-    /// <summary>The bytes of some elements of a vector that lies in float32 places.</summary>
+    /// <summary>Returns the bytes of a range of ring elements that are stored in a float32 array.</summary>
     internal Span<byte> BytesOf(float[] ring, int first, int count) =>
         MemoryMarshal.AsBytes(ring.AsSpan(first * (ElementLength / sizeof(float)), count * (ElementLength / sizeof(float))));
 
-    /// <summary>Writes elements, wrapping around at the ring's ends.</summary>
+    /// <summary>Writes elements modulo the ring size.</summary>
     internal void Write(ReadOnlySpan<long> values, Span<byte> ring)
     {
         for (int i = 0; i < values.Length; i++)
@@ -188,13 +201,14 @@ public readonly record struct RingEncoding(int RingBits, float ValueMax, long We
         if (weight < 1 || weight > WeightMax)
         {
             throw new ArgumentOutOfRangeException(nameof(weight), weight,
-                $"The weight is {weight}; it must be from 1 to {WeightMax}, the bound the ring was chosen for.");
+                $"The weight is {weight}; it must be from 1 to {WeightMax}, the maximum that the ring was sized for.");
         }
 
         if (ringLength != ((long)elements + 1) * ElementLength)
         {
             throw new ArgumentException(
-                $"The ring has {ringLength} bytes; {elements} elements and the weight take {((long)elements + 1) * ElementLength}.", nameof(ringLength));
+                $"The ring has {ringLength} bytes; {elements} elements and the weight need "
+                + $"{((long)elements + 1) * ElementLength}.", nameof(ringLength));
         }
     }
 }

@@ -1,18 +1,20 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What a round measured. Means run over the accepted updates of the round itself, in slot order.</summary>
-/// <param name="TrainLoss">Mean training loss, weighted by examples; null where no update of the round's own was accepted.</param>
+/// <summary>The metrics of a round. Means are computed over the round's own accepted updates, in slot order.</summary>
+/// <param name="TrainLoss">The mean training loss, weighted by examples; null if only carried-over updates were accepted.</param>
 /// <param name="LocalLoss">
-/// The centres' losses of the model this round started from, on the examples they train on, weighted by these: with centres of one size it is the
-/// textbook's L = 1/N sum L_i. Null where none measured it.
+/// The mean loss of the round's starting model on the sites' training examples, weighted by example count. For sites of equal
+/// size it is L = 1/N sum L_i. Null if no site measured it.
 /// </param>
-/// <param name="LocalAccuracy">The centres' accuracies of that model, weighted likewise: the share of all these examples that it gets right; null where not measured.</param>
-/// <param name="EvaluatedLoss">Loss of the new model on the aggregator's test examples; null where it has none.</param>
-/// <param name="EvaluatedAccuracy">Accuracy of the new model on the aggregator's test examples; null where it has none.</param>
-/// <param name="UpdateNorm">Euclidean norm of new minus old model.</param>
+/// <param name="LocalAccuracy">
+/// The accuracy of the round's starting model over all the sites' training examples; null if it was not measured.
+/// </param>
+/// <param name="EvaluatedLoss">The loss of the new model on the aggregator's test examples; null if it has none.</param>
+/// <param name="EvaluatedAccuracy">The accuracy of the new model on the aggregator's test examples; null if it has none.</param>
+/// <param name="UpdateNorm">The Euclidean norm of the new model minus the old model.</param>
 /// <param name="LocalLossMedian">
-/// The median of the losses behind <paramref name="LocalLoss"/>, one vote a centre and the greater of the two in the middle: as long as no more
-/// than half of the centres say less than the truth, it is no less than what an honest one found. Null where none measured it.
+/// The unweighted upper median of the site losses behind <paramref name="LocalLoss"/>. If at most half of the sites understate
+/// their loss, it is at least the loss of one honest site. Null if no site measured it.
 /// </param>
 public sealed record RoundMetrics(
     double? TrainLoss = null,
@@ -24,32 +26,36 @@ public sealed record RoundMetrics(
     double? LocalLossMedian = null)
 {
     /// <summary>
-    /// What <c>run.best-by</c> names: of the new model where the aggregator has test examples, else of the model that the round started from, as the site in the
-    /// middle has it; null where nobody measured it.
+    /// The value of the <c>run.best-by</c> metric: for the new model if the aggregator has test examples, otherwise the median
+    /// over sites for the round's starting model. Null if it was not measured.
     /// </summary>
     public double? Measure { get; init; }
 
-    /// <summary>The scripts' metrics over all sites, of training and of evaluation; null for none.</summary>
+    /// <summary>The scripts' training and evaluation metrics, pooled over all sites; null if there are none.</summary>
     public IReadOnlyList<NamedMetric>? Named { get; init; }
 
     /// <summary>
-    /// How many sites evaluated the model that the round started from, which the test metrics in <see cref="Named"/> are then of.
-    /// Null if they are of the new model, or there are none.
+    /// The number of sites that evaluated the round's starting model, which the test metrics in <see cref="Named"/> then
+    /// describe. Null if those metrics describe the new model, or if there are none.
     /// </summary>
     public int? TestedSites { get; init; }
 
-    /// <summary>Why the evaluation failed or a metric is missing; null if nothing is.</summary>
+    /// <summary>The reason why the evaluation failed or a metric is missing; null if there was no problem.</summary>
     public string? Problem { get; init; }
 
-    /// <summary>The accuracy to show: evaluated, else the centres' own; null where nobody measured.</summary>
+    /// <summary>
+    /// The accuracy to display: the aggregator's if available, otherwise the sites'; null if neither was measured.
+    /// </summary>
     public double? Accuracy => EvaluatedAccuracy ?? LocalAccuracy;
 
     /// <summary>
-    /// On which examples both were measured: test, those that the aggregator keeps, or train, those that the centres train on; null where nobody measured a
-    /// model.
+    /// The data behind the displayed loss and accuracy: "test" for the aggregator's test examples, "train" for the sites'
+    /// training examples, or null if no model was evaluated.
     /// </summary>
     public string? MeasuredOn => EvaluatedLoss is not null ? "test" : LocalLoss is not null ? "train" : null;
 
-    /// <summary>The loss to show: evaluated, else the centres' own, else the training loss.</summary>
+    /// <summary>
+    /// The loss to display: the aggregator's if available, otherwise the sites' evaluation loss, otherwise the training loss.
+    /// </summary>
     public double? Loss => EvaluatedLoss ?? LocalLoss ?? TrainLoss;
 }

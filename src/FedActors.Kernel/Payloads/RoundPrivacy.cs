@@ -1,10 +1,14 @@
 namespace FedActors.Core.Privacy;
 
-/// <summary>What a round's sum owes to privacy; part of its plan.</summary>
-/// <param name="ClipNorm">C: no update in the sum is longer.</param>
-/// <param name="SumMultiplier">The standard deviation of the sum's noise over C.</param>
-/// <param name="CountNoise">The standard deviation of the noise on the count of unclipped updates; null where the clip bound stays.</param>
-/// <param name="Denominator">What the noisy sum is divided by: the expected cohort, whoever came.</param>
+/// <summary>The differential privacy parameters in a round's plan.</summary>
+/// <param name="ClipNorm">C: the maximum norm of an update in the sum.</param>
+/// <param name="SumMultiplier">The standard deviation of the sum's noise, divided by C.</param>
+/// <param name="CountNoise">
+/// The standard deviation of the noise on the count of unclipped updates; null if the clip bound is fixed.
+/// </param>
+/// <param name="Denominator">
+/// The divisor of the noisy sum: the expected cohort size, regardless of how many updates arrived.
+/// </param>
 public sealed record RoundPrivacy(
     PrivacyMechanism Mechanism, double ClipNorm, double SumMultiplier, double? CountNoise, double Denominator, NoiseKind Noise = NoiseKind.DiscreteGaussian);
 
@@ -13,28 +17,33 @@ public enum PrivacyMechanism
 {
     None,
 
-    /// <summary>The aggregator, to the exact sum: it is trusted with the updates themselves.</summary>
+    /// <summary>The aggregator adds noise to the exact sum, and is trusted with the individual updates.</summary>
     Central,
 
-    /// <summary>Every centre adds a share under secure aggregation: only sums with all their noise are ever seen.</summary>
+    /// <summary>
+    /// Every site adds a share of the noise under secure aggregation, so only fully noised sums are ever visible.
+    /// </summary>
     Distributed,
 }
 
-/// <summary>Which whole numbers the noise on sums is made of.</summary>
+/// <summary>The integer distribution of the noise on sums.</summary>
 public enum NoiseKind
 {
     DiscreteGaussian,
 
-    /// <summary>Differences of two Poisson numbers: sums of shares of it are such noise again, however narrow it is.</summary>
+    /// <summary>
+    /// The difference of two Poisson variables. A sum of Skellam shares is again Skellam-distributed, however small the
+    /// variance.
+    /// </summary>
     Skellam,
 }
 
-/// <summary>What a committed round cost, in its record: no model is released without it.</summary>
-/// <param name="LedgerVersion">The ledger's entry that was written before the noise was drawn.</param>
-/// <param name="Epsilon">What the population has spent after this round, at <paramref name="Delta"/>.</param>
-/// <param name="SamplingRate">q as it is accounted.</param>
-/// <param name="ClipNorm">C of this round.</param>
-/// <param name="NextClipNorm">C of the next round.</param>
+/// <summary>The privacy cost of a committed round. It is part of the record, so no model is released without it.</summary>
+/// <param name="LedgerVersion">The ledger entry that was written before the noise was drawn.</param>
+/// <param name="Epsilon">The population's total epsilon after this round, at <paramref name="Delta"/>.</param>
+/// <param name="SamplingRate">The sampling rate q used for accounting.</param>
+/// <param name="ClipNorm">The clip bound C of this round.</param>
+/// <param name="NextClipNorm">The clip bound C of the next round.</param>
 public sealed record PrivacyCharge(
     PrivacyMechanism Mechanism,
     string Population,

@@ -2,9 +2,9 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Policy;
 
-/// <summary>What a task says of the run it belongs to, so that a site can judge whether it takes part.</summary>
-/// <param name="UploadsMin">With fewer updates than this the round is not released.</param>
-/// <param name="Privacy">What the run promises; null for nothing.</param>
+/// <summary>The description of a run that each task carries, so that a site can decide whether to take part.</summary>
+/// <param name="UploadsMin">The minimum number of updates with which a round's result is released.</param>
+/// <param name="Privacy">The run's differential privacy guarantee; null if there is none.</param>
 public sealed record RunTerms(
     [property: JsonPropertyName("run"), MaxLength(RunTerms.RunIdLengthMax)] string RunId, int Cohort, int UploadsMin,
     [property: JsonPropertyOrder(1)] PrivacyTerms? Privacy, ReceiptDemand Receipts)
@@ -12,9 +12,9 @@ public sealed record RunTerms(
     public const int RunIdLengthMax = 200;
 }
 
-/// <summary>What a run promises of differential privacy, as a task says it.</summary>
-/// <param name="NoiseMultiplier">z: the noise's standard deviation over the sensitivity.</param>
-/// <param name="PopulationSize">n: among how many centres each is hidden.</param>
+/// <summary>A run's differential privacy guarantee, as stated in a task.</summary>
+/// <param name="NoiseMultiplier">z: the noise's standard deviation divided by the sensitivity.</param>
+/// <param name="PopulationSize">n: the number of sites in the population.</param>
 public sealed record PrivacyTerms(
     PrivacyUnit Unit,
     PrivacyMechanism Mechanism,
@@ -24,12 +24,12 @@ public sealed record PrivacyTerms(
     [property: Range(double.Epsilon, 1, MaximumIsExclusive = true)] double Delta,
     [property: JsonPropertyName("population"), Range(1, int.MaxValue)] int PopulationSize);
 
-/// <summary>Whose presence differential privacy hides.</summary>
+/// <summary>The unit that differential privacy protects.</summary>
 public enum PrivacyUnit
 {
     None,
     Example,
 
-    /// <summary>A whole centre's, and with it each of its examples'.</summary>
+    /// <summary>A whole site, and therefore also each of its examples.</summary>
     Client,
 }

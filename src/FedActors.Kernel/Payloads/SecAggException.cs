@@ -2,7 +2,10 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace FedActors.Core.SecureAggregation;
 
-/// <summary>Why a message or a setting is refused: by which rule, and what was found and is allowed. Who refuses it has changed and revealed nothing.</summary>
+/// <summary>
+/// A secure aggregation message or setting was refused. The exception gives the violated rule and the details. The refusing
+/// party has neither changed its state nor revealed anything.
+/// </summary>
 public sealed class SecAggException(SecAggRule rule, string found) : Exception($"secure aggregation, rule {rule}: {found}")
 {
     public SecAggRule Rule => rule;
@@ -11,12 +14,12 @@ public sealed class SecAggException(SecAggRule rule, string found) : Exception($
     public string Found => found;
 }
 
-/// <summary>The rules of secure aggregation by which a message or a setting is refused.</summary>
+/// <summary>The rules of secure aggregation that a message or a setting can violate.</summary>
 public enum SecAggRule
 {
     Setting,
 
-    /// <summary>Sums could leave the ring, or the ring is too coarse for the values.</summary>
+    /// <summary>Sums could overflow the ring, or the ring is too coarse for the values.</summary>
     RingTooSmall,
     Threshold,
     WrongStage,
@@ -24,10 +27,10 @@ public enum SecAggRule
     /// <summary>The message belongs to another run, round, attempt, model or setting, or to another cohort.</summary>
     ForeignMessage,
 
-    /// <summary>The slot is not one of those that may send, or be named in, this message.</summary>
+    /// <summary>The slot is not allowed to send this message or to appear in it.</summary>
     UnknownSlot,
 
-    /// <summary>The same slot, key or share a second time.</summary>
+    /// <summary>A slot, key or share occurs twice.</summary>
     Duplicate,
     Unordered,
     WrongLength,
@@ -35,16 +38,18 @@ public enum SecAggRule
     OwnKey,
     TooFew,
 
-    /// <summary>A sealed share does not open, or reconstructed secrets are not those that were announced.</summary>
+    /// <summary>A sealed share cannot be decrypted, or a reconstructed secret does not match its announcement.</summary>
     BadShare,
 
-    /// <summary>The list of survivors names others than those whose shares the client holds, or not the client itself.</summary>
+    /// <summary>The survivor list omits this client, or includes a client whose shares it does not hold.</summary>
     Survivors,
 
-    /// <summary>Both secrets of one client were asked for, or that of a living one as if it had dropped out.</summary>
+    /// <summary>
+    /// Both secrets of one client were requested, or a survivor's secret was requested as if it had dropped out.
+    /// </summary>
     BothSecrets,
 
-    /// <summary>The body came after the list of survivors was closed.</summary>
+    /// <summary>The body arrived after the survivor list was closed.</summary>
     Late,
 
     /// <summary>The summed weight is impossible for the survivors.</summary>
@@ -53,7 +58,7 @@ public enum SecAggRule
 
 internal static class SecAggRules
 {
-    /// <summary>Refuses what breaks the rule. The words are put together only then.</summary>
+    /// <summary>Throws if the rule is violated. The message is formatted only in that case.</summary>
     public static void Require(this SecAggRule rule, [DoesNotReturnIf(false)] bool holds, [InterpolatedStringHandlerArgument(nameof(holds))] ref MessageUnless found)
     {
         if (!holds)

@@ -3,23 +3,28 @@ using System.Buffers.Binary;
 namespace FedActors.Core.SecureAggregation;
 
 /// <summary>
-/// Everything the parties of one attempt at one round agree on. Its digest is part of every key, seal and signature, so that a server
-/// cannot show different settings, or the shares of another round, to different clients.
+/// The parameters shared by all parties in one attempt of a round. Their digest is bound into every key, sealed share and
+/// signature, so the server cannot give clients different settings or replay shares from another round.
 /// </summary>
 public sealed record SecAggSetting
 {
-    /// <summary>Of two clients each could subtract its own update from the sum.</summary>
+    /// <summary>
+    /// The minimum cohort size. With two clients, each could subtract its own update from the sum and learn the other's.
+    /// </summary>
     public const int CohortMin = 3;
 
-    /// <summary>The greatest cohort: lists of slots stay within a message of a few megabytes.</summary>
+    /// <summary>The maximum cohort size, which keeps slot lists within a message of a few megabytes.</summary>
     public const int CohortEnd = 1 << 16;
 
     public const int RunIdLengthMax = 200;
 
-    /// <summary>The greatest cohort whose updates are encrypted and not masked.</summary>
+    /// <summary>The maximum cohort size with Paillier encryption.</summary>
     public const int KeyCohortMax = 128;
 
-    /// <summary>The longest sum under one Paillier key in bytes: as text, and beside the signatures of a cohort, it fits a message of 64 KiB.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a sum under one Paillier key. Encoded as text, it fits into a 64 KiB message together with
+    /// the cohort's signatures.
+    /// </summary>
     public const int SumLengthMax = 1 << 15;
 
     public required string RunId { get; init; }
@@ -28,98 +33,118 @@ public sealed record SecAggSetting
 
     public required int Attempt { get; init; }
 
-    /// <summary>The model the updates belong to, as this party received it.</summary>
+    /// <summary>The digest of the model that the updates are based on, as this party received it.</summary>
     public required Sha256Digest Model { get; init; }
 
-    /// <summary>d: elements of the update, without the weight.</summary>
+    /// <summary>d: the number of elements in the update, without the weight.</summary>
     public required int Dimension { get; init; }
 
     public required RingEncoding Encoding { get; init; }
 
-    /// <summary>How many slots the cohort has; fewer may take part.</summary>
+    /// <summary>The number of slots in the cohort. Fewer clients may take part.</summary>
     public required int CohortMax { get; init; }
 
-    /// <summary>Neighbours of each client, at most the cohort less one; with Paillier keys, how many clients hold one.</summary>
+    /// <summary>
+    /// The number of neighbours per client, at most the cohort size minus one. With Paillier, the number of key holders.
+    /// </summary>
     public required int Degree { get; init; }
 
-    /// <summary>How many shares give a secret back; with Paillier keys, how many holders give back the sum.</summary>
+    /// <summary>
+    /// The number of shares needed to reconstruct a secret. With Paillier, the number of key holders needed to recover the sum.
+    /// </summary>
     public required int Threshold { get; init; }
 
     public required int SurvivorsMin { get; init; }
 
-    /// <summary>How many clients may collude with the server without its getting two lists of survivors signed.</summary>
+    /// <summary>
+    /// The number of clients that may collude with the server without enabling it to get two different survivor lists signed.
+    /// </summary>
     public int ColludersMax { get; init; }
 
-    /// <summary>The length of the Paillier keys under which updates are encrypted, in bits; 0 where they are masked.</summary>
+    /// <summary>The length of the Paillier keys in bits; 0 if updates are masked instead of encrypted.</summary>
     public int KeyBits { get; init; }
 
-    /// <summary>Whether an element before the update says if it was within the clip bound: only the noisy count is ever seen.</summary>
+    /// <summary>
+    /// Whether the vector starts with a flag for "within the clip bound". Only the noisy sum of these flags is ever visible.
+    /// </summary>
     public bool CountsClip { get; init; }
 
-    /// <summary>Slots for the named metrics of one evaluation and one training.</summary>
+    /// <summary>The number of slots for the named metrics of one evaluation and one training.</summary>
     internal const int MetricSlotsMax = 2 * NamedMetrics.CountMax;
 
-    /// <summary>Elements of a slot: the digits of a metric's total, then those of its count.</summary>
+    /// <summary>The number of elements per metric slot: the digits of the total, then the digits of the count.</summary>
     internal const int MetricSlotLength = 20;
 
-    /// <summary>How many named metrics have room before the update; 0 for none.</summary>
+    /// <summary>The number of named metrics that can precede the update in the vector; 0 for none.</summary>
     public int MetricSlots { get; init; }
 
     internal int MetricElements => MetricSlots * MetricSlotLength;
 
     public bool IsMasked => KeyBits == 0;
 
-    /// <summary>How many elements a client's vector has: count, metrics, update and weight.</summary>
+    /// <summary>The number of elements in a client's vector: clip flag, metrics, update and weight.</summary>
     public int Elements => checked(Dimension + 1 + (CountsClip ? 1 : 0) + MetricElements);
 
     /// <summary>The length of a client's vector in bytes, before it is encrypted.</summary>
     public int RingLength => checked(Elements * Encoding.ElementLength);
 
-    /// <summary>The length of what a client sends in bytes: the masked vector, or one encrypted share of it for each holder of a key.</summary>
+    /// <summary>
+    /// The size of a client's upload in bytes: the masked vector, or one encrypted share of it for each key holder.
+    /// </summary>
     public int BodyLength => IsMasked ? RingLength : checked(Degree * SumLength);
 
-    /// <summary>The length of a client's vector in float32 places. Unlike its bytes, they can be counted for any model.</summary>
+    /// <summary>
+    /// The length of a client's vector in float32 slots. Unlike the length in bytes, it fits into an int for any model.
+    /// </summary>
     internal int RingValues => checked(Elements * (Encoding.ElementLength / sizeof(float)));
 
-    /// <summary>The same of what a client sends.</summary>
+    /// <summary>The length of a client's upload in float32 slots.</summary>
     internal int BodyValues => IsMasked ? RingValues : BodyLength / sizeof(float);
 
-    // Count, metrics and weight come on top.
+    // The maximum dimension, which leaves room for the clip flag, the metrics and the weight.
     private int DimensionMax => (ModelShape.DimensionMax / (Encoding.ElementLength / sizeof(float))) - 1_000_000;
 
     public int SumLength => checked(Packing.CiphersFor(Elements) * PaillierPublicKey.CipherLengthOf(KeyBits));
 
-    /// <summary>The stage in which a client gives its word that the sum may be opened: by shares of its own or, where others hold the keys, by its signature.</summary>
+    /// <summary>
+    /// The stage in which a client authorises unmasking: by revealing shares or, with Paillier, by signing the survivor list.
+    /// </summary>
     public SecAggStage ReleasingStage => IsMasked ? SecAggStage.Revealing : SecAggStage.Signing;
 
-    /// <summary>How numbers share a cipher text.</summary>
+    /// <summary>The layout of values within a ciphertext.</summary>
     public PaillierPacking Packing => new(KeyBits, CohortMax);
 
-    /// <summary>The slots whose clients hold a Paillier key: they take turns, so that the work does. None where updates are masked.</summary>
+    /// <summary>
+    /// The slots of the Paillier key holders. They rotate by round to spread the work. Empty if updates are masked.
+    /// </summary>
     public IReadOnlyList<int> Holders => IsMasked ? []
         : [.. Enumerable.Range(0, Degree).Select(place => (int)((((long)Round.Value * Degree) + Attempt + place) % CohortMax))];
 
-    /// <summary>How many survivors must sign the same list before anybody reveals shares.</summary>
+    /// <summary>Returns the number of survivors that must sign the same list before any client reveals shares.</summary>
     /// <remarks>
-    /// Two such sets of signers have more than ColludersMax clients in common, hence an honest one, and that one signs once. Neighbours alone would not
-    /// do: in a sparse graph a server could divide the cohort along its edges.
+    /// Any two such sets of signers overlap in more than ColludersMax clients, so they share an honest client, which signs only
+    /// once. Neighbours' signatures alone would not suffice, because the server could partition a sparse graph.
     /// </remarks>
     public int SignersMin(int advertised) => Math.Max(Threshold, ((advertised + ColludersMax) / 2) + 1);
 
     public int ParticipantsMin => Math.Max(SurvivorsMin, Threshold + 1);
 
-    /// <summary>Why the setting cannot be kept; null where it can. What comes from a server is asked this before anything else.</summary>
+    /// <summary>
+    /// Returns an error if the setting is invalid, or null. A setting received from a server must be validated before use.
+    /// </summary>
     public SecAggException? Validate() =>
         RunId.Length is 0 or > RunIdLengthMax || Round.Value < 1 || Attempt < 1
-            ? Refused($"The run's name has {RunId.Length} characters (1 to {RunIdLengthMax}), round {Round}, attempt {Attempt} (1 or more).")
+            ? Refused($"The task's identity is invalid: the run name has {RunId.Length} characters (allowed: 1 to "
+                + $"{RunIdLengthMax}), and round {Round} and attempt {Attempt} must be 1 or more.")
         : CohortMax is < CohortMin or > CohortEnd ? Refused($"The cohort has {CohortMax} slots; {CohortMin} to {CohortEnd} are possible.")
-        : MetricSlots is < 0 or > MetricSlotsMax ? Refused($"There is room for {MetricSlots} metrics; 0 to {MetricSlotsMax} are possible.")
+        : MetricSlots is < 0 or > MetricSlotsMax ? Refused($"The setting has {MetricSlots} metric slots; 0 to {MetricSlotsMax} "
+            + "are allowed.")
         : Encoding.Validate(CohortMax) is { } ring ? ring
         : Dimension < 1 || Dimension > DimensionMax
             ? Refused($"The update has {Dimension} elements; 1 to {DimensionMax} are possible.")
         : (IsMasked ? null : ValidateKeys()) ?? ValidateThreshold();
 
-    /// <exception cref="ArgumentException">The setting cannot be kept.</exception>
+    /// <exception cref="ArgumentException">The setting is invalid.</exception>
     internal void ThrowIfInvalid()
     {
         if (Validate() is { } flaw)
@@ -128,14 +153,15 @@ public sealed record SecAggSetting
         }
     }
 
-    /// <summary>A client that is to hold a Paillier key has one, and no other does.</summary>
+    /// <summary>Checks that a client advertises a Paillier key if and only if it is a key holder.</summary>
     internal void RequireSumKey(KeyAdvertisement keys)
     {
         int wanted = Holders.Contains(keys.Slot) ? KeyBits : 0, found = keys.SumKey?.Bits ?? 0;
-        SecAggRule.Setting.Require(found == wanted, $"Slot {keys.Slot} advertised a Paillier key of {found} bits; {wanted} are wanted.");
+        SecAggRule.Setting.Require(found == wanted, $"Slot {keys.Slot} advertised a Paillier key of {found} bits; expected "
+            + $"{wanted}.");
     }
 
-    /// <summary>Enough holders of Paillier keys are there, and all others have none.</summary>
+    /// <summary>Checks that enough key holders have advertised Paillier keys, and that no other client has.</summary>
     internal void RequireSumKeys(IReadOnlyList<KeyAdvertisement> advertised)
     {
         foreach (KeyAdvertisement keys in advertised)
@@ -145,10 +171,11 @@ public sealed record SecAggSetting
 
         int held = advertised.Count(one => one.SumKey is not null);
         SecAggRule.TooFew.Require(
-            IsMasked || held >= Threshold, $"{held} of {Degree} holders of keys are there; at least {Threshold} must be, or nobody opens the sum.");
+            IsMasked || held >= Threshold, $"Only {held} of {Degree} key holders are present; at least {Threshold} are needed "
+                + $"to decrypt the sum.");
     }
 
-    /// <summary>SHA-256 of all fields in a fixed form.</summary>
+    /// <summary>Returns the SHA-256 digest of all fields in a canonical encoding.</summary>
     public Sha256Digest Digest()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
@@ -161,7 +188,7 @@ public sealed record SecAggSetting
         Model.CopyTo(bytes);
         hash.AppendData(bytes);
 
-        // What masks of an update alone have no use for is not part of their digest, which is that of releases before there was such a thing.
+        // Unused optional fields are omitted, so that the digest of plain masking matches that of older releases.
         long[] more = MetricSlots > 0 ? [KeyBits, CountsClip ? 1 : 0, MetricSlots] : IsMasked && !CountsClip ? [] : [KeyBits, CountsClip ? 1 : 0];
         foreach (long number in (long[])[Round.Value, Attempt, Dimension, Encoding.RingBits, BitConverter.SingleToInt32Bits(Encoding.ValueMax),
             Encoding.WeightMax, Encoding.Exponent, Encoding.NoiseMax, CohortMax, Degree, Threshold, SurvivorsMin, ColludersMax, .. more])
@@ -173,34 +200,43 @@ public sealed record SecAggSetting
         return new Sha256Digest(hash.GetHashAndReset());
     }
 
-    /// <summary>Why sums cannot be encrypted: the field has no room for them, or what a holder of a key gets does not fit a message.</summary>
+    /// <summary>
+    /// Returns an error if the Paillier parameters are invalid, the sum could overflow the field, or the encrypted sum does not
+    /// fit into a message.
+    /// </summary>
     private SecAggException? ValidateKeys()
     {
         if (!PaillierPublicKey.IsLength(KeyBits) || Encoding.RingBits != 64 || CohortMax > KeyCohortMax)
         {
-            return Refused($"Paillier keys have {KeyBits} bits ({PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax}, a multiple of {PaillierPublicKey.BitsStep}), "
-                + $"a ring of {Encoding.RingBits} bits (64), a cohort of {CohortMax} (at most {KeyCohortMax}).");
+            return Refused($"The Paillier setting is invalid. Found (allowed): keys of {KeyBits} bits "
+                + $"({PaillierPublicKey.BitsMin} to {PaillierPublicKey.BitsMax}, a multiple of {PaillierPublicKey.BitsStep}), a "
+                + $"ring of {Encoding.RingBits} bits (64), a cohort of {CohortMax} (at most {KeyCohortMax}).");
         }
 
         long ciphers = Packing.CiphersFor(Elements), length = PaillierPublicKey.CipherLengthOf(KeyBits), possible = SumLengthMax / length;
         return Encoding.ValidateField(CohortMax) ?? (ciphers <= possible ? null : Refused(
-            $"A model of {Dimension} parameters takes {ciphers} cipher texts under the key of each of {Degree} holders: {ciphers * Degree * length / 1000} kB and as many encryptions "
-            + $"of some milliseconds for every client and round. At most {possible} under each key are possible, {(possible * Packing.PerCipher) - Elements + Dimension} parameters; "
-            + "take secagg-plus for larger models."));
+            $"A model of {Dimension} parameters needs {ciphers} ciphertexts for each of {Degree} key holders. That is "
+            + $"{ciphers * Degree * length / 1000} kB per client and round, at several milliseconds per encryption. The limit "
+            + $"is {possible} ciphertexts per key, or {(possible * Packing.PerCipher) - Elements + Dimension} parameters; use "
+            + "secagg-plus for larger models."));
     }
 
     private SecAggException? ValidateThreshold()
     {
         int least = Math.Max(SignersMin(CohortMax), ColludersMax + 2);
         return Degree < 2 || Degree > CohortMax - 1
-                ? new(SecAggRule.Threshold, $"{Degree} neighbours in a cohort of {CohortMax}; 2 to {CohortMax - 1} are possible.")
+                ? new(SecAggRule.Threshold, $"Each client has {Degree} neighbours in a cohort of {CohortMax}; 2 to "
+                    + $"{CohortMax - 1} are allowed.")
             : Threshold < 2 || Threshold > Degree
-                ? new(SecAggRule.Threshold, $"The threshold is {Threshold} of {Degree} neighbours; it must be from 2, because one share must never be a secret, to {Degree}.")
+                ? new(SecAggRule.Threshold, $"The threshold is {Threshold} of {Degree} neighbours; it must be from 2 to "
+                    + $"{Degree}, because a single share must not reveal a secret.")
             : ColludersMax < 0 || ((Degree == CohortMax - 1 || !IsMasked) && Threshold <= ColludersMax)
-                ? new(SecAggRule.Threshold, $"The threshold is {Threshold} and {ColludersMax} may collude: they would hold enough shares. Raise the threshold above their number.")
+                ? new(SecAggRule.Threshold, $"The threshold is {Threshold} and {ColludersMax} clients may collude, so they "
+                    + "could reconstruct a secret. Raise the threshold above the number of colluders.")
             : ParticipantsMin > CohortMax || least > CohortMax || SurvivorsMin < ColludersMax + 2
-                ? new(SecAggRule.TooFew, $"At least {SurvivorsMin} survivors, threshold {Threshold}, {ColludersMax} colluders in a cohort of {CohortMax}: the sum needs two honest "
-                    + $"survivors ({ColludersMax + 2}), and {least} signers; neither those nor the survivors can be more than the cohort.")
+                ? new(SecAggRule.TooFew, $"A minimum of {SurvivorsMin} survivors with threshold {Threshold} and {ColludersMax} "
+                    + $"colluders is not possible in a cohort of {CohortMax}. The sum needs {ColludersMax + 2} survivors, so "
+                    + $"that two are honest, and {least} signers; neither number may exceed the cohort size.")
             : null;
     }
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Policy;
 
-/// <summary>What besides the update may leave a site.</summary>
+/// <summary>The kinds of information, other than the update, that a site may disclose.</summary>
 [Flags]
 public enum SiteMetrics
 {
@@ -9,29 +9,34 @@ public enum SiteMetrics
     GlobalLoss = 2,
     GlobalAccuracy = 4,
 
-    /// <summary>How many examples there are; without it a site counts as if it had one.</summary>
+    /// <summary>The number of examples. A site that withholds it is weighted as if it had one example.</summary>
     Examples = 8,
     Steps = 16,
 
-    /// <summary>Loss of committed models, and of the site's own ones, on the examples that the site keeps for testing.</summary>
+    /// <summary>The loss of committed models and of the site's personal models on the site's held-out examples.</summary>
     TestLoss = 32,
     TestAccuracy = 64,
 
-    /// <summary>Names and kinds of the table's columns, and the words of its categories and classes, before a run begins.</summary>
+    /// <summary>
+    /// The names and types of the table's columns, and the levels of its categories and labels, sent before a run starts.
+    /// </summary>
     Columns = 128,
 
-    /// <summary>Counts, means, squares and a coarse histogram of each column, only ever as a part of the sums over all sites, and masked where the run masks updates.</summary>
+    /// <summary>
+    /// Counts, means, squares and a coarse histogram of each column. They are disclosed only within the sums over all sites,
+    /// and are masked if the run masks updates.
+    /// </summary>
     ColumnSums = 256,
 
     /// <summary>
-    /// What committed models answer to these, added up: how many examples of each class were taken for which, and how sure the model was. From it follow AUC,
-    /// recall and the like, over all sites too.
+    /// Aggregated predictions of committed models on the held-out examples: the confusion matrix and the score distribution.
+    /// AUC, recall and similar metrics are derived from them, also across sites.
     /// </summary>
     TestScores = 512,
 
-    /// <summary>The metrics that a script names in its evaluation and its training, apart from test loss and accuracy.</summary>
+    /// <summary>The metrics that a script reports from evaluation and training, other than test loss and accuracy.</summary>
     NamedMetrics = 1024,
 
-    /// <summary>Everything: what leaves a site that has no policy.</summary>
+    /// <summary>All of the above. This is what a site without a policy discloses.</summary>
     All = TrainLoss | GlobalLoss | GlobalAccuracy | Examples | Steps | TestLoss | TestAccuracy | Columns | ColumnSums | TestScores | NamedMetrics,
 }

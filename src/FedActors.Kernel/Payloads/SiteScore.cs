@@ -1,5 +1,5 @@
 namespace FedActors.Core.Metrics;
 
-/// <summary>What a site found of the received model, on the examples that it keeps for testing.</summary>
-/// <param name="By">The measure that the task asked for.</param>
+/// <summary>The score of the received model on a site's held-out examples.</summary>
+/// <param name="By">The measure that the task requested.</param>
 public sealed record SiteScore(ModelMeasure By, double Value);

@@ -2,18 +2,18 @@ using System.ComponentModel.DataAnnotations;
 
 namespace FedActors.Core.Strategies;
 
-/// <summary>A strategy as a task names it to the centres: its name and its settings.</summary>
+/// <summary>A strategy's name and settings, as a task sends them to the sites.</summary>
 /// <param name="name">The strategy's name.</param>
-/// <param name="settings">Its settings by name, in the order in which it reads them.</param>
+/// <param name="settings">The strategy's named settings, in the order in which it reads them.</param>
 public sealed class StrategyTerms(string name, IReadOnlyList<StrategySetting> settings) : IEquatable<StrategyTerms>
 {
-    /// <summary>No strategy has more settings.</summary>
+    /// <summary>The maximum number of settings of a strategy.</summary>
     public const int SettingsMax = 32;
 
     /// <summary>The strategy's name.</summary>
     public string Name => name;
 
-    /// <summary>Its settings.</summary>
+    /// <summary>The strategy's settings.</summary>
     [MaxLength(SettingsMax)]
     public IReadOnlyList<StrategySetting> Settings => settings;
 
@@ -31,11 +31,11 @@ public sealed class StrategyTerms(string name, IReadOnlyList<StrategySetting> se
 }
 
 /// <summary>One setting of a strategy.</summary>
-/// <param name="Name">As in the configuration, below strategy.</param>
-/// <param name="Value">A switch is 0 or 1.</param>
+/// <param name="Name">The setting's name in the configuration, relative to the strategy section.</param>
+/// <param name="Value">The numeric value. A Boolean is 0 or 1.</param>
 public readonly record struct StrategySetting(string Name, double Value)
 {
-    /// <summary>Patterns of tensors' names, separated by spaces; null for a number.</summary>
+    /// <summary>Space-separated patterns of tensor names; null for a numeric setting.</summary>
     [MaxLength(2000)]
     public string? Patterns { get; init; }
 }

@@ -1,11 +1,11 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>
-/// Random bytes for keys, masks and privacy noise. Real runs take the operating system's generator; a simulation takes a seeded one, which
-/// protects nothing.
+/// A source of random bytes for keys, masks and privacy noise. Real runs use the operating system's generator. Simulations use
+/// a seeded generator, which provides no security.
 /// </summary>
 public interface ISecretRandomness
 {
-    /// <summary>Fills all of <paramref name="destination"/> with independent, uniformly distributed bytes; may be called from several threads.</summary>
+    /// <summary>Fills <paramref name="destination"/> with independent, uniformly distributed bytes. Thread-safe.</summary>
     void Fill(Span<byte> destination);
 }

@@ -1,6 +1,9 @@
 namespace FedActors.Core.Randomness;
 
-/// <summary>What a random stream is for. Streams of different purposes never share a number, so one can change without moving another.</summary>
+/// <summary>
+/// The purpose of a random stream. Streams with different purposes are independent, so changing the use of one does not affect
+/// another.
+/// </summary>
 public enum RandomPurpose
 {
     ModelInitialisation = 1,
@@ -25,13 +28,13 @@ public enum RandomPurpose
     /// <summary>Privacy noise in simulation; real runs use the operating system's generator.</summary>
     PrivacyNoise = 13,
 
-    /// <summary>Which options a chaos seed draws for its world.</summary>
+    /// <summary>The options of a chaos world.</summary>
     World = 14,
 
     /// <summary>Stochastic rounding and other random choices of update transforms.</summary>
     Transform = 15,
 
-    /// <summary>Keys, shares and noise of simulated centres; real ones take the operating system's.</summary>
+    /// <summary>Keys, shares and noise of simulated sites. Real sites use the operating system's generator.</summary>
     Keys = 17,
     Membership = 16,
     AggregateNoise = 18,

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Randomness;
 
 /// <summary>
-/// A counter-based random stream named by (run seed, round, slot, purpose): any stream can be made anywhere, at any time and in any
-/// order, and gives the same numbers. Not for secrets.
+/// A counter-based random stream identified by (random seed, round, slot, purpose). A stream gives the same numbers wherever
+/// and whenever it is created. Not cryptographically secure.
 /// </summary>
 /// <remarks>
 /// Philox4x32 with 10 rounds: J. Salmon, M. Moraes, R. Dror, D. Shaw, "Parallel random numbers: as easy as 1, 2, 3", SC 2011. The
@@ -16,8 +16,8 @@ public sealed class SeededRandom
     private int _used = Block.Length;
     private double _spareGaussian = double.NaN;
 
-    /// <summary>Opens the stream of that name at its beginning.</summary>
-    /// <param name="round">The round, or any other number that tells streams of one purpose apart.</param>
+    /// <summary>Opens the stream with that identity at its start.</summary>
+    /// <param name="round">The round, or any other number that distinguishes streams with the same purpose.</param>
     public SeededRandom(ulong seed, int round, int slot, RandomPurpose purpose)
     {
         ulong key = KeyOf(seed, purpose);
@@ -27,8 +27,11 @@ public sealed class SeededRandom
         _slot = (uint)slot;
     }
 
-    /// <summary>What <see cref="NextDouble"/> of that stream gives first: for streams of which one number is wanted, and of which there are millions.</summary>
-    /// <param name="seed">As for a stream that is opened, like the others.</param>
+    /// <summary>
+    /// Returns the stream's first <see cref="NextDouble"/> without allocating it. Use it for millions of streams that each
+    /// supply one number.
+    /// </summary>
+    /// <param name="seed">The random seed. All parameters have the same meaning as in the constructor.</param>
     public static double FirstDouble(ulong seed, int round, int slot, RandomPurpose purpose)
     {
         ulong key = KeyOf(seed, purpose);
@@ -102,7 +105,7 @@ public sealed class SeededRandom
 
     public double NextExponential(double mean) => -mean * Math.Log(1 - NextDouble());
 
-    /// <summary>exp of a normal variable with the given mean and standard deviation of the logarithm.</summary>
+    /// <summary>Returns a log-normal sample, given the mean and standard deviation of its logarithm.</summary>
     public double NextLogNormal(double logMean, double logDeviation) => Math.Exp(logMean + (logDeviation * NextGaussian()));
 
     /// <summary>Pareto distributed: scale / U^(1/shape), at least <paramref name="scale"/>.</summary>
@@ -110,7 +113,7 @@ public sealed class SeededRandom
     /// <param name="shape">The tail's exponent, positive; smaller is heavier.</param>
     public double NextPareto(double scale, double shape) => ParetoOf(NextDouble(), scale, shape);
 
-    /// <summary>The Pareto distributed number that a uniform one makes.</summary>
+    /// <summary>Converts a uniform sample to a Pareto-distributed one.</summary>
     /// <param name="scale">The smallest value, positive.</param>
     /// <param name="shape">The tail's exponent, positive; smaller is heavier.</param>
     public static double ParetoOf(double uniform, double scale, double shape) => scale / Math.Pow(1 - uniform, 1 / shape);
@@ -141,7 +144,7 @@ public sealed class SeededRandom
         }
     }
 
-    /// <summary>Puts the elements in a uniformly random order (Fisher and Yates).</summary>
+    /// <summary>Shuffles the elements uniformly (Fisher-Yates).</summary>
     public void Shuffle<T>(Span<T> items)
     {
         for (int i = items.Length - 1; i > 0; i--)
@@ -182,7 +185,7 @@ public sealed class SeededRandom
 
     private static double ToDouble(ulong bits) => (bits >> 11) * (1.0 / (1UL << 53));
 
-    /// <summary>Within the object: a simulation opens millions of streams.</summary>
+    /// <summary>Stored inline to save an allocation, because a simulation opens millions of streams.</summary>
     [InlineArray(Length)]
     private struct Block
     {

@@ -1,10 +1,10 @@
 namespace FedActors.Core.Randomness;
 
 /// <summary>
-/// Bytes from a seeded stream in the place of secret ones, so that a simulation can be repeated. They protect nothing: who knows the seed knows
-/// them all. Never for real runs.
+/// Supplies deterministic bytes instead of secret ones, so that a simulation is reproducible. Anyone who knows the random seed
+/// can predict them, so never use this class in real runs.
 /// </summary>
-/// <param name="round">The round, or any other number that tells streams apart.</param>
+/// <param name="round">The round, or any other number that distinguishes streams.</param>
 internal class SeededSecrets(ulong seed, int round, int slot, RandomPurpose purpose = RandomPurpose.PrivacyNoise) : ISecretRandomness
 {
     private readonly Lock _gate = new();
@@ -14,7 +14,7 @@ internal class SeededSecrets(ulong seed, int round, int slot, RandomPurpose purp
     {
         lock (_gate)
         {
-            // Most of a simulation's centres never ask for any.
+            // The stream is created lazily, because most simulated sites never use it.
             _stream ??= new SeededRandom(seed, round, slot, purpose);
             Span<byte> whole = destination[..(destination.Length & ~3)], rest = destination[whole.Length..];
             foreach (ref uint word in MemoryMarshal.Cast<byte, uint>(whole))

@@ -1,13 +1,18 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>One update in a committed round.</summary>
-/// <param name="Key">The task it was made for; of an earlier round where it was carried over.</param>
-/// <param name="Examples">The local examples it was trained on.</param>
-/// <param name="Weight">Its integer weight in the sum.</param>
+/// <param name="Key">The update's task. It belongs to an earlier round if the update was carried over.</param>
+/// <param name="Examples">The number of local examples that the update was trained on.</param>
+/// <param name="Weight">The update's integer weight in the sum.</param>
 /// <param name="Body">SHA-256 of the update.</param>
-/// <param name="Loss">What its centre said of its loss, where selection goes by losses; else null.</param>
-/// <param name="Took">From the task to the update, as the aggregator saw it, where selection goes by times and the task was sent once; else null.</param>
-/// <param name="HandedIn">The version that it was trained for, where it was kept until it could be masked with others; else null.</param>
+/// <param name="Loss">The loss that the site reported, if selection uses losses; otherwise null.</param>
+/// <param name="Took">
+/// The time from sending the task to receiving the update, if selection uses durations and the task was sent only once;
+/// otherwise null.
+/// </param>
+/// <param name="HandedIn">
+/// The version that the update was trained for, if it was deferred until it could be masked with others; otherwise null.
+/// </param>
 public sealed record AcceptedUpdate(
     TaskKey Key,
     ClientId Client,
@@ -19,9 +24,9 @@ public sealed record AcceptedUpdate(
     TimeSpan? Took = null,
     RoundNumber? HandedIn = null)
 {
-    /// <summary>The round that it was trained for.</summary>
+    /// <summary>The round that the update was trained for.</summary>
     public RoundNumber TrainedFor => HandedIn ?? Key.Round;
 
-    /// <summary>How many centres' updates it is the sum of, where it came from a region; else null.</summary>
+    /// <summary>The number of site updates in this sum, if it came from a region; otherwise null.</summary>
     public int? Centres { get; init; }
 }

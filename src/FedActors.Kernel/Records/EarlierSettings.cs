@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What a run was set to before it was corrected.</summary>
-/// <param name="Until">The epoch in which it was corrected: these settings held in those before.</param>
+/// <summary>A run's settings before they were corrected.</summary>
+/// <param name="Until">The epoch in which the settings were corrected. They applied in earlier epochs.</param>
 /// <param name="Settings">The configuration as canonical JSON.</param>
 public sealed record EarlierSettings(Epoch Until, string Settings);

@@ -2,13 +2,19 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace FedActors.Core.Records;
 
-/// <summary>Receipts as JSON: one that was countersigned, as a site keeps it, and all of a round, as the aggregator's store keeps them.</summary>
+/// <summary>
+/// Serialises receipts as JSON: a single countersigned receipt for a site, and all receipts of a round for the aggregator's
+/// store.
+/// </summary>
 internal static class ReceiptJson
 {
-    /// <summary>The longest text of one receipt: two certificates, two signatures and a path leave half of it free.</summary>
+    /// <summary>
+    /// The maximum size of one serialised receipt. Two certificates, two signatures and a proof fill at most half of it.
+    /// </summary>
     public const int BytesMax = 32 * 1024;
 
-    // Those of a round's receipts; a countersigned one has a format of its own. The first carried each certificate in every round.
+    // The format versions of a round's receipt list. Format 1 repeats each certificate in every round. Countersigned receipts
+    // are versioned separately.
     private const int RoundFormatWithCertificates = 1, RoundFormat = 2;
 
     public static byte[] Write(CountersignedReceipt receipt) => JsonSerializer.SerializeToUtf8Bytes(
@@ -17,13 +23,16 @@ internal static class ReceiptJson
             receipt.Certificate, receipt.Signature),
         RecordTypes.Default.CountersignedText);
 
-    /// <summary>All receipts of a round, with the digests of their certificates: a certificate is as long as all else, and the same in every round.</summary>
+    /// <summary>
+    /// Serialises a round's receipts. Certificates are replaced by their digests, because they would double the size and are
+    /// the same in every round.
+    /// </summary>
     public static byte[] Write(IReadOnlyList<SignedReceipt> receipts) => JsonSerializer.SerializeToUtf8Bytes(
         new RoundText<Sha256Digest>(RoundFormat, [.. receipts.Select(receipt => ReceiptText<Sha256Digest>.Of(receipt, receipt.Receipt.Certificate))]),
         RecordTypes.Default.RoundTextSha256Digest);
 
-    /// <summary>Reads one that was countersigned.</summary>
-    /// <exception cref="MalformedInputException">The bytes are none.</exception>
+    /// <summary>Reads a countersigned receipt.</summary>
+    /// <exception cref="MalformedInputException">The bytes are not a countersigned receipt.</exception>
     public static CountersignedReceipt ReadCountersigned(ReadOnlyMemory<byte> utf8, string source) => Read(utf8, source, CountersignedReceipt.FormatOfRound, (json, format) =>
     {
         CountersignedText text = As(json, RecordTypes.Default.CountersignedText);
@@ -32,14 +41,14 @@ internal static class ReceiptJson
             Bounded(text.Certificate, ReceiptSeal.CertificateBytesMax), Bounded(text.Signature, ReceiptSeal.SignatureBytesMax)) { Format = format };
     });
 
-    /// <summary>Reads those of a round.</summary>
-    /// <param name="findCertificate">Finds a certificate by its digest; null where it is not there.</param>
-    /// <exception cref="MalformedInputException">The bytes are none, or a certificate is missing.</exception>
+    /// <summary>Reads the receipts of a round.</summary>
+    /// <param name="findCertificate">Returns the certificate with a given digest, or null if it is unknown.</param>
+    /// <exception cref="MalformedInputException">The bytes are not a receipt list, or a certificate is missing.</exception>
     public static IReadOnlyList<SignedReceipt> ReadRound(ReadOnlyMemory<byte> utf8, string source, Func<Sha256Digest, byte[]?> findCertificate) =>
         Read<IReadOnlyList<SignedReceipt>>(utf8, source, RoundFormat, (json, format) => format == RoundFormatWithCertificates
             ? [.. As(json, RecordTypes.Default.RoundTextByteArray).Receipts.Select(receipt => receipt.ToSigned(receipt.Certificate))]
             : [.. As(json, RecordTypes.Default.RoundTextSha256Digest).Receipts.Select(receipt => receipt.ToSigned(findCertificate(receipt.Certificate)
-                ?? throw new FormatException($"the certificate {receipt.Certificate.Short}, which it names, is missing.")))]);
+                ?? throw new FormatException($"the referenced certificate {receipt.Certificate.Short} is missing.")))]);
 
     public static byte[] Bounded(byte[] bytes, int lengthMax) =>
         bytes.Length <= lengthMax ? bytes : throw new FormatException($"a certificate or signature has {bytes.Length} bytes; at most {lengthMax} are allowed.");
@@ -55,14 +64,15 @@ internal static class ReceiptJson
         }
         catch (Exception error) when (RecordTypes.IsOfInput(error))
         {
-            throw new MalformedInputException(source, $"this is no receipt: {error.Message}");
+            throw new MalformedInputException(source, $"not a valid receipt: {error.Message}");
         }
     }
 
-    private static T As<T>(JsonElement json, JsonTypeInfo<T> type) => json.Deserialize(type) ?? throw new JsonException("it is null.");
+    private static T As<T>(JsonElement json, JsonTypeInfo<T> type) => json.Deserialize(type) ?? throw new JsonException(
+        "the JSON value is null.");
 }
 
-/// <summary>A site's receipt as its JSON has it.</summary>
+/// <summary>The JSON form of a site's receipt.</summary>
 internal sealed record ReceiptText<TCertificate>(
     string Run, RoundNumber Round, int Attempt, int Slot, ClientId Client, Sha256Digest Model, Sha256Digest Body, long Examples, Guid Nonce, TCertificate Certificate, byte[] Signature)
 {

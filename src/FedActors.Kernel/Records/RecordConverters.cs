@@ -1,6 +1,8 @@
 namespace FedActors.Core.Records;
 
-/// <summary>Ids as their numbers, digests as hexadecimal digits, choices as their names with hyphens.</summary>
+/// <summary>
+/// JSON converters that write ids as numbers, digests as hexadecimal digits, and enum values as hyphenated names.
+/// </summary>
 internal static class RecordConverters
 {
     internal abstract class Number<T>(Func<long, T> read, Func<T, long> write) : JsonConverter<T>
@@ -41,10 +43,12 @@ internal static class RecordConverters
         public override void Write(Utf8JsonWriter json, Guid value, JsonSerializerOptions options) => json.WriteStringValue(value.ToString("N"));
     }
 
-    /// <summary>JSON has no number for a diverged loss, so it is written as text and read back as what it was.</summary>
+    /// <summary>
+    /// Writes non-finite values, such as a diverged loss, as strings, because JSON numbers cannot represent them.
+    /// </summary>
     internal sealed class OfMeasure : JsonConverter<double?>
     {
-        // What was not measured is left out.
+        // Unmeasured values are omitted from the JSON.
         public override bool HandleNull => true;
 
         public override double? Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) =>
@@ -66,7 +70,7 @@ internal static class RecordConverters
     internal sealed class Word<T>() : JsonStringEnumConverter<T>(JsonNamingPolicy.KebabCaseLower, allowIntegerValues: false)
         where T : struct, Enum;
 
-    /// <summary>The parts of an update's key stand beside the rest.</summary>
+    /// <summary>Flattens the fields of an update's task key into the update's JSON object.</summary>
     internal sealed class OfUpdate : JsonConverter<AcceptedUpdate>
     {
         public override AcceptedUpdate Read(ref Utf8JsonReader json, Type type, JsonSerializerOptions options) => JsonSerializer.Deserialize(ref json, RecordTypes.Default.FlatUpdate) is { } flat
@@ -82,7 +86,7 @@ internal static class RecordConverters
     }
 }
 
-/// <summary>An accepted update as a record's JSON has it.</summary>
+/// <summary>The JSON form of an accepted update in a record.</summary>
 internal sealed record FlatUpdate(
     RoundNumber Round, int Attempt, int Slot, ClientId Client, Incarnation Incarnation, long Examples, long Weight, Sha256Digest Body,
     double? Loss = null, TimeSpan? Took = null, RoundNumber? Trained = null, int? Centres = null);

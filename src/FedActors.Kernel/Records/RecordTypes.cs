@@ -1,6 +1,6 @@
 namespace FedActors.Core.Records;
 
-/// <summary>How records and receipts become JSON that is hashed and kept.</summary>
+/// <summary>The JSON serialisation of records and receipts. Its output is hashed and stored.</summary>
 [JsonSourceGenerationOptions(
     PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase,
     DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -21,6 +21,6 @@ namespace FedActors.Core.Records;
 [JsonSerializable(typeof(RoundText<byte[]>))]
 internal sealed partial class RecordTypes : JsonSerializerContext
 {
-    /// <summary>Whether an error says that the text is another than was wanted.</summary>
+    /// <summary>Whether the exception was caused by malformed input.</summary>
     public static bool IsOfInput(Exception error) => error is JsonException or KeyNotFoundException or InvalidOperationException or FormatException or OverflowException;
 }

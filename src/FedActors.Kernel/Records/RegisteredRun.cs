@@ -1,23 +1,25 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>A run as the store knows it.</summary>
-/// <param name="Settings">That configuration as canonical JSON, for whoever checks the run later.</param>
-/// <param name="InitialModel">Digest of the model it began with; zeros for a run that waits for its turn.</param>
-/// <param name="Wish">What an operator wants of it.</param>
-/// <param name="CreatedAt">When it was first opened, by the store's clock; ignored when a run is opened.</param>
+/// <summary>A run's entry in the store.</summary>
+/// <param name="Settings">The configuration as canonical JSON, for later audits.</param>
+/// <param name="InitialModel">The digest of the initial model; zeros for a run that is still queued.</param>
+/// <param name="Wish">The run's desired state.</param>
+/// <param name="CreatedAt">
+/// The time at which the run was first opened, by the store's clock. The value passed in when opening a run is ignored.
+/// </param>
 public sealed record RegisteredRun(
     string RunId, Sha256Digest Configuration, string Settings, Sha256Digest InitialModel, RunWish Wish, DateTimeOffset CreatedAt)
 {
-    /// <summary>Whether a seed has led it, and drawn its first model.</summary>
+    /// <summary>Whether a seed node has led the run and created its initial model.</summary>
     public bool HasBegun => InitialModel != default;
 
-    /// <summary>The first model with all its tensors, where the run trains only some; null where it trains all.</summary>
+    /// <summary>The digest of the complete initial model, if the run trains only some tensors; null if it trains all.</summary>
     public Sha256Digest? WholeModel => ModelIn("whole", "");
 
-    /// <summary>The weights that <c>model.from</c> names; null if the run draws its first model.</summary>
+    /// <summary>The digest of the weights in <c>model.from</c>; null if the run initialises its model randomly.</summary>
     internal Sha256Digest? StartingWeights => ModelIn("from", "sha256:");
 
-    /// <summary>Whether both begin with the same settings and the same model.</summary>
+    /// <summary>Whether both runs have the same settings and the same initial model.</summary>
     public bool IsSetLike(RegisteredRun other) => (Configuration, Settings, InitialModel) == (other.Configuration, other.Settings, other.InitialModel);
 
     private Sha256Digest? ModelIn(string setting, string mark)

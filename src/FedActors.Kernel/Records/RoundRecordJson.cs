@@ -1,12 +1,15 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The canonical JSON of a round record: its properties in their order, no white space, numbers in their shortest exact form.</summary>
+/// <summary>
+/// The canonical JSON of a round record: properties in declaration order, no white space, and numbers in their shortest exact
+/// form.
+/// </summary>
 public static class RoundRecordJson
 {
     /// <summary>Writes the record as UTF-8.</summary>
     public static byte[] Write(RoundRecord record) => JsonSerializer.SerializeToUtf8Bytes(record, RecordTypes.Default.RoundRecord);
 
-    /// <summary>Reads a record back.</summary>
+    /// <summary>Parses a record.</summary>
     /// <exception cref="MalformedInputException">The bytes are not a record of a known format.</exception>
     public static RoundRecord Read(ReadOnlyMemory<byte> utf8, string source)
     {

@@ -1,14 +1,14 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What an operator wants of a run.</summary>
+/// <summary>The desired state of a run, as set by an operator.</summary>
 public enum RunWish
 {
-    /// <summary>Go on.</summary>
+    /// <summary>Keep running.</summary>
     Run,
 
-    /// <summary>Finish the open round and start no other until told to.</summary>
+    /// <summary>Finish the open round, and start no other until the run is resumed.</summary>
     Pause,
 
-    /// <summary>End: an open round is given up, what is committed stays. Not taken back.</summary>
+    /// <summary>Stop permanently. An open round is abandoned, and committed rounds are kept.</summary>
     Stop,
 }

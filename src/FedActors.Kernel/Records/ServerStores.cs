@@ -1,83 +1,87 @@
 namespace FedActors.Core.Edges;
 
-/// <summary>Where committed rounds live. The journal, not the aggregator, decides who may commit.</summary>
+/// <summary>Stores committed rounds. The journal, not the aggregator, decides who may commit.</summary>
 public interface IRoundJournal
 {
     /// <summary>
-    /// Appends one record if its epoch holds the lease and it is the next round after the last one. Appending the same record again is
-    /// answered as committed.
+    /// Appends a record if its epoch holds the lease and it directly follows the last round. Idempotent: appending the same
+    /// record again reports it as committed.
     /// </summary>
     CommitOutcome Append(RoundRecord record);
 
-    /// <summary>Whether that epoch holds the lease, so that a record of it may be appended now.</summary>
+    /// <summary>Whether that epoch holds the lease, and may therefore append records.</summary>
     bool IsLedIn(string runId, Epoch epoch);
 
     /// <summary>The last committed record of a run, or null before the first.</summary>
     RoundRecord? Last(string runId);
 
     /// <summary>
-    /// Committed records of a run in order, from the given round on; a damaged tail that was never acknowledged is left out.
+    /// Returns a run's committed records in order, from the given round. A damaged tail that was never acknowledged is omitted.
     /// </summary>
     IReadOnlyList<RoundRecord> Read(string runId, int from = 1, int countMax = int.MaxValue);
 }
 
 /// <summary>
-/// The round that a region has closed last, kept before its sum goes up. Should the region's leader die then, the next one commits the round as it was, if the run
-/// above says that the sum has counted.
+/// Stores a region's last closed round before its sum is sent to the parent run. After a failover, the new leader commits that
+/// round unchanged if the parent run reports that the sum was counted.
 /// </summary>
 public interface IClosedRounds
 {
-    /// <summary>Keeps a record that has no next model yet in the place of the one before it, if its epoch holds the lease.</summary>
+    /// <summary>Stores a record that has no next model yet, replacing the previous one, if its epoch holds the lease.</summary>
     CommitOutcome Keep(RoundRecord closed);
 
-    /// <summary>The record that was kept last for a run, or null for none.</summary>
+    /// <summary>Returns the record last stored for a run, or null if there is none.</summary>
     RoundRecord? Find(string runId);
 }
 
-/// <summary>Where it is written down what releases have cost a population's privacy. Entries are added and never changed.</summary>
+/// <summary>An append-only store of the privacy cost of each release, by population.</summary>
 public interface IPrivacyLedgerStore
 {
     /// <summary>
-    /// Appends an entry if its epoch holds the lease and its version follows the last one of its population. The same entry again is answered as
-    /// committed.
+    /// Appends an entry if its epoch holds the lease and its version follows the population's last one. Idempotent: appending
+    /// the same entry again reports it as committed.
     /// </summary>
     CommitOutcome Append(PrivacyDraw draw);
 
-    /// <summary>All entries of a population by version, of all runs.</summary>
+    /// <summary>Returns a population's entries from all runs, ordered by version.</summary>
     IReadOnlyList<PrivacyDraw> Read(string population);
 }
 
 /// <summary>
-/// Where the receipts of committed rounds are kept, named by the root that the round's record has. They are written before the record, so that
-/// no record names receipts that are lost; those that no record names stay behind and do no harm. Safe for many threads.
+/// Stores the receipts of committed rounds, keyed by the Merkle root in the round's record. Receipts are written before the
+/// record, so a record never refers to missing receipts. Orphaned receipts are harmless. Thread-safe.
 /// </summary>
 public interface IReceiptStore
 {
-    /// <summary>Keeps the receipts of a round that is about to be committed; the same again changes nothing.</summary>
+    /// <summary>Stores the receipts of a round that is about to be committed. Idempotent.</summary>
     void Keep(string runId, RoundNumber round, Sha256Digest root, IReadOnlyList<SignedReceipt> receipts);
 
-    /// <summary>The receipts with that root in their order, or null where they are not here.</summary>
+    /// <summary>Returns the ordered receipts with that root, or null if they are not stored.</summary>
     IReadOnlyList<SignedReceipt>? Find(string runId, RoundNumber round, Sha256Digest root);
 }
 
-/// <summary>Which runs there are and what an operator wants of them, shared by all seeds.</summary>
+/// <summary>The runs and their desired states, shared by all seed nodes.</summary>
 public interface IRunRegistry
 {
-    /// <summary>Notes a run, if it is new, and returns what is known of it: its configuration is the one it began with.</summary>
+    /// <summary>
+    /// Registers a run if it is new, and returns its stored entry. An existing run keeps its original configuration.
+    /// </summary>
     RegisteredRun Open(RegisteredRun run);
 
     /// <summary>
-    /// Gives a run another configuration and first model, for as long as none of its rounds is committed: a first mistake can be corrected. What its failed
-    /// attempts were charged stays charged, and what they were set to stays known.
+    /// Replaces a run's configuration and initial model, provided that none of its rounds is committed. Privacy charges of its
+    /// failed attempts remain, and its earlier settings are kept for audits.
     /// </summary>
-    /// <param name="run">The run with its new configuration; what an operator wants of it stays as it is.</param>
-    /// <returns>What is known of the run now: its old configuration, where a round is committed or another seed leads.</returns>
+    /// <param name="run">The run with its new configuration. Its desired state does not change.</param>
+    /// <returns>
+    /// The run's stored entry. It still has the old configuration if a round is committed or another seed node is the leader.
+    /// </returns>
     RegisteredRun Correct(RegisteredRun run, SeedIncarnation holder, Epoch epoch);
 
-    /// <summary>What a run was set to before it was corrected, the oldest first.</summary>
+    /// <summary>Returns a run's settings from before each correction, oldest first.</summary>
     IReadOnlyList<EarlierSettings> Earlier(string runId);
 
-    /// <summary>Notes what an operator wants of that run from now on; whoever leads, now or later, heeds it.</summary>
+    /// <summary>Stores the run's desired state, which the current leader and all later ones obey.</summary>
     bool SetWish(string runId, RunWish wish);
 
     IReadOnlyList<RegisteredRun> All();
@@ -86,37 +90,42 @@ public interface IRunRegistry
     RegisteredRun? Find(string runId) => All().FirstOrDefault(run => run.RunId == runId);
 }
 
-/// <summary>Which sites have ever joined, shared by all seeds: it ties a site's name to its number and counts its lives.</summary>
+/// <summary>
+/// All sites that have ever joined, shared by all seed nodes. It maps each site's name to its number and counts its
+/// incarnations.
+/// </summary>
 public interface ISiteRegistry
 {
     /// <summary>
-    /// Notes that a process of a site has connected. A process it does not know is a new life of the site and gets the next incarnation;
-    /// the same process again keeps the one it has.
+    /// Records that a site's process has connected. An unknown process gets the next incarnation; a reconnecting process keeps
+    /// its incarnation.
     /// </summary>
     /// <param name="site">The site's name and number, from its certificate.</param>
-    /// <param name="boot">Which process: 128 random bits, drawn when it started.</param>
-    /// <exception cref="MalformedInputException">The number belongs to another site, or the site has another number.</exception>
+    /// <param name="boot">The process's identity: 128 random bits, generated when it started.</param>
+    /// <exception cref="MalformedInputException">
+    /// The number belongs to another site, or the site is registered with a different number.
+    /// </exception>
     Incarnation Register(SiteName site, Guid boot);
 
     IReadOnlyList<RegisteredSite> All();
 }
 
 /// <summary>
-/// The one lease of a federation: who may aggregate. Time is the store's alone, so that no seed's clock matters. A call that throws has an
-/// unknown outcome; claiming again is safe and finds out.
+/// The federation's single lease, which determines the leader. Only the store's clock is used, so clock skew between seed nodes
+/// is harmless. If a call throws, its outcome is unknown; claiming again is safe and resolves it.
 /// </summary>
 public interface ILeaseStore
 {
     /// <summary>
-    /// Takes the lease if it is free, has expired, or is held at the epoch the claim may take over; renews it if the claimant holds it. A
-    /// new holder gets a greater epoch than any before, which fences every earlier one; renewing keeps the epoch. Whoever takes a lease that
-    /// had expired or was released is a new holder, and so is a holder that takes over from itself: no epoch is given twice.
+    /// Acquires the lease if it is free, has expired, or is held at the epoch that the claim may take over. Renews it if the
+    /// claimant holds it. A renewal keeps the epoch. Every other acquisition gets a higher epoch, which fences all earlier
+    /// ones, even if the claimant was the previous holder.
     /// </summary>
-    /// <returns>How the lease stands after the claim; <see cref="LeaseView.IsHeldBy"/> tells whether it succeeded.</returns>
+    /// <returns>The lease after the claim. <see cref="LeaseView.IsHeldBy"/> shows whether the claim succeeded.</returns>
     LeaseView Claim(LeaseClaim claim);
 
     LeaseView Look();
 
-    /// <summary>Gives the lease up at once; without effect for anyone but its holder at that epoch.</summary>
+    /// <summary>Releases the lease immediately. Has no effect unless the caller holds it at that epoch.</summary>
     void Release(SeedIncarnation holder, Epoch epoch);
 }

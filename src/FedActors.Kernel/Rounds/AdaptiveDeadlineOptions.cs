@@ -1,22 +1,22 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A round's deadline from how long recent updates took, between <see cref="AtLeast"/> and the run's own deadline.
+/// Derives a round's deadline from the durations of recent updates, between <see cref="AtLeast"/> and the run's deadline.
 /// </summary>
 public sealed record AdaptiveDeadlineOptions
 {
-    /// <summary>Off, every round has the run's deadline.</summary>
+    /// <summary>Whether the deadline adapts. If false, every round uses the run's deadline.</summary>
     public bool Enabled { get; init; }
 
-    /// <summary>The share of recent updates that would have been in time, in (0, 1].</summary>
+    /// <summary>The quantile of recent update durations on which the deadline is based, in (0, 1].</summary>
     public double Percentile { get; init; } = 0.9;
 
-    /// <summary>How many times that time a round waits, 1 or more.</summary>
+    /// <summary>The multiple of that quantile that a round waits; at least 1.</summary>
     public double Factor { get; init; } = 2;
 
-    /// <summary>No deadline is shorter.</summary>
+    /// <summary>The minimum deadline.</summary>
     public TimeSpan AtLeast { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>How many recent updates count.</summary>
+    /// <summary>The number of recent updates that are considered.</summary>
     public int Window { get; init; } = 200;
 }

@@ -1,17 +1,17 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>How the check of an update ended.</summary>
+/// <summary>The outcome of validating an update and adding it to the sum.</summary>
 public enum AdmissionOutcome
 {
-    /// <summary>It is in the sum.</summary>
+    /// <summary>The update was added to the sum.</summary>
     Added,
 
-    /// <summary>It failed admission; the sum is unchanged.</summary>
+    /// <summary>The update failed validation. The sum is unchanged.</summary>
     Refused,
 
-    /// <summary>Its body is not here.</summary>
+    /// <summary>The update's body was not found.</summary>
     BodyMissing,
 
-    /// <summary>A body broke off in the middle and could not be taken out again: the whole sum is of no use any more.</summary>
+    /// <summary>A body was only partly added and could not be rolled back, so the whole sum is unusable.</summary>
     SumLost,
 }

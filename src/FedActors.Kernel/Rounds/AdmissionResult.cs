@@ -1,10 +1,10 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>How the check of an update ended.</summary>
-/// <param name="Kind">Added, refused, or not there.</param>
-/// <param name="Detail">For a refusal, a sentence naming what was found and what is allowed.</param>
+/// <summary>The outcome of validating an update and adding it to the sum, with the reason for a refusal.</summary>
+/// <param name="Kind">Whether the update was added, refused or missing.</param>
+/// <param name="Detail">For a refusal, what was found and what is allowed.</param>
 public sealed record AdmissionResult(AdmissionOutcome Kind, string? Detail = null)
 {
-    /// <summary>It is in the sum.</summary>
+    /// <summary>The result for an update that was added to the sum.</summary>
     public static AdmissionResult Added { get; } = new(AdmissionOutcome.Added);
 }

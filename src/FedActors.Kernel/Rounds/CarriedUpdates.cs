@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The late updates of earlier rounds that go into this one, as far as the cohort leaves room in the sum.</summary>
+/// <summary>
+/// The late updates from earlier rounds that are added to this round, up to the weight that the cohort leaves unused.
+/// </summary>
 internal sealed class CarriedUpdates
 {
     private readonly RoundMachine _round;
@@ -14,44 +16,46 @@ internal sealed class CarriedUpdates
     {
         (_round, _setting) = (round, setting);
 
-        // What the cohort may bring stays free for it, so that latecomers never crowd out those who were asked.
+        // The cohort's maximum weight is reserved, so that late updates never displace the selected clients.
         _room = round.Plan.Scale.WeightTotalMax - round.Plan.Slots.Sum(slot => setting.WeightOf(slot.ExamplesMax));
     }
 
-    /// <summary>Those in the sum, once all are settled, by the rounds they were made for.</summary>
+    /// <summary>
+    /// The carried updates in the sum, ordered by their original rounds. Complete once none is still being added.
+    /// </summary>
     public IReadOnlyList<AcceptedUpdate> Counted => [.. _updates
         .Where(update => !_folding.Contains(update.Key))
         .OrderBy(update => update.Key.Round).ThenBy(update => update.Key.Attempt).ThenBy(update => update.Key.Slot)];
 
-    /// <summary>How many are in the sum by now.</summary>
+    /// <summary>The number of carried updates that are in the sum so far.</summary>
     public int CountedUpdates => _updates.Count - _folding.Count;
 
-    /// <summary>The update that this client made for that round and that goes into this one, or null.</summary>
+    /// <summary>Returns the client's carried update from that round, or null if there is none.</summary>
     public AcceptedUpdate? Find(RoundNumber round, ClientId client) =>
         _updates.Find(update => update.Key.Round == round && update.Client == client);
 
-    /// <summary>What was said of the update made for that task; only for those that were taken in.</summary>
+    /// <summary>Returns the note of that task's update, which must have been admitted.</summary>
     public UpdateNote NoteOf(TaskKey key) => _offers[key].Note;
 
-    /// <summary>Whether that body, or with null any body of the client, still has to be folded.</summary>
+    /// <summary>Whether that body is still waiting to be added. A null body matches any body of the client.</summary>
     public bool IsFolding(ClientId client, Sha256Digest? body) =>
         _updates.Exists(
             update => update.Client == client && (body is null || update.Body == body) && _folding.Contains(update.Key));
 
     /// <summary>
-    /// Whether that body, or with null any body of the client, is needed: to be folded now, or again in the next attempt.
+    /// Whether that body is still needed, in this attempt or a possible next one. A null body matches any body of the client.
     /// </summary>
     public bool Holds(ClientId client, Sha256Digest? body) =>
         _updates.Exists(update => update.Client == client && (body is null || update.Body == body));
 
     /// <summary>
-    /// What an attempt that has failed leaves for the next one: what was counted here, and what was on its way into the sum.
+    /// The updates that a failed attempt passes on to the next: those already counted and those still being added.
     /// </summary>
     public IEnumerable<LateUpdate> Left => _updates.Select(update => _offers[update.Key]).Select(
         offer => new LateUpdate(
             offer.Key, offer.Client, offer.Incarnation, offer.Note, offer.WasCounted || !_folding.Contains(offer.Key)));
 
-    /// <summary>Has a late update folded at a discounted weight, or refuses it.</summary>
+    /// <summary>Requests that a late update be added at a discounted weight, or refuses it.</summary>
     /// <param name="isVersion">
     /// Whether the run has versions instead of rounds, so that the update is not reported as late.
     /// </param>
@@ -62,7 +66,7 @@ internal sealed class CarriedUpdates
         string? invalid = _round.Receipts.Validate(input.Note, model: null);
         if (invalid is not null || weight > Math.Min(_room, _round.Plan.Scale.WeightMax))
         {
-            string reason = invalid ?? "the round has no room for it beside its own cohort";
+            string reason = invalid ?? "the round's sum has no capacity left for a late update";
             UpdateAnswer outcome = invalid is null ? UpdateAnswer.RefusedLate : UpdateAnswer.RefusedInvalid;
             _round.Emit(new RoundEffect.DropBody(input.Client, input.Note.Body));
             _round.Emit(
@@ -98,14 +102,14 @@ internal sealed class CarriedUpdates
         var answer = new ClientMessage.Answer(order.Key, outcome, isMissing ? null : result.Detail);
         _round.Emit(new RoundEffect.Send(order.Client, incarnation, answer));
 
-        // A missing body decides nothing, and an update that a failed attempt had counted was reported then.
+        // A missing body is not a final outcome, and an update that a failed attempt counted has already been reported.
         if (!isMissing && !(isCounted && _offers[order.Key].WasCounted))
         {
             Report(order.Key, order.Client, isCounted, result.Detail, isVersion);
         }
     }
 
-    /// <summary>The round is committed, so no further attempt needs the bodies.</summary>
+    /// <summary>Deletes the carried bodies. Call it once the round is committed, when no further attempt needs them.</summary>
     public void DropBodies()
     {
         foreach (AcceptedUpdate update in Counted)

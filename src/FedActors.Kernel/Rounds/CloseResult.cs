@@ -1,17 +1,15 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What closing a round produced.</summary>
-/// <param name="NextModel">Digest of the new global model, which is stored already.</param>
-/// <param name="SumDigest">SHA-256 of the ring sum's bytes: what a checker recomputes from the accepted updates.</param>
-/// <param name="UpdateNorm">Euclidean norm of next minus current model.</param>
-/// <param name="Evaluation">The new model on the aggregator's test examples, where it has any.</param>
-/// <param name="NextClipNorm">The clip bound of the next round, where it adapts.</param>
+/// <summary>The result of closing a round.</summary>
+/// <param name="NextModel">The digest of the new global model, which is already stored.</param>
+/// <param name="SumDigest">The SHA-256 digest of the ring sum, which a checker can recompute from the accepted updates.</param>
+/// <param name="UpdateNorm">The Euclidean norm of the next model minus the current model.</param>
+/// <param name="Evaluation">The new model's results on the aggregator's test examples, if it has any.</param>
+/// <param name="NextClipNorm">The next round's clip bound, if clipping is adaptive.</param>
 /// <param name="ServerVectors">
-/// Digest of what the strategy's server keeps for the next round, which is stored already; null where it keeps nothing.
+/// The digest of the strategy's server state for the next round, which is already stored; null if there is none.
 /// </param>
-/// <param name="Measure">
-/// The new model's measure by which the run keeps its best one, where the aggregator took it; else null.
-/// </param>
+/// <param name="Measure">The new model's value of the best-model metric, if the aggregator measured it; otherwise null.</param>
 public sealed record CloseResult(
     Sha256Digest NextModel, Sha256Digest SumDigest, double UpdateNorm, Evaluation? Evaluation, double? NextClipNorm = null, Sha256Digest? ServerVectors = null,
     double? Measure = null)
@@ -19,6 +17,6 @@ public sealed record CloseResult(
     /// <summary>The unmasked sum of the sites' <c>MetricDigits</c>; null if there is none.</summary>
     internal long[]? MetricSums { get; init; }
 
-    /// <summary>What the next round of a computation asks; null for training, and after the last round.</summary>
+    /// <summary>The query of a computation's next round; null for training and after the last round.</summary>
     internal QueryTask? NextQuery { get; init; }
 }

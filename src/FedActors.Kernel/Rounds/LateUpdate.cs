@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>An update whose round no longer takes it.</summary>
-/// <param name="Incarnation">Which life of it offered it.</param>
+/// <summary>An update that arrived after its round stopped accepting updates.</summary>
+/// <param name="Incarnation">The incarnation of the client that offered the update.</param>
 /// <param name="WasCounted">
-/// Whether an attempt that failed had counted it: its sender was told, and nobody offers it again.
+/// Whether a failed attempt had counted the update. Its sender has then been answered and will not offer it again.
 /// </param>
 internal sealed record LateUpdate(TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note, bool WasCounted = false);

@@ -1,13 +1,13 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What becomes of an update that arrives after its round closed. Either way its sender is told.</summary>
+/// <summary>How to handle an update that arrives after its round has closed. The sender is answered in both cases.</summary>
 public enum LateUpdatePolicy
 {
-    /// <summary>Refused; the straggler is told to stop as soon as its round closes.</summary>
+    /// <summary>The update is refused, and the straggler's task is cancelled as soon as its round closes.</summary>
     Refuse,
 
     /// <summary>
-    /// Counted in the round that is open when it arrives, at a weight discounted by how many rounds late it is.
+    /// The update is counted in the round that is open when it arrives, at a weight discounted by its staleness.
     /// </summary>
     Carry,
 }

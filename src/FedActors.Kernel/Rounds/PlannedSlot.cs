@@ -1,28 +1,31 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>One asked client.</summary>
-/// <param name="ExamplesMax">The examples it announced; its update may not claim more.</param>
-/// <param name="Local">How this one trains where it is asked for less than the others; null if it is asked what all are.</param>
-/// <param name="Budget">How long this one trains at most; null if it does all that is asked, however long that takes.</param>
-/// <param name="Deferred">What it has trained before and is asked for with masks; null if it is to train.</param>
-/// <param name="LastCounted">The last committed round with an update of this one; null if it need not know.</param>
-/// <param name="Region">What its sites are, where it is a region; null for a site.</param>
+/// <summary>One selected client in a round's plan.</summary>
+/// <param name="ExamplesMax">The number of examples that the client announced. Its update must not claim more.</param>
+/// <param name="Local">This client's training settings if it is given less work than the others; otherwise null.</param>
+/// <param name="Budget">This client's time limit for training; null for no limit.</param>
+/// <param name="Deferred">The deferred update that the client must now send, masked; null if it must train.</param>
+/// <param name="LastCounted">
+/// The last committed round that includes an update from this client; null if the client does not need it.
+/// </param>
+/// <param name="Region">The number and weights of the region's sites; null for a single site.</param>
 public readonly record struct PlannedSlot(
     ClientId Client, Incarnation Incarnation, long ExamplesMax, LocalTraining? Local = null, SlotBudget? Budget = null,
     DeferredUpdate? Deferred = null,
     RoundNumber? LastCounted = null, RegionSize? Region = null)
 {
-    /// <summary>Why an update with that note does not fit this slot, as a sentence; null if it does.</summary>
+    /// <summary>Returns the reason why an update with that note is invalid for this slot, or null if it is valid.</summary>
     internal string? Validate(UpdateNote note) => note.Validate(ExamplesMax) ?? (Region, note.Region) switch
     {
         (null, null) => null,
-        (null, _) => "a centre was asked, and the update is that of a region",
-        (_, null) => "a region was asked, and the update is that of a centre",
+        (null, _) => "the task was for a single site, but the update is a region's sum",
+        (_, null) => "the task was for a region, but the update is from a single site",
         var (announced, brought) => brought.Validate(announced.WeightTotal),
     };
 
     /// <summary>
-    /// The slot after its client has restarted. A region keeps its room: its new leader may not know all its sites yet.
+    /// Returns the slot after its client has restarted. A region keeps its example limit, because its new leader may not know
+    /// all its sites yet.
     /// </summary>
     internal PlannedSlot Restarted(Incarnation incarnation, long examples) => this with
     {

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>An operator's change of how many sites a run waits for. It is no part of the run's identity.</summary>
+/// <summary>An operator's change to the number of sites that a run waits for. It does not affect the run's identity.</summary>
 /// <param name="MembersMin">Replaces <see cref="RoundOptions.MembersMin"/>; null keeps it.</param>
 /// <param name="UploadsMin">Replaces <see cref="RoundOptions.UploadsMin"/>; null keeps it.</param>
 internal sealed record QuorumChange(int? MembersMin, int? UploadsMin)

@@ -1,21 +1,24 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>The receipts of one attempt: admitted with the updates, named by the record, and sent back countersigned.</summary>
+/// <summary>
+/// The receipts of one attempt. They are validated with the updates, committed to by the record, and returned countersigned.
+/// </summary>
 internal sealed class ReceiptCollector(string runId, ReceiptDemand demand)
 {
-    /// <summary>The receipts that the record stands for; null if there are none, or no record yet.</summary>
+    /// <summary>The receipts that the record commits to; null if there are none or the record does not exist yet.</summary>
     public RoundReceipts? Collected { get; set; }
 
     /// <summary>
-    /// Why an update is refused for its receipt, as a sentence; null if it is not. The fold checks the signature.
+    /// Returns the reason why the update's receipt is unacceptable, or null. The signature is verified later, when the update
+    /// is added.
     /// </summary>
-    /// <param name="model">The model that the task named; null if that is no longer known.</param>
+    /// <param name="model">The task's starting model; null if it is no longer known.</param>
     public string? Validate(UpdateNote note, Sha256Digest? model) => demand == ReceiptDemand.Off ? null
         : note.Seal is null && demand == ReceiptDemand.Required
-            ? "the update came without a receipt, and run.receipts is required; "
-                + "the site must have a certificate and a version that signs"
+            ? "the update came without a receipt, and run.receipts is required; the site needs a certificate and a release "
+                + "that signs receipts"
         : note.Seal is { } seal && model is { } asked && seal.Model != asked
-            ? $"the receipt names model {seal.Model.Short}; the task was to start from {asked.Short}"
+            ? $"the receipt names model {seal.Model.Short}, but the task started from {asked.Short}"
         : null;
 
     public SignedReceipt? ReceiptOf(TaskKey key, ClientId client, UpdateNote note) =>

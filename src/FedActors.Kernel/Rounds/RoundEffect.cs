@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Everything a run's machines ask of their host; performed in order.</summary>
+/// <summary>An action that a run's machines request from their host. Effects are performed in order.</summary>
 public abstract record RoundEffect
 {
     private protected RoundEffect()
@@ -10,11 +10,13 @@ public abstract record RoundEffect
     /// <summary>Send a control message; it may be lost.</summary>
     public sealed record Send(ClientId Client, Incarnation Incarnation, ClientMessage Message) : RoundEffect;
 
-    /// <summary>Tell every member.</summary>
+    /// <summary>Send a control message to every member.</summary>
     public sealed record SendToAll(ClientMessage Message) : RoundEffect;
 
-    /// <summary>Start an empty sum for this attempt; the sum of any earlier attempt is thrown away.</summary>
-    /// <param name="Centres">How many updates each slot's masked body is the sum of, where some are regions; else null.</param>
+    /// <summary>Start an empty sum for this attempt, discarding the sum of any earlier attempt.</summary>
+    /// <param name="Centres">
+    /// The number of site updates in each slot's masked body, if some slots are regions; otherwise null.
+    /// </param>
     public sealed record OpenSum(
         RoundNumber Round, int Attempt, FixedPointScale Scale, RoundPrivacy? Privacy = null, MaskedTask? Masked = null,
         IReadOnlyList<int>? Centres = null) : RoundEffect
@@ -30,48 +32,52 @@ public abstract record RoundEffect
         };
     }
 
-    /// <summary>Check the update and add it; answered by <see cref="RoundInput.Folded"/>.</summary>
+    /// <summary>Validate the update and add it to the sum; answered by <see cref="RoundInput.Folded"/>.</summary>
     public sealed record Fold(FoldOrder Order) : RoundEffect;
 
-    /// <summary>The body will not be needed (any more).</summary>
+    /// <summary>Delete an update body that is no longer needed.</summary>
     public sealed record DropBody(ClientId Client, Sha256Digest Body) : RoundEffect;
 
-    /// <summary>Whatever that client has put down will not be needed: it is no member any more.</summary>
+    /// <summary>Delete all update bodies of a client that is no longer a member.</summary>
     public sealed record DropBodies(ClientId Client) : RoundEffect;
 
     /// <summary>
-    /// Make, store and measure the next model; answered by <see cref="RoundInput.Closed"/> or
+    /// Compute, store and evaluate the next model; answered by <see cref="RoundInput.Closed"/> or
     /// <see cref="RoundInput.CloseFailed"/>.
     /// </summary>
     public sealed record Close(RoundPlan Plan) : RoundEffect;
 
     /// <summary>
-    /// Keep the receipts, then append the record to the journal; answered by <see cref="RoundInput.Committed"/>.
+    /// Store the receipts, then append the record to the journal; answered by <see cref="RoundInput.Committed"/>.
     /// </summary>
-    /// <param name="Receipts">The receipts whose root it has; null for none.</param>
+    /// <param name="Receipts">The receipts that the record commits to; null if there are none.</param>
     public sealed record Commit(RoundRecord Record, RoundReceipts? Receipts = null) : RoundEffect;
 
-    /// <summary>Set the named timer, replacing one of the same name; it comes back as <see cref="RunInput.TimerDue"/>.</summary>
+    /// <summary>
+    /// Start the timer, replacing a pending timer of the same kind; it fires as <see cref="RunInput.TimerDue"/>.
+    /// </summary>
     public sealed record SetTimer(RunTimer Timer, TimeSpan Due) : RoundEffect;
 
-    /// <summary>Cancel the named timer; one that is not set is no error.</summary>
+    /// <summary>Cancel the timer, if it is pending.</summary>
     public sealed record CancelTimer(RunTimer Timer) : RoundEffect;
 
-    /// <summary>Something a person or a log wants to know.</summary>
+    /// <summary>Publish an event to the run's observers.</summary>
     public sealed record Report(RunEvent Event) : RoundEffect;
 
-    /// <summary>The run is over; nothing more will happen.</summary>
+    /// <summary>The run has ended. This is the last effect.</summary>
     public sealed record StopRun(RunEnd End) : RoundEffect;
 
-    /// <summary>An effect of the sum protocol, which performs it itself. The round and its executor only pass it on.</summary>
+    /// <summary>An effect that the sum protocol performs. The round and its executor only forward it.</summary>
     public abstract record SumStep : RoundEffect
     {
-        /// <summary>The round, if the step uses a store, so that a failure is reported as the store's; else null.</summary>
+        /// <summary>
+        /// The round, if the step uses a store, so that a failure is reported as a store failure; otherwise null.
+        /// </summary>
         internal virtual RoundNumber? StoreRound => null;
     }
 
     /// <summary>
-    /// Look at a client's answer in a stage of secure aggregation; answered by <see cref="RoundInput.ReplyTaken"/>.
+    /// Validate a client's reply in a stage of secure aggregation; answered by <see cref="RoundInput.ReplyTaken"/>.
     /// </summary>
     public sealed record TakeReply(RoundPlan Plan, int Slot, SecAggReply Reply) : SumStep;
 
@@ -79,7 +85,7 @@ public abstract record RoundEffect
     public sealed record EndStage(RoundPlan Plan, SecAggStage Stage) : SumStep;
 
     /// <summary>
-    /// Write into the privacy ledger that noise is about to be drawn; answered by <see cref="RoundInput.Charged"/>.
+    /// Record in the privacy ledger that noise is about to be drawn; answered by <see cref="RoundInput.Charged"/>.
     /// </summary>
     public sealed record Charge(RoundPlan Plan, Epoch Epoch) : SumStep
     {
@@ -87,20 +93,22 @@ public abstract record RoundEffect
     }
 
     /// <summary>
-    /// Find out from the journal whether this aggregator may still commit; answered by <see cref="RoundInput.LeadConfirmed"/>.
+    /// Check with the journal that this aggregator is still the leader; answered by <see cref="RoundInput.LeadConfirmed"/>.
     /// </summary>
     public sealed record ConfirmLead(RoundNumber Round, Epoch Epoch) : SumStep
     {
         internal override RoundNumber? StoreRound => Round;
     }
 
-    /// <summary>A schedule's message for the run's aggregation, which gets it at once, on the actor's turn.</summary>
+    /// <summary>A message from the schedule to the run's aggregation, delivered immediately on the actor's turn.</summary>
     internal abstract record Notice : RoundEffect;
 
-    /// <summary>A schedule's work for the run's aggregation, which does it in order with folds and commits.</summary>
+    /// <summary>
+    /// Work that the schedule requests from the run's aggregation. It is queued in order with folds and commits.
+    /// </summary>
     internal abstract record Job : RoundEffect
     {
-        /// <summary>The input that answers the job if it could not be done.</summary>
+        /// <summary>Returns the input that reports that the job failed.</summary>
         /// <param name="mayPass">Whether the cause is temporary.</param>
         public abstract RoundInput Failed(string reason, bool mayPass);
     }

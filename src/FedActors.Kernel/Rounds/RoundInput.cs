@@ -1,118 +1,118 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Everything that can happen to one attempt at a round.</summary>
+/// <summary>An input to one attempt at a round.</summary>
 public abstract record RoundInput
 {
     private protected RoundInput()
     {
     }
 
-    /// <summary>Further clients are asked: in a run with versions instead of rounds, whoever is free is.</summary>
+    /// <summary>More clients are added to the attempt. An asynchronous run invites clients as they become free.</summary>
     public sealed record Invited(IReadOnlyList<PlannedSlot> Slots) : RoundInput;
 
-    /// <summary>Nobody is at work and nobody can be asked, so that the buffer of a version will not become any fuller.</summary>
+    /// <summary>No client is working or available, so the version's buffer cannot fill any further.</summary>
     public sealed record NobodyLeft : RoundInput;
 
     /// <summary>A client acknowledged its task.</summary>
     public sealed record Accepted(TaskKey Key, ClientId Client, Incarnation Incarnation) : RoundInput;
 
-    /// <summary>A client will not deliver.</summary>
+    /// <summary>A client declined its task.</summary>
     public sealed record Declined(TaskKey Key, ClientId Client, Incarnation Incarnation, string Reason) : RoundInput;
 
-    /// <summary>A client's update has been handed over on the data path.</summary>
+    /// <summary>A client has uploaded its update on the data path.</summary>
     public sealed record UpdateReady(TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note) : RoundInput;
 
-    /// <summary>A straggler's update from an earlier round is to be counted here, at a discounted weight.</summary>
-    /// <param name="Incarnation">The incarnation that offered it.</param>
-    /// <param name="WasCounted">Whether an attempt that failed had counted it already.</param>
+    /// <summary>A straggler's update from an earlier round should be counted in this round, at a discounted weight.</summary>
+    /// <param name="Incarnation">The incarnation that offered the update.</param>
+    /// <param name="WasCounted">Whether a failed attempt had already counted the update.</param>
     public sealed record CarriedUpdate(
         TaskKey Key, ClientId Client, Incarnation Incarnation, UpdateNote Note, bool WasCounted = false) : RoundInput;
 
-    /// <summary>A member greeted.</summary>
-    /// <param name="Examples">How many examples it announces now.</param>
-    /// <param name="IsBack">Whether it had been away: restarted, lost, or without a session.</param>
+    /// <summary>A member sent a heartbeat.</summary>
+    /// <param name="Examples">The number of examples that the member now announces.</param>
+    /// <param name="IsBack">Whether the member is returning after a restart, a failure or a lost session.</param>
     public sealed record Greeted(ClientId Client, Incarnation Incarnation, long Examples, TaskKey? Working, bool IsBack)
         : RoundInput;
 
-    /// <summary>A member left or fell silent.</summary>
+    /// <summary>A member left or timed out.</summary>
     public sealed record MemberLost(ClientId Client, Incarnation Incarnation) : RoundInput;
 
-    /// <summary>It is time to send the task again to those who have not acknowledged it.</summary>
+    /// <summary>Resend the task to the clients that have not acknowledged it.</summary>
     public sealed record ResendDue : RoundInput;
 
-    /// <summary>The round's deadline has come.</summary>
+    /// <summary>The round's deadline has passed.</summary>
     public sealed record DeadlineDue : RoundInput;
 
-    /// <summary>An update was checked and, if it passed, added to the sum.</summary>
+    /// <summary>An update was validated and, if it passed, added to the sum.</summary>
     public sealed record Folded(FoldOrder Order, AdmissionResult Answer) : RoundInput;
 
-    /// <summary>The next model is made, stored and measured.</summary>
+    /// <summary>The next model has been computed, stored and evaluated.</summary>
     public sealed record Closed(CloseResult Result) : RoundInput;
 
-    /// <summary>The next model could not be made or stored.</summary>
-    /// <param name="Reason">A sentence saying why.</param>
+    /// <summary>The next model could not be computed or stored.</summary>
+    /// <param name="Reason">A description of the failure.</param>
     /// <param name="MayPass">
-    /// Whether it was a failure of the store, such as a full disk: the close is asked for again until that has passed.
+    /// Whether the cause is a temporary store failure, such as a full disk. The close is then retried until it succeeds.
     /// </param>
     public sealed record CloseFailed(string Reason, bool MayPass = false) : RoundInput
     {
-        /// <summary>The message of the cause, if that lies in the data; else null.</summary>
+        /// <summary>The error message, if the input data caused the failure; otherwise null.</summary>
         internal string? InputError { get; init; }
     }
 
     /// <summary>The journal answered.</summary>
-    /// <param name="Outcome">Whether the record is in it.</param>
-    /// <param name="Receipts">The round's receipts, countersigned; null if there are none or it is not committed.</param>
+    /// <param name="Outcome">Whether the record was stored.</param>
+    /// <param name="Receipts">The round's countersigned receipts; null if there are none or the round was not committed.</param>
     public sealed record Committed(CommitOutcome Outcome, IReadOnlyList<CountersignedReceipt>? Receipts = null) : RoundInput;
 
-    /// <summary>The journal's answer was unknown; it is time to ask again.</summary>
+    /// <summary>Retry a store operation whose outcome was unknown.</summary>
     public sealed record AskAgain : RoundInput;
 
-    /// <summary>The model that the run above has given to this region is in its store.</summary>
-    /// <param name="Trouble">Why it is not, as a sentence; null if it is.</param>
+    /// <summary>The model that the parent run sent to this region has been saved in the region's store.</summary>
+    /// <param name="Trouble">The reason why the model could not be saved; null on success.</param>
     public sealed record ModelTaken(Sha256Digest Model, string? Trouble) : RoundInput;
 
-    /// <summary>An input for the round's ending, if its schedule has set one. The round only passes it on.</summary>
+    /// <summary>An input for the round's <c>IRoundEnding</c>, if its schedule has set one. The round only forwards it.</summary>
     public abstract record ForEnding : RoundInput;
 
-    /// <summary>The region's sum is with the run above, unless the store did not take what the round was.</summary>
-    /// <param name="Outcome">Whether it is durable.</param>
+    /// <summary>The region's closed round was stored and its sum sent to the parent run, unless the store write failed.</summary>
+    /// <param name="Outcome">Whether the closed round is durable.</param>
     public sealed record HandedUp(CommitOutcome Outcome) : ForEnding;
 
-    /// <summary>The parent run has moved on: this is what became of the region's round.</summary>
+    /// <summary>The parent run has advanced, and its new model is the result of the region's round.</summary>
     public sealed record NextGiven(Sha256Digest Model) : ForEnding;
 
-    /// <summary>Give the attempt up.</summary>
+    /// <summary>Abandon the attempt.</summary>
     public sealed record Abandon(string Reason) : RoundInput;
 
-    /// <summary>An input for the sum protocol. The round only passes it on.</summary>
+    /// <summary>An input for the sum protocol. The round only forwards it.</summary>
     public abstract record ForSum : RoundInput;
 
-    /// <summary>A client answered in a stage of secure aggregation.</summary>
+    /// <summary>A client replied in a stage of secure aggregation.</summary>
     public sealed record Replied(TaskKey Key, ClientId Client, Incarnation Incarnation, SecAggReply Reply) : ForSum;
 
-    /// <summary>A client's answer was looked at.</summary>
-    /// <param name="Refusal">Which rule it broke, as a sentence; null if none.</param>
-    /// <param name="IsEnough">Whether the stage, one of the last two, can end with what has come.</param>
+    /// <summary>A client's reply has been validated.</summary>
+    /// <param name="Refusal">The rule that the reply violated; null if it is valid.</param>
+    /// <param name="IsEnough">Whether enough replies have arrived to end the signing or revealing stage.</param>
     public sealed record ReplyTaken(RoundNumber Round, int Attempt, int Slot, SecAggStage Stage, string? Refusal, bool IsEnough)
         : ForSum;
 
     /// <summary>A stage of secure aggregation has ended.</summary>
-    /// <param name="Refusal">Why the attempt cannot go on, as a sentence; null if it can.</param>
-    /// <param name="Asks">What each slot is asked in the next stage.</param>
+    /// <param name="Refusal">The reason why the attempt cannot continue; null if it can.</param>
+    /// <param name="Asks">Each slot's request for the next stage.</param>
     public sealed record StageEnded(
         RoundNumber Round, int Attempt, SecAggStage Stage, string? Refusal,
         IReadOnlyList<(int Slot, SecAggAsk Ask)> Asks) : ForSum;
 
-    /// <summary>The present stage of secure aggregation has taken long enough.</summary>
+    /// <summary>The current stage of secure aggregation has timed out.</summary>
     public sealed record StageDue : ForSum;
 
     /// <summary>The privacy ledger answered.</summary>
     /// <param name="Outcome">Whether the entry is durable.</param>
-    /// <param name="Standing">The budget after it.</param>
+    /// <param name="Standing">The state of the budget after the charge.</param>
     public sealed record Charged(CommitOutcome Outcome, PrivacyDraw Draw, PrivacyStanding Standing) : ForSum;
 
-    /// <summary>The journal said whether this aggregator may commit.</summary>
-    /// <param name="Outcome">What it would answer to an append, if that were the next round's.</param>
+    /// <summary>The journal reported whether this aggregator is still the leader.</summary>
+    /// <param name="Outcome">The answer that the journal would give to an append of the next round.</param>
     public sealed record LeadConfirmed(CommitOutcome Outcome) : ForSum;
 }

@@ -1,8 +1,9 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// One attempt at one round: ask the cohort, take updates until enough are in or the deadline has come, close, commit. Read it
-/// from <see cref="Begin"/> downwards. It is pure, without clock, socket or randomness: its host performs its effects.
+/// The state machine for one attempt at a round: send tasks to the cohort, accept updates until enough have arrived or the
+/// deadline passes, close, and commit. Start reading at <see cref="Begin"/>. The machine is pure, with no clock, socket or
+/// randomness; its host performs its effects.
 /// </summary>
 public sealed class RoundMachine
 {
@@ -15,7 +16,7 @@ public sealed class RoundMachine
     private List<RoundEffect> _effects = [];
     private bool _deadlineCame;
 
-    /// <summary>A machine for the given plan; nothing happens before <see cref="Begin"/>.</summary>
+    /// <summary>Creates a machine for the plan. It is idle until <see cref="Begin"/> is called.</summary>
     public RoundMachine(RoundPlan plan, RoundSetting setting)
     {
         (Plan, _setting) = (plan, setting);
@@ -29,15 +30,15 @@ public sealed class RoundMachine
         _tasks = new RoundTasks(setting, _sum.Promise(terms));
     }
 
-    /// <summary>What this attempt sets out to do.</summary>
+    /// <summary>The plan of this attempt.</summary>
     public RoundPlan Plan { get; internal set; }
 
     public RoundPhase Phase { get; internal set; } = RoundPhase.Collecting;
 
-    /// <summary>Why the attempt failed, once it has.</summary>
+    /// <summary>The reason why the attempt failed; null unless it has failed.</summary>
     public string? FailureReason { get; private set; }
 
-    /// <summary>The record, from the moment it is sent to the journal.</summary>
+    /// <summary>The round's record; null until it is sent to the journal.</summary>
     public RoundRecord? Record { get; private set; }
 
     internal RoundSetting Setting => _setting;
@@ -49,7 +50,7 @@ public sealed class RoundMachine
 
     internal ReceiptCollector Receipts { get; }
 
-    /// <summary>How many updates are being added to the sum.</summary>
+    /// <summary>The number of updates that are being added to the sum.</summary>
     internal int Folding { get; private set; }
 
     private Instant Now => Slots.Now;
@@ -70,12 +71,12 @@ public sealed class RoundMachine
         _sum.Begin();
         if (Plan.Slots.Count == 0 && _buffer is null)
         {
-            // A round for which nobody was drawn closes all the same: to skip it would disclose that.
+            // A round with an empty sample still closes, because skipping it would disclose that the sample was empty.
             StopTaking();
         }
     }
 
-    /// <summary>Takes one input and adds what is to be done to <paramref name="effects"/>.</summary>
+    /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
     public void Step(Instant now, RoundInput input, List<RoundEffect> effects)
     {
         (Slots.Now, _effects) = (now, effects);
@@ -101,11 +102,11 @@ public sealed class RoundMachine
             case RoundInput.Invited invited: _buffer!.Invite(invited.Slots); break;
             case RoundInput.NobodyLeft: _buffer!.OnNobodyLeft(); break;
             case RoundInput.ForEnding ending: Plan.Ending?.Step(this, ending); break;
-            default: throw new InvariantBrokenException($"A round has no step for {input.GetType().Name}.");
+            default: throw new InvariantBrokenException($"A round cannot handle {input.GetType().Name}.");
         }
     }
 
-    // 1. The cohort is asked. Clients answer, leave and come back.
+    // 1. Send the tasks, and track clients as they answer, leave and return.
 
     internal void Ask(int slot)
     {
@@ -178,7 +179,9 @@ public sealed class RoundMachine
 
     private void DropOut(int slot) => End(slot, SlotOutcome.DroppedOut, "the member was lost");
 
-    /// <summary>A client that is back resumes its slot, also after a restart, and is asked again if it lost its task.</summary>
+    /// <summary>
+    /// Lets a returning client resume its slot, even after a restart, and resends the task if the client has lost it.
+    /// </summary>
     private void OnGreeted(RoundInput.Greeted input)
     {
         if (Slots.Find(input.Client) is not { } slot)
@@ -190,7 +193,7 @@ public sealed class RoundMachine
         bool isRestarted = Plan.Slots[slot].Incarnation != input.Incarnation;
         bool isOpen = Phase == RoundPhase.Collecting && Slots.IsOpen(slot);
 
-        // The scale of the sum has room for no more examples than the client announced at first.
+        // The sum's scale allows for no more examples than the client originally announced.
         bool fits = input.Examples >= 1 && input.Examples <= Plan.Slots[slot].ExamplesMax;
         if (isRestarted && (!_sum.AllowsRejoin || (isOpen && !fits)))
         {
@@ -208,7 +211,7 @@ public sealed class RoundMachine
             {
                 case SlotOutcome.Asked when isAtWork: Slots.SetTraining(slot); break;
                 case SlotOutcome.Asked when isRestarted || input.IsBack: Ask(slot); break;
-                // It had acknowledged the task, but has declined or forgotten it since, and that message is lost.
+                // The client acknowledged the task but has since declined or forgotten it, and any message about that was lost.
                 case SlotOutcome.Training when !isAtWork: Ask(slot); break;
             }
         }
@@ -231,7 +234,7 @@ public sealed class RoundMachine
 
     // 2. Updates are admitted and folded into the sum.
 
-    /// <summary>Admits the right client, once, with a weight that it may claim. The fold checks the body.</summary>
+    /// <summary>Checks the update's sender, uniqueness and weight. The body is validated when it is added to the sum.</summary>
     private void OnUpdateReady(RoundInput.UpdateReady input)
     {
         if (!Plan.Has(input.Key, input.Client, input.Incarnation))
@@ -294,7 +297,8 @@ public sealed class RoundMachine
 
         if (result.Kind == AdmissionOutcome.SumLost)
         {
-            // No later fold would count. The next attempt starts with an empty sum, and clients answer it without training again.
+            // No further update could be counted. The next attempt starts with an empty sum, and clients resend without
+            // retraining.
             Fail($"the sum was lost while the update of {order.Client} was added: {result.Detail}");
             return;
         }
@@ -334,7 +338,9 @@ public sealed class RoundMachine
         }
     }
 
-    /// <summary>Reopens the slot and asks for the body, if the client is still there and the round takes updates.</summary>
+    /// <summary>
+    /// Reopens the slot and requests the body again, if the client is still a member and the round accepts updates.
+    /// </summary>
     private void OnBodyMissing(int slot)
     {
         Slots.SetTraining(slot);
@@ -366,7 +372,7 @@ public sealed class RoundMachine
         Answer(slot, UpdateAnswer.RefusedInvalid, reason);
     }
 
-    // 3. Enough updates are in, or no more can come.
+    // 3. Stop collecting when enough updates have arrived or no more can arrive.
 
     private void OnDeadline()
     {
@@ -437,7 +443,8 @@ public sealed class RoundMachine
         }
 
         int counted = _buffer?.Counted ?? Slots.CountedSlots;
-        Fail($"{counted} of {Plan.Slots.Count} asked centres delivered; the quorum is {Plan.UploadsMin}. {Slots.Describe(Plan)}");
+        Fail($"{counted} of {Plan.Slots.Count} selected sites delivered; the quorum is {Plan.UploadsMin}. "
+            + $"{Slots.Describe(Plan)}");
     }
 
     // 4. The sum becomes the next model, and the round is committed.
@@ -453,7 +460,7 @@ public sealed class RoundMachine
     {
         if (Phase == RoundPhase.Closing && failed.MayPass)
         {
-            // A store that takes no model now only costs time: the sum waits.
+            // A temporary store failure only delays the round: keep the sum and retry.
             Report(new RunEvent.JournalTrouble(Plan.Round, failed.Reason));
             Emit(new RoundEffect.SetTimer(RunTimer.Retry, _setting.Options.RetryDelay));
         }
@@ -506,8 +513,8 @@ public sealed class RoundMachine
     }
 
     /// <summary>
-    /// The store did not confirm a write. Either another aggregator leads, or the outcome is unknown and the write is repeated
-    /// without limit: a new attempt would need the same store, and would throw the updates away.
+    /// Handles a write that the store did not confirm. Either this aggregator is fenced, or the outcome is unknown and the
+    /// write is retried without limit, because a new attempt would need the same store and would discard the updates.
     /// </summary>
     internal void OnNotStored(CommitOutcome outcome)
     {
@@ -531,7 +538,7 @@ public sealed class RoundMachine
         }
     }
 
-    // The attempt ends without a result.
+    // Ending an attempt without a result.
 
     internal void Fail(string reason)
     {
@@ -541,7 +548,7 @@ public sealed class RoundMachine
         }
     }
 
-    /// <summary>Ends the attempt without reporting a failure; false if it had ended before.</summary>
+    /// <summary>Ends the attempt without reporting a failure. Returns false if it had already ended.</summary>
     private bool Abandon(string reason)
     {
         if (Phase is RoundPhase.Committed or RoundPhase.Failed or RoundPhase.Fenced)
@@ -581,14 +588,14 @@ public sealed class RoundMachine
         Emit(new RoundEffect.CancelTimer(RunTimer.Resend));
     }
 
-    // What the run asks about its open round.
+    // Queries that the run makes about its open round.
 
     public SlotOutcome OutcomeOf(int slot) => Slots.OutcomeOf(slot);
 
-    /// <summary>The update taken from that slot, or null.</summary>
+    /// <summary>Returns the note of the update received from that slot, or null.</summary>
     public UpdateNote? NoteOf(int slot) => Slots.NoteOf(slot);
 
-    /// <summary>Whether an update for this slot would still be taken, or was taken already.</summary>
+    /// <summary>Whether an update for this slot would still be accepted, or has already been received.</summary>
     public bool Takes(TaskKey key) => Plan.Has(key)
         && (Slots.OutcomeOf(key.Slot) is SlotOutcome.Folding or SlotOutcome.Counted or SlotOutcome.Refused
             || (Phase == RoundPhase.Collecting && Slots.IsOpen(key.Slot) && HasRoom));
@@ -596,23 +603,25 @@ public sealed class RoundMachine
     /// <summary>Whether that client is in the cohort.</summary>
     public bool Asks(ClientId client) => Slots.Find(client) is not null;
 
-    /// <summary>Whether that client was asked and may still deliver.</summary>
+    /// <summary>Whether that client was given a task and may still deliver.</summary>
     public bool Awaits(ClientId client) => Slots.Find(client) is { } slot
         && (Slots.IsOpen(slot) || Slots.OutcomeOf(slot) is SlotOutcome.Folding or SlotOutcome.GoesOn);
 
     internal bool HasRoom => _buffer?.HasRoom ?? true;
 
-    /// <summary>Whether that client has neither been asked for this round nor delivered for it in an earlier attempt.</summary>
+    /// <summary>Whether that client has no task in this round and has not delivered for it in an earlier attempt.</summary>
     internal bool MayInvite(ClientId client) => !Asks(client) && Carried.Find(Plan.Round, client) is null;
 
-    /// <summary>How long the slots of an ended attempt took.</summary>
+    /// <summary>The durations of the slots of an ended attempt.</summary>
     internal IEnumerable<SlotTime> Times => Slots.Times(_deadlineCame);
 
-    /// <summary>Whether that body, or with null any body of the client, still has to be folded.</summary>
+    /// <summary>Whether that body is still waiting to be added. A null body matches any body of the client.</summary>
     internal bool IsFolding(ClientId client, Sha256Digest? body = null) => Carried.IsFolding(client, body)
         || (Slots.Find(client) is { } slot && Slots.OutcomeOf(slot) == SlotOutcome.Folding
             && (body is null || Slots.NoteOf(slot)!.Body == body));
 
-    /// <summary>Whether that body, or with null any body of the client, may be needed again before the attempt ends.</summary>
+    /// <summary>
+    /// Whether that body may be needed again before the attempt ends. A null body matches any body of the client.
+    /// </summary>
     internal bool Holds(ClientId client, Sha256Digest? body = null) => IsFolding(client, body) || Carried.Holds(client, body);
 }

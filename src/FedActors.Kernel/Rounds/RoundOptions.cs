@@ -1,161 +1,162 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// What the kernel needs to run rounds: how many, who takes part, and how long to wait. A derived record adds the settings of its
-/// work, and chooses the implementations of the seams by overriding the virtual members at the end.
+/// The kernel's settings for a run: the number of rounds, the participants and the timeouts. A derived record adds the settings
+/// of its work, and selects implementations of the extension points by overriding the virtual members at the end.
 /// </summary>
 public record RoundOptions
 {
-    // The timers of the platform end at 49 days.
+    // .NET timers cannot exceed 49 days.
     private static readonly TimeSpan WaitMax = TimeSpan.FromDays(40);
 
-    /// <summary>Names the run in its journal.</summary>
+    /// <summary>The run's name in the journal.</summary>
     public required string RunId { get; init; }
 
     /// <summary>
-    /// Which operator started the run by a command, to come after the one that the seeds' own files describe; null for that one.
+    /// The operator who started the run with a command; null for the run that the seed nodes' own files describe.
     /// </summary>
     public string? StartedBy { get; init; }
 
-    /// <summary>The run seed: with the configuration it determines the final model bit for bit.</summary>
+    /// <summary>The random seed. Together with the configuration, it determines the final model bit for bit.</summary>
     public required ulong Seed { get; init; }
 
-    /// <summary>Stop after this many committed rounds; one or more.</summary>
+    /// <summary>The number of committed rounds after which the run stops; at least 1.</summary>
     public required int RoundsMax { get; init; }
 
-    /// <summary>m: how many updates a round wants; it closes as soon as it has folded so many.</summary>
+    /// <summary>m: the target number of updates per round. The round closes as soon as that many have been added.</summary>
     public required int CohortSize { get; init; }
 
-    /// <summary>How many clients are asked per wanted update, 1 or more: slots = ceil(cohort x over-selection).</summary>
+    /// <summary>The number of clients selected per target update, at least 1: slots = ceil(cohort x over-selection).</summary>
     public double OverSelection { get; init; } = 1;
 
-    /// <summary>
-    /// Quorum: with fewer folded updates a round is not committed but tried again. One or more, at most the cohort.
-    /// </summary>
+    /// <summary>The quorum. A round with fewer updates is retried instead of committed. From 1 to the cohort size.</summary>
     public int UploadsMin { get; init; } = 1;
 
-    /// <summary>How long after the start of a round its stragglers are waited for.</summary>
+    /// <summary>How long a round waits for stragglers, measured from its start.</summary>
     public TimeSpan Deadline { get; init; } = TimeSpan.FromSeconds(60);
 
-    /// <summary>A deadline that follows how long updates take; <see cref="Deadline"/> is then the longest.</summary>
+    /// <summary>Adapts the deadline to the observed update durations. <see cref="Deadline"/> is then the maximum.</summary>
     public AdaptiveDeadlineOptions AdaptiveDeadline { get; init; } = new();
 
-    /// <summary>What happens to updates that arrive after their round closed.</summary>
+    /// <summary>How to handle updates that arrive after their round has closed.</summary>
     public LateUpdatePolicy Late { get; init; } = LateUpdatePolicy.Refuse;
 
-    /// <summary>With <see cref="LateUpdatePolicy.Carry"/>: updates more rounds late than this are refused.</summary>
+    /// <summary>With <see cref="LateUpdatePolicy.Carry"/>, the maximum number of rounds by which an update may be late.</summary>
     public int StalenessMax { get; init; } = 5;
 
     /// <summary>
-    /// Versions in the place of rounds; null for rounds. <see cref="CohortSize"/> is then how many centres train at a time.
+    /// The settings of an asynchronous run; null for synchronous rounds. If set, <see cref="CohortSize"/> is the number of
+    /// sites that train concurrently.
     /// </summary>
     public VersionOptions? Versions { get; init; }
 
-    /// <summary>How many rounds late, or versions old, an update may be and still count; 0 where late ones are refused.</summary>
+    /// <summary>
+    /// The maximum staleness, in rounds or versions, at which an update still counts; 0 if late updates are refused.
+    /// </summary>
     public int LatenessMax => Versions is not null && !HidesUpdates ? Versions.StalenessMax
         : Late == LateUpdatePolicy.Carry ? StalenessMax : 0;
 
-    /// <summary>How many of the last rounds a new aggregator must know, so that work for them counts, and counts once.</summary>
+    /// <summary>
+    /// The number of recent rounds that a new aggregator must load, so that late updates for them count exactly once.
+    /// </summary>
     public int RoundsRecalled => Versions?.StalenessMax ?? LatenessMax;
 
-    /// <summary>How many consecutive failed attempts at one round end the run.</summary>
+    /// <summary>The number of consecutive failed attempts at one round after which the run fails.</summary>
     public int AttemptsMax { get; init; } = 10;
 
-    /// <summary>
-    /// The wait before a failed round is tried again; doubled with each failure, at most <see cref="Deadline"/>.
-    /// </summary>
+    /// <summary>The delay before a failed round is retried. It doubles with each failure, up to <see cref="Deadline"/>.</summary>
     public TimeSpan RetryDelay { get; init; } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long an unacknowledged task waits before it is sent again.</summary>
+    /// <summary>The interval at which an unacknowledged task is resent.</summary>
     public TimeSpan ResendInterval { get; init; } = TimeSpan.FromSeconds(5);
 
-    /// <summary>Members silent for this long are taken for lost; zero keeps silent members for ever.</summary>
+    /// <summary>The time after which a silent member is considered lost; zero for no limit.</summary>
     public TimeSpan SilenceMax { get; init; } = TimeSpan.FromSeconds(15);
 
-    /// <summary>How often members greet; zero where they do not, and only <see cref="SilenceMax"/> tells who is lost.</summary>
+    /// <summary>The members' heartbeat interval. If it is zero, only <see cref="SilenceMax"/> detects lost members.</summary>
     public TimeSpan HeartbeatInterval { get; init; }
 
     /// <summary>
-    /// Who is taken for lost before <see cref="SilenceMax"/> is over; nobody where members do not greet or silent ones are kept
-    /// for ever.
+    /// The failure detector, which can declare a member lost before <see cref="SilenceMax"/>. It is off if heartbeats or
+    /// <see cref="SilenceMax"/> are off.
     /// </summary>
     public SuspicionOptions Suspicion { get; init; } = new();
 
     /// <summary>
-    /// How long a member whose session has ended may take to come back before its slot is given up; zero gives it up at once.
+    /// How long a member whose session has ended may take to reconnect before it loses its slot; zero for no grace period.
     /// </summary>
     public TimeSpan ReconnectGrace { get; init; } = TimeSpan.FromSeconds(0.5);
 
     /// <summary>
-    /// How long an aggregator that goes on with a run waits for the cohort of its last round to come back before it asks anybody;
-    /// zero does not wait, and what was trained for the interrupted round may be asked of nobody.
+    /// How long a new leader waits for the last round's cohort to reconnect before it starts a round. With zero it does not
+    /// wait, and work for the interrupted round may be wasted.
     /// </summary>
     public TimeSpan ReconveneMax { get; init; } = TimeSpan.FromSeconds(2);
 
-    /// <summary>Fewer members than this and no round starts: the run waits for more to join.</summary>
+    /// <summary>The minimum number of members. With fewer, the run waits instead of starting a round.</summary>
     public int MembersMin { get; init; } = 1;
 
     /// <summary>
-    /// Stop once this much time has passed since the first committed round began, or, before there is one, since this aggregator
-    /// started; an open round is finished first, a failed one is not tried again. Null for never.
+    /// The run's time limit, or null for none. It is measured from the start of the first committed round or, if there is none,
+    /// from the start of this aggregator. An open round is finished first, but a failed one is not retried.
     /// </summary>
     public TimeSpan? TimeBudget { get; init; }
 
-    /// <summary>R: a parameter of an update beyond this magnitude is refused; it fixes the range of the exact sum.</summary>
+    /// <summary>R: the maximum magnitude of a value in an update. It determines the range of the exact sum.</summary>
     public double UpdateValueMax { get; init; } = 1024;
 
-    /// <summary>A centre with more examples than this counts as if it had this many; below 2^29.</summary>
+    /// <summary>The cap on a site's example count when its weight is computed; below 2^29.</summary>
     public long ExamplesMax { get; init; } = 1L << 28;
 
-    /// <summary>Who is asked.</summary>
+    /// <summary>How the cohort is selected.</summary>
     public SelectionOptions Selection { get; init; } = new();
 
     /// <summary>Whether updates come with receipts.</summary>
     public ReceiptDemand Receipts { get; init; }
 
-    /// <summary>N: how many centres there are in all, members now or not; 0 where nobody says.</summary>
+    /// <summary>N: the total number of sites, connected or not; 0 if unknown.</summary>
     public int Population { get; init; }
 
-    /// <summary>What every task tells the sites to do. The kernel only passes it on.</summary>
+    /// <summary>The training settings in every task. The kernel only forwards them.</summary>
     public LocalTraining Local { get; init; } = new();
 
-    /// <summary>How many clients a full round asks.</summary>
+    /// <summary>The number of clients selected for a full round.</summary>
     public int SlotsMax => (int)Math.Ceiling(CohortSize * OverSelection);
 
-    /// <summary>The most updates that a quorum can ask for: those that are wanted.</summary>
+    /// <summary>The largest valid quorum: the target number of updates per round or version.</summary>
     public int QuorumMax => Math.Min(CohortSize, Versions?.BufferSize ?? CohortSize);
 
-    /// <summary>Whether irregular silence is watched for.</summary>
+    /// <summary>Whether the failure detector is enabled.</summary>
     internal bool Suspects => HeartbeatInterval > TimeSpan.Zero && SilenceMax > TimeSpan.Zero && Suspicion.PhiMax > 0;
 
     /// <summary>Whether the run's machine must know who took part in earlier rounds.</summary>
     public bool KeepsBook => Selection.Learns || TellsLastCounted;
 
-    // What a derived record may change. The defaults give plain sums and the same task for everybody.
+    // Extension points for derived records. The defaults give plain sums and the same task for every site.
 
     /// <summary>
     /// Whether each task names the last round in which its site counted, for sites that keep state between rounds.
     /// </summary>
     public virtual bool TellsLastCounted => false;
 
-    /// <summary>The sum-protocol seam: how the updates of a round are summed.</summary>
+    /// <summary>The protocol that sums the updates of a round.</summary>
     internal virtual ISumProtocol Sum => PlainSum.Instance;
 
-    /// <summary>Whether the sum protocol hides single updates from the aggregator.</summary>
+    /// <summary>Whether the sum protocol hides individual updates from the aggregator.</summary>
     internal virtual bool HidesUpdates => false;
 
     /// <summary>The bound on the norm of an update in the first round; 0 for none.</summary>
     internal virtual double ClipNorm => 0;
 
-    /// <summary>The weight of an update that counts in full, if the run has versions instead of rounds.</summary>
+    /// <summary>The weight of an update without any staleness discount in an asynchronous run.</summary>
     internal virtual long FullWeight => VersionOptions.FullWeight;
 
     /// <summary>
-    /// Whether the first round waits a while for all of <see cref="Population"/>, because there is no second one.
+    /// Whether the first round waits briefly for all of <see cref="Population"/>, because the run has only one round.
     /// </summary>
     internal virtual bool WaitsForPopulation => false;
 
-    /// <summary>Why a member that is a region cannot take part, as a sentence; null if it can.</summary>
+    /// <summary>The reason why regions cannot take part in this run, or null if they can.</summary>
     internal virtual string? RegionRefusal => null;
 
     /// <summary>
@@ -163,14 +164,14 @@ public record RoundOptions
     /// </summary>
     internal virtual bool TakesRegionSums => Versions is null && Late == LateUpdatePolicy.Refuse;
 
-    /// <summary>The round-work seam: what the machines ask about the work.</summary>
+    /// <summary>Creates the rules that the machines consult about the run's work.</summary>
     internal virtual RoundRules CreateRules() => new(this);
 
     /// <summary>The weight of an update that is on time.</summary>
     internal virtual long WeightOf(IUpdateWeighting weighting, long examples) =>
         weighting.WeightOf(Math.Min(examples, ExamplesMax));
 
-    /// <summary>Checks every bound.</summary>
+    /// <summary>Validates all settings and returns this instance.</summary>
     /// <exception cref="ArgumentException">The message names the setting, what was found and what is allowed.</exception>
     public virtual RoundOptions Validated()
     {
@@ -178,7 +179,7 @@ public record RoundOptions
         Require(RoundsMax >= 1, "rounds", RoundsMax, "1 or more");
         Require(CohortSize >= 1, "cohort size", CohortSize, "1 or more");
         Require(OverSelection is >= 1 and <= 100, "over-selection", OverSelection,
-            "1 to 100 (1.3 asks 13 clients where 10 updates are wanted)");
+            "1 to 100 (1.3 selects 13 clients to get 10 updates)");
         Require(UploadsMin >= 1 && UploadsMin <= CohortSize,
             "uploads-min (quorum)", UploadsMin, $"1 to the cohort size {CohortSize}");
         RequireWait("deadline", Deadline);
@@ -206,10 +207,11 @@ public record RoundOptions
         {
             Require(versions.Validate() is null, "mode", versions.Validate() ?? "", "settings within their range");
             Require(UploadsMin <= versions.BufferSize, "uploads-min", UploadsMin, $"1 to the buffer of {versions.BufferSize}");
-            Require(OverSelection == 1, "over-selection", OverSelection, "1 without rounds: nobody is asked in vain");
+            Require(OverSelection == 1, "over-selection", OverSelection, "1 without rounds: every selected site's update is "
+                + "used");
             Require(Late == LateUpdatePolicy.Refuse, "late", Late,
-                "refuse without rounds: no update is late, and its staleness says what it weighs");
-            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "none without rounds: no centre has a deadline");
+                "refuse without rounds: no update is late, and staleness determines its weight");
+            Require(!AdaptiveDeadline.Enabled, "adaptive-deadline", "enabled", "none without rounds: sites have no deadline");
         }
 
         return this;

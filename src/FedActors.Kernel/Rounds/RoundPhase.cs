@@ -1,39 +1,41 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Where an attempt at a round stands.</summary>
+/// <summary>The phase of an attempt at a round.</summary>
 public enum RoundPhase
 {
-    /// <summary>Clients are training; updates are taken.</summary>
+    /// <summary>Clients are training, and updates are accepted.</summary>
     Collecting,
 
-    /// <summary>No more updates are taken; folds under way are waited for.</summary>
+    /// <summary>No more updates are accepted. The round is waiting for those that are being added.</summary>
     Draining,
 
-    /// <summary>Survivors sign and reveal what unmasks their sum.</summary>
+    /// <summary>The survivors sign the survivor list and reveal the shares that unmask the sum.</summary>
     Unmasking,
 
-    /// <summary>The privacy ledger is being written, before any noise is drawn; or the store is asked who leads, before a masked sum is opened.</summary>
+    /// <summary>
+    /// The round is writing the privacy ledger before noise is drawn, or confirming its leadership before the sum is unmasked.
+    /// </summary>
     Charging,
 
-    /// <summary>The next model is being made.</summary>
+    /// <summary>The next model is being computed.</summary>
     Closing,
 
-    /// <summary>The record is on its way to the journal.</summary>
+    /// <summary>The record is being appended to the journal.</summary>
     Committing,
 
     /// <summary>The record is durable.</summary>
     Committed,
 
-    /// <summary>The attempt failed; nothing of it counts.</summary>
+    /// <summary>The attempt failed, and none of its results count.</summary>
     Failed,
 
-    /// <summary>The journal refused the record: a newer epoch leads.</summary>
+    /// <summary>The journal refused the record because a newer epoch holds the lease.</summary>
     Fenced,
 }
 
 internal static class RoundPhases
 {
-    /// <summary>Whether clients may still owe an answer in that phase.</summary>
+    /// <summary>Whether the round may still be waiting for clients in that phase.</summary>
     public static bool AwaitsClients(this RoundPhase phase) =>
         phase is RoundPhase.Collecting or RoundPhase.Draining or RoundPhase.Unmasking;
 }

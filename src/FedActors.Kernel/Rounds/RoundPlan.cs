@@ -1,76 +1,77 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What one attempt at a round sets out to do; fixed when the round starts, but for clients that restart.</summary>
+/// <summary>The plan of one attempt at a round. It is fixed when the round starts, except for clients that restart.</summary>
 public sealed record RoundPlan
 {
     /// <summary>The round, counted from 1.</summary>
     public required RoundNumber Round { get; init; }
 
-    /// <summary>Which try at this round, counted from 1.</summary>
+    /// <summary>The attempt number within the round, starting at 1.</summary>
     public required int Attempt { get; init; }
 
     /// <summary>Digest of the global model that clients start from.</summary>
     public required Sha256Digest Model { get; init; }
 
     /// <summary>
-    /// The asked clients by slot; one that restarted while its slot was open stands here in its newest life. Where versions take
-    /// the place of rounds it grows as clients become free.
+    /// The selected clients, by slot. A client that restarts while its slot is open appears with its newest incarnation. In an
+    /// asynchronous run, the list grows as clients become free.
     /// </summary>
     public required IReadOnlyList<PlannedSlot> Slots { get; init; }
 
     /// <summary>
-    /// The round closes as soon as this many updates are folded; where versions take the place of rounds, late ones count too.
+    /// The round closes as soon as this many updates have been added. In an asynchronous run, stale updates count too.
     /// </summary>
     public required int UploadsWanted { get; init; }
 
-    /// <summary>Quorum: fewer and the round is not committed.</summary>
+    /// <summary>The quorum: the minimum number of updates with which the round is committed.</summary>
     public required int UploadsMin { get; init; }
 
     /// <summary>When the round started.</summary>
     public required Instant StartedAt { get; init; }
 
-    /// <summary>When stragglers are no longer waited for.</summary>
+    /// <summary>The time at which the round stops waiting for stragglers.</summary>
     public required Instant Deadline { get; init; }
 
     /// <summary>How update values become ring integers in this round.</summary>
     public required FixedPointScale Scale { get; init; }
 
-    /// <summary>What the sum is divided by, whoever is in it; null for what the strategy says.</summary>
+    /// <summary>A fixed divisor for the sum, independent of which updates arrive; null lets the strategy choose.</summary>
     public double? Denominator { get; init; }
 
-    /// <summary>What the sum owes to privacy; null where none is promised.</summary>
+    /// <summary>The differential privacy parameters; null if the run has no client-level privacy.</summary>
     public RoundPrivacy? Privacy { get; init; }
 
-    /// <summary>What secure aggregation asks; null where updates are sent in the clear.</summary>
+    /// <summary>The secure aggregation parameters; null if updates are sent unmasked.</summary>
     public MaskedTask? Masked { get; init; }
 
-    /// <summary>What is asked in a computation; null for training.</summary>
+    /// <summary>The query of a computation; null for training.</summary>
     public QueryTask? Query { get; init; }
 
     /// <summary>Digest of the keys that mask the answers to a query; null until they are agreed.</summary>
     internal Sha256Digest? Keys { get; init; }
 
-    /// <summary>How the schedule ends this round; null if the aggregator makes the next model from the sum.</summary>
+    /// <summary>How the schedule ends this round; null if the aggregator computes the next model from the sum.</summary>
     internal IRoundEnding? Ending { get; init; }
 
     /// <summary>The random seed of the tasks; null for the run's.</summary>
     internal ulong? Seed { get; init; }
 
     /// <summary>
-    /// How many updates in the sum were within the clip bound; known when the round closes, and only where the bound adapts.
+    /// The number of updates in the sum that were within the clip bound. Set when the round closes, and only with adaptive
+    /// clipping.
     /// </summary>
     public int? UnclippedCount { get; init; }
 
-    /// <summary>How centres train that are not asked for less.</summary>
+    /// <summary>The training settings for all slots that are not given less work.</summary>
     public required LocalTraining Local { get; init; }
 
-    /// <summary>How the centre in that slot trains.</summary>
+    /// <summary>Returns the training settings of that slot.</summary>
     public LocalTraining LocalOf(int slot) => Slots[slot].Local ?? Local;
 
-    /// <summary>The task of one slot.</summary>
+    /// <summary>Returns the task key of that slot.</summary>
     public TaskKey KeyOf(int slot) => new(Round, Attempt, slot);
 
-    /// <summary>The same plan with another entry for that slot.</summary>
+    /// <summary>Returns a copy of the plan with that slot replaced.</summary>
     internal RoundPlan With(int slot, PlannedSlot planned)
     {
         PlannedSlot[] slots = [.. Slots];
@@ -78,10 +79,10 @@ public sealed record RoundPlan
         return this with { Slots = slots };
     }
 
-    /// <summary>Whether the task is one of this attempt.</summary>
+    /// <summary>Whether the task belongs to this attempt.</summary>
     public bool Has(TaskKey key) => key.Round == Round && key.Attempt == Attempt && (uint)key.Slot < (uint)Slots.Count;
 
-    /// <summary>Whether the task is one of this attempt, given to that client in that incarnation.</summary>
+    /// <summary>Whether the task belongs to this attempt and was given to that incarnation of that client.</summary>
     public bool Has(TaskKey key, ClientId client, Incarnation incarnation) =>
         Has(key) && Slots[key.Slot].Client == client && Slots[key.Slot].Incarnation == incarnation;
 }

@@ -1,7 +1,8 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// Writes down what a closed round was. Updates are listed in slot order, so that the order of arrival leaves no trace.
+/// Builds the record of a closed round. Updates are listed in slot order, so the record does not depend on the order of
+/// arrival.
 /// </summary>
 internal static class RoundRecordFactory
 {

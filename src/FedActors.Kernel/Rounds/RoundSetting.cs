@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What a round takes from its run and does not decide itself.</summary>
-/// <param name="Strategy">What an update weighs.</param>
+/// <summary>The run-level state and settings that a round needs.</summary>
+/// <param name="Strategy">Determines the weight of each update.</param>
 /// <param name="Epoch">This aggregator's fencing token.</param>
 /// <param name="Previous">Hash of the last committed record.</param>
 public sealed record RoundSetting(
@@ -15,20 +15,20 @@ public sealed record RoundSetting(
     public RoundNumber Committed { get; init; }
 
     /// <summary>
-    /// What nodes are told of the last committed record; null before the first, and where that has a hash of another kind.
+    /// The link to the last committed record, which is sent to nodes; null before the first round and for format 1 records.
     /// </summary>
     public RecordLink? Link { get; init; }
 
-    /// <summary>The best committed model; null where there is none yet, or the run keeps none.</summary>
+    /// <summary>The best committed model; null if there is none yet or the run does not track one.</summary>
     public BestModel? Best { get; init; }
 
     /// <summary>The bound on an update's norm in this round; the sum protocol may adapt it.</summary>
     public double ClipNorm { get; init; } = Options.ClipNorm;
 
-    /// <summary>One instance for the whole run: it may learn from round to round.</summary>
+    /// <summary>One instance serves the whole run, because it may keep state between rounds.</summary>
     internal RoundRules Rules { get; } = Options.CreateRules();
 
-    /// <summary>What the next round takes once this record is committed.</summary>
+    /// <summary>Returns the setting for the round that follows this committed record.</summary>
     public RoundSetting After(RoundRecord committed) => this with
     {
         Committed = committed.Round,
@@ -39,9 +39,8 @@ public sealed record RoundSetting(
     };
 
     /// <summary>
-    /// The weight of an update in the sum, for no more examples than any centre may count with. A late one weighs its share over
-    /// the square root of 1 + how many rounds it is late, at least 1; where versions take the place of rounds, staleness alone
-    /// decides.
+    /// Returns an update's weight in the sum, with its example count capped. A late update's weight is divided by sqrt(1 +
+    /// staleness), with a minimum of 1. In an asynchronous run, only staleness determines the weight.
     /// </summary>
     /// <remarks>
     /// The discount is the polynomial one with exponent 1/2 of C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated

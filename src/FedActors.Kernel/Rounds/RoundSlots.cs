@@ -1,14 +1,14 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// The book of one attempt: how each slot stands. Counts are kept, so that no step walks the cohort without need.
+/// Tracks the state of each slot in one attempt. Counts are maintained incrementally to avoid scanning the cohort.
 /// </summary>
 internal sealed class RoundSlots
 {
     private readonly Dictionary<ClientId, int> _slotOfClient = [];
     private Slot[] _slots = [];
 
-    /// <summary>Takes in the slots that the plan has beyond those that are here.</summary>
+    /// <summary>Adds the plan's slots that are not tracked yet.</summary>
     public void Extend(RoundPlan plan)
     {
         int known = _slots.Length;
@@ -22,20 +22,21 @@ internal sealed class RoundSlots
         OpenSlots += _slots.Length - known;
     }
 
-    /// <summary>Slots whose client may still deliver.</summary>
+    /// <summary>The number of slots whose client may still deliver.</summary>
     public int OpenSlots { get; private set; }
 
-    /// <summary>Slots whose update is in the sum.</summary>
+    /// <summary>The number of slots whose update is in the sum.</summary>
     public int CountedSlots { get; private set; }
 
-    /// <summary>How many updates in the sum say that they were within the clip bound.</summary>
+    /// <summary>The number of updates in the sum that were reported to be within the clip bound.</summary>
     public int WithinClip => Where(outcome => outcome == SlotOutcome.Counted).Count(slot => _slots[slot].Note!.WithinClip == true);
 
-    /// <summary>The present moment, for noting when slots were asked and ended.</summary>
+    /// <summary>The current time, used to timestamp the start and end of slots.</summary>
     public Instant Now { get; set; }
 
     /// <summary>
-    /// How long slots took that were asked once: what was asked twice may have been answered with what was finished long before.
+    /// Returns the durations of the slots whose task was assigned only once. A reassigned task may be answered with an update
+    /// that was finished much earlier.
     /// </summary>
     public IEnumerable<SlotTime> Times(bool isOverdue)
     {
@@ -49,7 +50,7 @@ internal sealed class RoundSlots
         }
     }
 
-    /// <summary>Whether as many updates as the quorum asks for are in the sum.</summary>
+    /// <summary>Whether the sum contains at least <paramref name="quorum"/> updates.</summary>
     public bool Reach(int quorum)
     {
 #if FEDACTORS_PLANTED_BUG
@@ -67,12 +68,13 @@ internal sealed class RoundSlots
     public long WeightOf(int slot) => _slots[slot].Weight;
 
     /// <summary>
-    /// What an offer for a slot that takes no more is answered; null while its fold is under way, which will answer.
+    /// Returns the answer to an offer for a slot that is no longer open. Null while its update is being added, because that
+    /// step sends the answer.
     /// </summary>
     public (UpdateAnswer Outcome, string? Detail)? AnswerOf(int slot, Sha256Digest offered) => _slots[slot].Outcome switch
     {
         SlotOutcome.Folding or SlotOutcome.Counted when _slots[slot].Note!.Body != offered =>
-            (UpdateAnswer.RefusedSecond, "another update was taken for this task"),
+            (UpdateAnswer.RefusedSecond, "another update was already accepted for this task"),
         SlotOutcome.Folding => null,
         SlotOutcome.Counted => (UpdateAnswer.Counted, null),
         SlotOutcome.Refused => (UpdateAnswer.RefusedInvalid, _slots[slot].Detail),
@@ -82,7 +84,7 @@ internal sealed class RoundSlots
     /// <summary>Whether the client was lost while its update was being folded.</summary>
     public bool IsLost(int slot) => _slots[slot].IsLost;
 
-    /// <summary>Which life of the client delivered the slot's update.</summary>
+    /// <summary>Returns the incarnation of the client that delivered the slot's update.</summary>
     public Incarnation DeliveredBy(int slot) => _slots[slot].DeliveredBy;
 
     public bool IsOpen(int slot) => _slots[slot].Outcome is SlotOutcome.Asked or SlotOutcome.Training;
@@ -93,7 +95,9 @@ internal sealed class RoundSlots
 
     public IEnumerable<int> Open() => Where(outcome => outcome is SlotOutcome.Asked or SlotOutcome.Training);
 
-    /// <summary>The slots whose outcome satisfies the condition, ascending; slots may change while they are walked.</summary>
+    /// <summary>
+    /// Returns the slots whose outcome satisfies the condition, in ascending order. Slots may be modified during enumeration.
+    /// </summary>
     public IEnumerable<int> Where(Func<SlotOutcome, bool> condition)
     {
         for (int slot = 0; slot < _slots.Length; slot++)
@@ -144,14 +148,14 @@ internal sealed class RoundSlots
         _slots[slot].Outcome = outcome;
     }
 
-    /// <summary>A sentence on how the slots ended, with the first reason given, for the message of a failed round.</summary>
-    /// <param name="plan">Says who was asked.</param>
+    /// <summary>Summarises the slots' outcomes and the first refusal reason, for the message of a failed round.</summary>
+    /// <param name="plan">The plan that maps slots to clients.</param>
     public string Describe(RoundPlan plan)
     {
         IEnumerable<string> counts = _slots.GroupBy(slot => slot.Outcome).OrderBy(group => group.Key)
             .Select(group => $"{group.Count()} {Word(group.Key)}");
         int declined = Array.FindIndex(_slots, slot => slot.Outcome is SlotOutcome.Declined or SlotOutcome.Refused && slot.Detail is not null);
-        // Where privacy rests on a secret draw, nobody may learn who was drawn.
+        // If privacy relies on secret sampling, the message must not reveal which sites were sampled.
         bool isSecret = plan.Privacy?.Mechanism == PrivacyMechanism.Central;
         string first = declined < 0 ? "" : $" First reason given{(isSecret ? "" : $", by {plan.Slots[declined].Client}")}: {_slots[declined].Detail}";
         string late = Array.Exists(_slots, slot => slot.Outcome == SlotOutcome.Straggler)
@@ -163,7 +167,7 @@ internal sealed class RoundSlots
     {
         SlotOutcome.DroppedOut => "dropped out",
         SlotOutcome.Straggler => "straggling",
-        SlotOutcome.GoesOn => "still at work",
+        SlotOutcome.GoesOn => "still working",
         _ => outcome.ToString().ToLowerInvariant(),
     };
 

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Writes the task messages of one attempt.</summary>
+/// <summary>Builds the task messages of one attempt.</summary>
 internal sealed class RoundTasks(RoundSetting setting, RunTerms terms)
 {
     public ClientMessage.TrainTask For(RoundPlan plan, int slot, Instant now)

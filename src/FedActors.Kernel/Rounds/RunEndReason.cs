@@ -9,7 +9,7 @@ public enum RunEndReason
     /// <summary>The target accuracy or loss was reached.</summary>
     TargetReached,
 
-    /// <summary>The best model has not been surpassed for as many rounds as the run has patience.</summary>
+    /// <summary>The best model has not improved for the number of rounds set by the run's patience.</summary>
     NoImprovement,
 
     /// <summary>The time budget is spent.</summary>
@@ -18,10 +18,10 @@ public enum RunEndReason
     /// <summary>One more round would exceed the privacy budget.</summary>
     BudgetSpent,
 
-    /// <summary>Someone asked for it.</summary>
+    /// <summary>A stop was requested.</summary>
     Stopped,
 
-    /// <summary>A round failed too often in a row.</summary>
+    /// <summary>Too many consecutive attempts at a round failed.</summary>
     Failed,
 
     /// <summary>Another aggregator holds a newer epoch.</summary>

@@ -1,6 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>What a run tells its observers: progress displays, logs, reports. Losing one changes nothing.</summary>
+/// <summary>
+/// An event for a run's observers, such as progress displays, logs and reports. Losing an event does not affect the run.
+/// </summary>
 public abstract record RunEvent
 {
     private RunEvent()
@@ -10,16 +12,16 @@ public abstract record RunEvent
     /// <summary>A member joined or returned.</summary>
     public sealed record MemberJoined(ClientId Client, Incarnation Incarnation, int Members) : RunEvent;
 
-    /// <summary>A member has said what its machine can do.</summary>
-    /// <param name="Flaw">Why the claims are not kept, or null.</param>
+    /// <summary>A member reported its hardware capabilities.</summary>
+    /// <param name="Flaw">The reason why the reported values are invalid, or null.</param>
     public sealed record MemberDescribed(ClientId Client, Incarnation Incarnation, Capabilities Capabilities, string? Flaw) : RunEvent;
 
-    /// <summary>A member is not selected, because its machine cannot do the tasks.</summary>
-    /// <param name="Reason">What it lacks, as a sentence.</param>
+    /// <summary>A member is excluded from selection because its machine cannot run the tasks.</summary>
+    /// <param name="Reason">A description of what the member lacks.</param>
     public sealed record MemberUnfit(ClientId Client, Incarnation Incarnation, string Reason) : RunEvent;
 
-    /// <summary>A member announces no examples, and is not asked until it does.</summary>
-    /// <param name="Reason">What that means, as a clause; null where it has examples again.</param>
+    /// <summary>A member announced zero examples, and is not selected until it has some.</summary>
+    /// <param name="Reason">An explanation; null if the member has examples again.</param>
     public sealed record MemberEmpty(ClientId Client, string? Reason) : RunEvent;
 
     /// <summary>A member left or was lost.</summary>
@@ -32,35 +34,32 @@ public abstract record RunEvent
         public IReadOnlyList<ClientId>? Missing { get; init; }
     }
 
-    /// <summary>A region waits for the run above.</summary>
-    /// <param name="Round">The round whose sum it has handed up; null where it has not been asked for one yet.</param>
+    /// <summary>A region is waiting for its parent run.</summary>
+    /// <param name="Round">The round whose sum the region has sent; null if it has not received a task yet.</param>
     public sealed record WaitingForAbove(RoundNumber? Round) : RunEvent;
 
     /// <summary>An attempt at a round started.</summary>
     public sealed record RoundStarted(RoundPlan Plan) : RunEvent;
 
     /// <summary>
-    /// Further clients were asked after an attempt had started: where versions take the place of rounds, as they become free.
+    /// More clients were added after an attempt had started. An asynchronous run invites clients as they become free.
     /// </summary>
-    /// <param name="FirstSlot">The first of them; they are the last ones of the plan.</param>
+    /// <param name="FirstSlot">The slot of the first new client. The new clients occupy the last slots of the plan.</param>
     public sealed record ClientsInvited(RoundPlan Plan, int FirstSlot) : RunEvent;
 
     /// <summary>
-    /// A client was asked to train for a version whose updates are masked later, when as many as make a version are done.
+    /// A client was asked to train in a masked asynchronous run. Its update is masked later, once enough clients have finished.
     /// </summary>
     public sealed record ClientAsked(TaskKey Key, ClientId Client) : RunEvent;
 
-    /// <summary>A slot ended one way or another.</summary>
+    /// <summary>A slot reached its final outcome.</summary>
     public sealed record SlotEnded(TaskKey Key, ClientId Client, SlotOutcome Outcome, string? Detail) : RunEvent
     {
-        /// <summary>
-        /// What the client found of the model that its round started from; null where it does not say, and where updates are
-        /// masked.
-        /// </summary>
+        /// <summary>The client's score for the round's starting model; null if it reported none or updates are masked.</summary>
         public SiteScore? Score { get; init; }
     }
 
-    /// <summary>The client of a slot that had dropped out is back in time: the slot is open again.</summary>
+    /// <summary>A client that had dropped out returned in time, so its slot is open again.</summary>
     public sealed record SlotReopened(TaskKey Key, ClientId Client) : RunEvent;
 
     /// <summary>A round is durable.</summary>
@@ -69,15 +68,15 @@ public abstract record RunEvent
     /// <summary>An attempt failed.</summary>
     public sealed record RoundFailed(RoundNumber Round, int Attempt, string Reason) : RunEvent;
 
-    /// <summary>The store took no record, or no model; it is asked again until it does.</summary>
+    /// <summary>The store failed to write a record or a model. The write is retried until it succeeds.</summary>
     public sealed record JournalTrouble(RoundNumber Round, string Reason) : RunEvent;
 
     /// <summary>No further round starts until the run is resumed; an open one is finished first.</summary>
     public sealed record Paused : RunEvent;
 
-    /// <summary>Rounds start again.</summary>
+    /// <summary>The run was resumed after a pause.</summary>
     public sealed record Resumed : RunEvent;
 
-    /// <summary>An update came after its round had closed.</summary>
+    /// <summary>An update arrived after its round had closed.</summary>
     public sealed record UpdateLate(TaskKey Key, ClientId Client, bool Counted) : RunEvent;
 }

@@ -1,28 +1,26 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Everything that can happen to a run.</summary>
+/// <summary>An input to a run's machine.</summary>
 public abstract record RunInput
 {
     private protected RunInput()
     {
     }
 
-    /// <summary>Begin, or go on after the given last record of the journal.</summary>
+    /// <summary>Start the run, or resume it after the journal's last record.</summary>
     /// <param name="Epoch">This aggregator's fencing token.</param>
     /// <param name="Model">Digest of the model to start from: the initial one, or the last committed one.</param>
     /// <param name="Last">The last committed record, or null for a new run.</param>
     /// <param name="Began">
-    /// When the first committed round began, or null for a new run: the time budget counts from there.
+    /// The start time of the first committed round, from which the time budget is measured; null for a new run.
     /// </param>
-    /// <param name="Wish">What an operator wants of the run now.</param>
-    /// <param name="Privacy">How the population's budget stands; null where no privacy is promised.</param>
+    /// <param name="Wish">The run's current desired state.</param>
+    /// <param name="Privacy">The state of the population's privacy budget; null if the run has no client-level privacy.</param>
     /// <param name="Recent">
-    /// As many of the last committed records as an update may be rounds late, so that what was asked then may still count; null
-    /// where none may.
+    /// The recent committed records whose late updates may still count; null if late updates are refused.
     /// </param>
     /// <param name="Known">
-    /// What the committed rounds tell of the centres, which the run goes on with; null for a new run, or where nothing depends on
-    /// it.
+    /// The sites' participation history from the committed rounds; null for a new run or if it is not needed.
     /// </param>
     public sealed record Start(
         Epoch Epoch, Sha256Digest Model, RoundRecord? Last, Instant? Began = null, RunWish Wish = RunWish.Run, PrivacyStanding? Privacy = null,
@@ -33,38 +31,37 @@ public abstract record RunInput
         /// </summary>
         internal ClosedRound? Closed { get; init; }
 
-        /// <summary>What the next round of a computation asks; null for training.</summary>
+        /// <summary>The query of a computation's next round; null for training.</summary>
         internal QueryTask? Query { get; init; }
     }
 
     /// <summary>A control message, with the identity of its session.</summary>
     public sealed record FromClient(ClientId Client, Incarnation Incarnation, AggregatorMessage Message) : RunInput;
 
-    /// <summary>A member's session has ended; it may come back with another.</summary>
+    /// <summary>A member's session has ended. The member may reconnect.</summary>
     public sealed record SessionLost(ClientId Client, Incarnation Incarnation) : RunInput;
 
-    /// <summary>
-    /// Members 0 to count-1 are there from the beginning: one input instead of a million greetings, for simulations.
-    /// </summary>
+    /// <summary>Registers members 0 to count-1 at once. Simulations use it instead of up to a million heartbeats.</summary>
     public sealed record Population(int Count, Func<ClientId, long> ExamplesOf) : RunInput;
 
-    /// <summary>A timer set by an effect has come due.</summary>
+    /// <summary>A timer has fired.</summary>
     public sealed record TimerDue(RunTimer Timer) : RunInput;
 
-    /// <summary>Work for the open round came back.</summary>
+    /// <summary>A work item for the open round has completed.</summary>
     public sealed record ForRound(RoundInput Input) : RunInput;
 
-    /// <summary>An operator wants something else of the run.</summary>
+    /// <summary>An operator changed the run's desired state.</summary>
     public sealed record SetWish(RunWish Wish) : RunInput;
 
     /// <summary>An operator has changed how many sites the run waits for; an open round keeps its quorum.</summary>
     internal sealed record SetQuorum(QuorumChange Change) : RunInput;
 
     /// <summary>
-    /// Another aggregator leads from now on: end without a word to the clients, whose work for the open round stays of use.
+    /// Another aggregator has taken over. Stop without notifying the clients, so that their work for the open round remains
+    /// usable.
     /// </summary>
     public sealed record StepDown(string Reason) : RunInput;
 
-    /// <summary>Finish: an open round is given up, what is committed stays.</summary>
+    /// <summary>Stop the run. An open round is abandoned, and committed rounds are kept.</summary>
     public sealed record StopRequested(string Reason) : RunInput;
 }

@@ -3,36 +3,33 @@ namespace FedActors.Core.Rounds;
 /// <summary>The timers of a run.</summary>
 public enum RunTimer
 {
-    /// <summary>Stragglers of the open round are no longer waited for.</summary>
+    /// <summary>The open round stops waiting for stragglers.</summary>
     Deadline,
 
-    /// <summary>Tasks not acknowledged are sent again.</summary>
+    /// <summary>Unacknowledged tasks are resent.</summary>
     Resend,
 
-    /// <summary>A failed round, or an unanswered commit, is tried again.</summary>
+    /// <summary>A failed round or an unconfirmed commit is retried.</summary>
     Retry,
 
     /// <summary>The run's time budget is spent.</summary>
     Budget,
 
-    /// <summary>Members that have been silent for too long are taken for lost.</summary>
+    /// <summary>Members that have been silent for too long are declared lost.</summary>
     Silence,
 
-    /// <summary>Members without a session that are not back are taken for lost.</summary>
+    /// <summary>Members that have not reconnected within the grace period are declared lost.</summary>
     Reconnect,
 
-    /// <summary>Whoever has not answered in the present stage of secure aggregation is no longer waited for.</summary>
+    /// <summary>The current stage of secure aggregation stops waiting for replies.</summary>
     Masking,
 
-    /// <summary>
-    /// Tasks of masked versions that are not known to have arrived are sent again, and it is looked whether enough centres are
-    /// done.
-    /// </summary>
+    /// <summary>A masked asynchronous run resends unacknowledged tasks and checks whether enough sites have finished.</summary>
     Training,
 
-    /// <summary>The cohort of the last round is no longer waited for after a take-over.</summary>
+    /// <summary>After a failover, the run stops waiting for the last round's cohort.</summary>
     Reconvene,
 
-    /// <summary>A region that has not begun what the run above asks says so.</summary>
+    /// <summary>A region reports that it has not yet started the parent run's task.</summary>
     TaskAbove,
 }

@@ -1,8 +1,10 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>One client's time in a round, where tasks are sized.</summary>
-/// <param name="TrainUntil">When it ends its training with what is done, so that its update is in time.</param>
+/// <summary>One client's time budget in a round with sized tasks.</summary>
+/// <param name="TrainUntil">
+/// The time at which the client stops training and sends its partial result, so that it arrives before the deadline.
+/// </param>
 /// <param name="LinkSeconds">
-/// How long model and update are on the way, by the speeds it has measured; 0 where they are not known.
+/// The transfer time for the model and the update, estimated from the client's measured speeds; 0 if unknown.
 /// </param>
 public readonly record struct SlotBudget(Instant TrainUntil, double LinkSeconds);

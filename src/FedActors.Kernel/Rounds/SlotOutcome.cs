@@ -1,32 +1,34 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>Where one slot of a round stands, or how it ended.</summary>
+/// <summary>The state or final outcome of one slot in a round.</summary>
 public enum SlotOutcome
 {
-    /// <summary>Asked, no acknowledgement yet.</summary>
+    /// <summary>The task has been sent but not yet acknowledged.</summary>
     Asked,
 
     /// <summary>The client acknowledged the task and is training or uploading.</summary>
     Training,
 
-    /// <summary>The update has arrived and is being checked and added.</summary>
+    /// <summary>The update has arrived and is being validated and added.</summary>
     Folding,
 
     /// <summary>The update is in the sum.</summary>
     Counted,
 
-    /// <summary>Still silent or training when the round closed.</summary>
+    /// <summary>The client had not delivered when the round closed.</summary>
     Straggler,
 
     /// <summary>The client was lost, left, or restarted without its task.</summary>
     DroppedOut,
 
-    /// <summary>The client said that it will not deliver.</summary>
+    /// <summary>The client declined the task.</summary>
     Declined,
 
-    /// <summary>The update arrived and was refused at admission.</summary>
+    /// <summary>The update arrived but failed validation.</summary>
     Refused,
 
-    /// <summary>Still at work when the version it started from was replaced; its update counts in a later one.</summary>
+    /// <summary>
+    /// The client was still training when its starting version was replaced. Its update counts in a later version.
+    /// </summary>
     GoesOn,
 }

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Rounds;
 
-/// <summary>How long a slot took from the task to the end, as the aggregator saw it.</summary>
-/// <param name="Taken">From sending the task to counting the update, or to giving the slot up.</param>
-/// <param name="IsCounted">Whether an update was counted; else it would have taken longer.</param>
-/// <param name="IsOverdue">Whether the deadline ended it.</param>
-/// <param name="Steps">The optimiser steps that the client says it took; 0 where it said nothing.</param>
+/// <summary>The duration of a slot, as measured by the aggregator.</summary>
+/// <param name="Taken">The time from sending the task until the update was counted or the slot was abandoned.</param>
+/// <param name="IsCounted">Whether an update was counted. If not, the duration is only a lower bound.</param>
+/// <param name="IsOverdue">Whether the deadline ended the slot.</param>
+/// <param name="Steps">The number of optimiser steps that the client reported; 0 if it reported none.</param>
 internal readonly record struct SlotTime(int Slot, TimeSpan Taken, bool IsCounted, bool IsOverdue, int Steps = 0);

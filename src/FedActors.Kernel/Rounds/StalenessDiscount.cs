@@ -1,7 +1,7 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// s(staleness) in (0, 1]: what share of its weight an update keeps that started from an older version of the model.
+/// s(staleness) in (0, 1]: the factor applied to the weight of an update that started from an older model version.
 /// </summary>
 /// <remarks>
 /// C. Xie, S. Koyejo, I. Gupta, "Asynchronous federated optimization", 2019, section 5.2: constant, polynomial and hinge. The
@@ -10,19 +10,19 @@ namespace FedActors.Core.Rounds;
 /// </remarks>
 public sealed record StalenessDiscount
 {
-    /// <summary>Which function.</summary>
+    /// <summary>The discount function.</summary>
     public StalenessFunction Function { get; init; } = StalenessFunction.Polynomial;
 
-    /// <summary>a of the polynomial, positive.</summary>
+    /// <summary>The parameter a of the polynomial function; positive.</summary>
     public double Exponent { get; init; } = 0.5;
 
-    /// <summary>a of the hinge, positive: how steeply weights fall behind the bend.</summary>
+    /// <summary>The parameter a of the hinge function: how steeply weights fall beyond the delay; positive.</summary>
     public double HingeSlope { get; init; } = 10;
 
-    /// <summary>b of the hinge, 0 or more: up to this staleness nothing is lost.</summary>
+    /// <summary>The parameter b of the hinge function: the staleness up to which there is no discount; zero or more.</summary>
     public int HingeDelay { get; init; } = 4;
 
-    /// <summary>s of a staleness, 0 or more.</summary>
+    /// <summary>Returns the discount factor for a non-negative staleness.</summary>
     public double Of(int staleness) => Function switch
     {
         StalenessFunction.Constant => 1,

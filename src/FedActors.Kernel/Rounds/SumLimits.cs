@@ -1,15 +1,15 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// What a sum protocol allows from round to round: which cohorts, which members, and whether another round at all. The run's
-/// machine keeps it informed. A plain sum has no limits.
+/// The limits that a sum protocol places on cohort sizes, members and further rounds. The run's machine notifies it of relevant
+/// events. A plain sum has no limits.
 /// </summary>
 internal class SumLimits
 {
-    /// <summary>Why no further round may begin, as a sentence; null if one may.</summary>
+    /// <summary>The reason why no further round may start, or null if one may.</summary>
     public virtual string? Exhausted => null;
 
-    /// <summary>The members that would decline another attempt at the present round.</summary>
+    /// <summary>The members that would decline another attempt at the current round.</summary>
     public virtual IReadOnlySet<ClientId> Unwilling => System.Collections.Frozen.FrozenSet<ClientId>.Empty;
 
     /// <summary>Inserted into the message of a run that has failed; empty or ending in "; ".</summary>
@@ -22,7 +22,7 @@ internal class SumLimits
     {
     }
 
-    /// <summary>Sees every input for a round, even if that round has ended.</summary>
+    /// <summary>Called for every round input, even if that round has ended.</summary>
     public virtual void OnRoundInput(RoundInput input)
     {
     }

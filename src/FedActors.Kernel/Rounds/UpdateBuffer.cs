@@ -2,11 +2,11 @@ namespace FedActors.Core.Rounds;
 
 /// <summary>
 /// Turns an attempt into one version of an asynchronous run. Clients are invited as they become free. Every update fills the
-/// buffer, whichever version it started from, and clients that still train when it is full are not disturbed.
+/// buffer, whichever version it started from. Clients that are still training when it is full continue.
 /// </summary>
 internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
 {
-    /// <summary>The updates in the sum, those made for earlier versions included.</summary>
+    /// <summary>The number of updates in the sum, including those trained from earlier versions.</summary>
     public int Counted => round.Slots.CountedSlots + round.Carried.CountedUpdates;
 
     public bool IsFull => Counted >= round.Plan.UploadsWanted;
@@ -29,7 +29,10 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
         }
     }
 
-    /// <summary>A buffer that nobody can fill closes as it is. Below the quorum it fails, unless nobody was asked yet.</summary>
+    /// <summary>
+    /// Closes a buffer that no client can fill. It fails if it is below the quorum, and stays open if no client was invited
+    /// yet.
+    /// </summary>
     public void OnNobodyLeft()
     {
         if (round.Phase == RoundPhase.Collecting && round.Folding == 0 && (Counted > 0 || round.Plan.Slots.Count > 0))
@@ -38,7 +41,10 @@ internal sealed class UpdateBuffer(RoundMachine round, TimeSpan deadline)
         }
     }
 
-    /// <summary>The deadline is the buffer's and no client's, so below the quorum it starts again. True if it did.</summary>
+    /// <summary>
+    /// Restarts the deadline if the buffer is below its quorum, because the deadline applies to the buffer and not to any
+    /// client. Returns whether it did.
+    /// </summary>
     public bool ExtendDeadline()
     {
         if (HasQuorum)

@@ -1,16 +1,16 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>Learns from round to round how long updates take, and sets the next deadline accordingly.</summary>
+/// <summary>Tracks how long updates take, and derives the next round's deadline from that.</summary>
 internal sealed class AdaptiveDeadline(RoundOptions options)
 {
-    // Fewer say too little about the slow ones.
+    // Fewer samples say too little about the slow sites.
     private const int ObservedMin = 10;
 
     private readonly TimeSpan[] _times = new TimeSpan[options.AdaptiveDeadline.Enabled ? options.AdaptiveDeadline.Window : 0];
     private long _observed;
 
     /// <summary>
-    /// Takes in how long the slots of an ended attempt took; those that were too late took at least until the deadline.
+    /// Records the durations of the slots of an ended attempt. An overdue slot counts as having taken until the deadline.
     /// </summary>
     public void Learn(IEnumerable<SlotTime> times)
     {
@@ -25,7 +25,7 @@ internal sealed class AdaptiveDeadline(RoundOptions options)
         }
     }
 
-    /// <summary>How long the next round waits.</summary>
+    /// <summary>Returns the deadline for the next round.</summary>
     public TimeSpan Next()
     {
         var count = (int)Math.Min(_observed, _times.Length);

@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// In which attempt each member was asked last. It is busy until its work for that one is over; an answer for an earlier one does
-/// not free it.
+/// Tracks each member's latest assigned attempt. A member is busy until its work for that attempt ends; an answer for an
+/// earlier attempt does not free it.
 /// </summary>
 internal sealed class Assignments(Roster roster)
 {
@@ -14,10 +14,8 @@ internal sealed class Assignments(Roster roster)
         _last[client] = (round, attempt);
     }
 
-    /// <summary>
-    /// A member says that it is at work for an earlier attempt, which an aggregator before this one may have asked it for.
-    /// </summary>
-    /// <returns>False where it was asked for something else since: its greeting and that task have passed each other.</returns>
+    /// <summary>Records that a member reports working on an earlier attempt, possibly for a previous aggregator.</summary>
+    /// <returns>False if the member has since been given a newer task, which crossed with its heartbeat.</returns>
     public bool Resume(ClientId client, TaskKey working)
     {
         if (_last.TryGetValue(client, out (RoundNumber, int) asked) && asked.CompareTo((working.Round, working.Attempt)) > 0)
@@ -29,7 +27,7 @@ internal sealed class Assignments(Roster roster)
         return true;
     }
 
-    /// <summary>That task has its answer.</summary>
+    /// <summary>Frees the member if the answered task is its latest one.</summary>
     public void Free(ClientId client, TaskKey done)
     {
         if (_last.TryGetValue(client, out (RoundNumber, int) asked) && asked == (done.Round, done.Attempt))
@@ -38,7 +36,7 @@ internal sealed class Assignments(Roster roster)
         }
     }
 
-    /// <summary>Updates of that attempt are refused from now on.</summary>
+    /// <summary>Frees the members of an attempt whose updates are no longer accepted.</summary>
     public void FreeAll(PastAttempt ended)
     {
         foreach (PlannedSlot slot in ended.Slots)

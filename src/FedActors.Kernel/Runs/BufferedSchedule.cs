@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Versions instead of rounds: a version opens with nobody asked, members are invited as they become free, and it closes when its
-/// buffer is full.
+/// The schedule of an asynchronous run. A version opens with no slots, members are invited as they become free, and the version
+/// closes when its buffer is full.
 /// </summary>
 internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) : Schedule(run)
 {
@@ -26,9 +26,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
         }
     }
 
-    /// <summary>
-    /// Updates that found the buffer full go in once there is room, and the wanted number of members is kept at work.
-    /// </summary>
+    /// <summary>Adds waiting updates once the buffer has room, and keeps the configured number of members training.</summary>
     public override void OnCollecting(Instant now, RoundMachine round)
     {
         if (round.HasRoom)
@@ -46,7 +44,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
             : [];
         if (idle.Length > 0)
         {
-            // The number of members asked so far tells the draws of one version apart.
+            // The number of members invited so far distinguishes the random draws within one version.
             Invite(round,
                 Run.Cohorts.Draw(Run.Setting, idle, Math.Min(missing, idle.Length), Run.Attempt + round.Plan.Slots.Count), now);
         }
@@ -57,7 +55,7 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
     }
 
     /// <summary>
-    /// A member that greets a new aggregator while it works on the open version gets the same task, and continues.
+    /// Gives a member that is already working on the open version the same task again, so that it continues after a failover.
     /// </summary>
     public override void OnGreeted(Instant now, ClientId client, Incarnation incarnation, TaskKey? working, bool isNew)
     {
@@ -68,7 +66,10 @@ internal sealed class BufferedSchedule(RunMachine run, VersionOptions versions) 
         }
     }
 
-    /// <summary>The buffer is still below its quorum. Busy members may never finish, so they no longer keep others out.</summary>
+    /// <summary>
+    /// The buffer is still below its quorum. Busy members may never finish, so they stop counting towards the concurrency
+    /// limit.
+    /// </summary>
     public override void OnDeadline()
     {
         if (Run.Round is { Phase: RoundPhase.Collecting })

@@ -1,6 +1,6 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>Draws the members that a round asks, with what the committed rounds have shown of them.</summary>
+/// <summary>Selects the members for a round, using their history from the committed rounds.</summary>
 internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members, SumLimits limits)
 {
     // Empty unless RoundOptions.KeepsBook or some members are regions, because a new leader has to read the whole journal for it.
@@ -18,7 +18,7 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
         }
     }
 
-    /// <summary>The slots of a round that asks all its members at once.</summary>
+    /// <summary>Selects the slots of a synchronous round.</summary>
     public PlannedSlot[] Select(
         RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt, Instant now, TimeSpan deadline)
     {
@@ -29,7 +29,7 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
             var client = new ClientId(cohort[slot]);
             RegionSize? region = members.RegionOf(client);
 
-            // A region is always told, because its own record of a round says whether its sum has counted.
+            // A region always gets its last counted round, because its own record states whether its sum was counted.
             bool isTold = setting.Options.TellsLastCounted || (_isBookComplete && region is not null);
             PlannedSlot planned = RoundPlanner.SlotOf(members.Roster, client) with
             {
@@ -43,7 +43,7 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
         return slots;
     }
 
-    /// <param name="draw">Tells the draws of one round apart.</param>
+    /// <param name="draw">Distinguishes the random draws within one round.</param>
     public int[] Draw(RoundSetting setting, ReadOnlySpan<int> candidates, int count, int draw) =>
         sampler.Sample(candidates, count, new CohortDraw(setting.Options.Seed, setting.Committed.Next, draw)
         {
@@ -53,7 +53,7 @@ internal sealed class CohortSelector(ICohortSampler sampler, RunMembers members,
             LinkSecondsOf = setting.Rules.LinkSeconds,
         });
 
-    /// <summary>Members that would decline only fill up the cohort.</summary>
+    /// <summary>Prefers willing members. Those that would decline are used only to fill up the cohort.</summary>
     private int[] DrawWillingFirst(RoundSetting setting, ReadOnlySpan<int> available, int count, int attempt)
     {
         if (limits.Unwilling.Count == 0 || setting.Options.Selection.Kind == SelectionKind.Poisson)

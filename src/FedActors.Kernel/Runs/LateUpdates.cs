@@ -1,8 +1,8 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Decides what becomes of an update whose round no longer takes it: the answer it had before, a refusal, a place in the open
-/// round, or a place among those that wait for the next one. Nothing counts twice, nothing goes without an answer.
+/// Decides the outcome of an update that its round no longer accepts: repeat the earlier answer, refuse it, add it to the open
+/// round, or queue it for the next. No update counts twice, and every update is answered.
 /// </summary>
 internal sealed class LateUpdates(RoundOptions options)
 {
@@ -11,7 +11,7 @@ internal sealed class LateUpdates(RoundOptions options)
     private readonly PastRounds _past = new(options.LatenessMax > 0 ? options.LatenessMax + FailedAttemptsKept : 2);
     private readonly List<LateUpdate> _waiting = [];
 
-    /// <summary>Remembers an attempt that has ended; returns the one whose updates are too late from now on, if any.</summary>
+    /// <summary>Records an attempt that has ended. Returns the attempt whose updates are now too late, if any.</summary>
     public PastAttempt? Remember(RoundMachine ended)
     {
         var attempt = new PastAttempt(ended.Plan.Round, ended.Plan.Attempt, ended.Plan.Slots);
@@ -20,27 +20,26 @@ internal sealed class LateUpdates(RoundOptions options)
     }
 
     /// <summary>
-    /// Remembers a round that another aggregator has committed, so that what was asked then may count now, and nothing counts
-    /// again.
+    /// Records a round that another aggregator committed, so that its late updates may still count and none counts twice.
     /// </summary>
     public void Recall(RoundRecord record) => _past.Recall(record);
 
     /// <summary>
-    /// Whether that client may be left at that work of an earlier round: its update will count, and has not been offered yet.
+    /// Whether the client may continue that task from an earlier round: its update would count and has not been offered yet.
     /// </summary>
     public bool Expects(TaskKey key, ClientId client, Incarnation incarnation, RoundMachine? open, RoundNumber committed) =>
         MayCount(key.Round, committed) && !_waiting.Exists(late => late.Key == key && late.Client == client)
             && _past.Find(key, client, incarnation).WasAsked && TakenOf(open, key.Round, client) is null;
 
-    /// <summary>The final answer to a late update, or null where policy lets it count.</summary>
+    /// <summary>Returns the final answer to a late update, or null if the late-update policy lets it count.</summary>
     /// <param name="open">The open round, or null between rounds.</param>
-    /// <param name="announced">How many examples its centre announces now.</param>
+    /// <param name="announced">The number of examples that the site now announces.</param>
     public UpdateAnswer? FinalAnswer(LateUpdate late, RoundMachine? open, RoundNumber committed, long announced)
     {
         PastTask task = IsOf(open, late.Key) ? OpenTask(open!, late) : _past.Find(late.Key, late.Client, late.Incarnation);
 
-        // What an attempt that failed had counted was judged then; that its own attempt may be forgotten since takes nothing
-        // back.
+        // An update that a failed attempt counted was validated then. It stays valid even if its own attempt has since been
+        // forgotten.
         if (!task.WasAsked && !late.WasCounted)
         {
             return late.Key.Round.Value <= committed.Value ? UpdateAnswer.RefusedLate : UpdateAnswer.RefusedUnknownTask;
@@ -59,7 +58,9 @@ internal sealed class LateUpdates(RoundOptions options)
         return MayCount(late.Key.Round, committed) && !IsAskedAgain(late, open) ? null : UpdateAnswer.RefusedLate;
     }
 
-    /// <summary>Whether this refusal is the first for that task; repeated offers are answered again and reported once.</summary>
+    /// <summary>
+    /// Whether this is the task's first refusal. Repeated offers are answered each time but reported only once.
+    /// </summary>
     public bool IsNews(LateUpdate late) => _past.Report(late.Key, late.Client, late.Incarnation);
 
     /// <summary>Whether an update that may count can go into the open round now.</summary>
@@ -67,9 +68,9 @@ internal sealed class LateUpdates(RoundOptions options)
         open is { Phase: RoundPhase.Collecting, HasRoom: true } && !IsOf(open, late.Key);
 
     /// <summary>
-    /// Keeps a late update for the next round; at most as many as a round has slots, for what finds no room is offered again by
-    /// its sender. What an attempt that failed had counted is not, so that it always finds room: of those there are only as many
-    /// as its sum had room for.
+    /// Queues a late update for the next round. The queue holds at most one round's slots, because senders repeat their offers.
+    /// Updates that a failed attempt counted are not offered again, so they are always queued; that attempt's sum bounds their
+    /// number.
     /// </summary>
     public void Wait(LateUpdate late)
     {
@@ -84,11 +85,11 @@ internal sealed class LateUpdates(RoundOptions options)
         }
     }
 
-    /// <summary>Whether an update of that client waits that nobody will offer again.</summary>
+    /// <summary>Whether a queued update of that client will not be offered again, so that its body must be kept.</summary>
     public bool Holds(ClientId client) => _waiting.Exists(waiting => waiting.Client == client && waiting.WasCounted);
 
     /// <summary>
-    /// Gives out those that wait; first those that were counted before, so that no other takes their room in the sum.
+    /// Dequeues all waiting updates. Those counted before come first, so that no other update takes their place in the sum.
     /// </summary>
     public IReadOnlyList<LateUpdate> TakeWaiting()
     {
@@ -101,7 +102,7 @@ internal sealed class LateUpdates(RoundOptions options)
         options.LatenessMax > 0 && committed.Value + 1 - round.Value <= options.LatenessMax;
 
     /// <summary>
-    /// The work of that client for that round that counts already: for good, or in the open round if that is committed.
+    /// Returns the client's update for that round if it is already counted, either in a committed round or in the open one.
     /// </summary>
     private TakenUpdate? TakenOf(RoundMachine? open, RoundNumber round, ClientId client) =>
         _past.TakenOf(round, client)
@@ -110,7 +111,7 @@ internal sealed class LateUpdates(RoundOptions options)
     private static bool IsOf(RoundMachine? round, TaskKey key) =>
         round is not null && round.Plan.Round == key.Round && round.Plan.Attempt == key.Attempt;
 
-    /// <summary>Whether the same work is asked for in the open attempt: counting it as late too would count it twice.</summary>
+    /// <summary>Whether the open attempt requests the same work, so that counting the late update would count it twice.</summary>
     private static bool IsAskedAgain(LateUpdate late, RoundMachine? open)
     {
 #if FEDACTORS_PLANTED_BUG

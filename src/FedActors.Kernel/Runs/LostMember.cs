@@ -1,5 +1,5 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>A member that is taken for lost.</summary>
-/// <param name="Reason">Why, as a clause.</param>
+/// <summary>A member that has been declared lost.</summary>
+/// <param name="Reason">The reason, as a clause for log messages.</param>
 internal readonly record struct LostMember(ClientId Client, Incarnation Incarnation, string Reason);

@@ -1,19 +1,19 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>An attempt that has ended, as far as its late updates are judged by it.</summary>
+/// <summary>The data about an ended attempt that is needed to validate its late updates.</summary>
 /// <param name="IsRecalled">
-/// Whether it was read from the journal, after another aggregator had led it: which life of a client was asked, and what it had
-/// announced, is not known then.
+/// Whether the attempt was led by another aggregator and read from the journal. The clients' incarnations and announced example
+/// counts are then unknown.
 /// </param>
 internal sealed record PastAttempt(RoundNumber Round, int Attempt, IReadOnlyList<PlannedSlot> Slots, bool IsRecalled = false)
 {
-    /// <summary>Whose work for the round counts.</summary>
+    /// <summary>The counted updates for this round, by client.</summary>
     public Dictionary<ClientId, TakenUpdate> Taken { get; } = [];
 
     /// <summary>Slots whose refusal was reported.</summary>
     public HashSet<int> Reported { get; } = [];
 
-    /// <summary>What a committed round was, as its record says it.</summary>
+    /// <summary>Reconstructs the attempt from a committed record.</summary>
     public static PastAttempt Of(RoundRecord record) =>
         new(record.Round, record.Attempt, [.. record.Cohort.Select(client => new PlannedSlot(client, default, ExamplesMax: 0))],
             IsRecalled: true);

@@ -1,15 +1,15 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// The last few attempts, so that a repeated or late update gets the answer it is due: what was counted stays counted, and
-/// nothing counts twice. Bounded: the oldest attempt is forgotten first, and its updates are then too late.
+/// The most recent attempts, kept so that a repeated or late update gets a consistent answer and never counts twice. The
+/// history is bounded: the oldest attempt is evicted first, and its updates are then too late.
 /// </summary>
 internal sealed class PastRounds(int attemptsMax)
 {
     private readonly Queue<PastAttempt> _attempts = new();
 
-    /// <summary>Remembers an attempt that has ended; returns the one forgotten for it, if any.</summary>
-    /// <param name="committed">Its record, where it is committed.</param>
+    /// <summary>Records an attempt that has ended. Returns the attempt that was evicted for it, if any.</summary>
+    /// <param name="committed">The attempt's record, if it was committed.</param>
     public PastAttempt? Add(PastAttempt attempt, RoundRecord? committed)
     {
         _attempts.Enqueue(attempt);
@@ -21,21 +21,18 @@ internal sealed class PastRounds(int attemptsMax)
         return _attempts.Count > attemptsMax ? _attempts.Dequeue() : null;
     }
 
-    /// <summary>Remembers a round that another aggregator has committed.</summary>
+    /// <summary>Records a round that another aggregator committed.</summary>
     public void Recall(RoundRecord record)
     {
         _attempts.Enqueue(PastAttempt.Of(record));
         SetTaken(record);
     }
 
-    /// <summary>Looks a task up.</summary>
     public PastTask Find(TaskKey key, ClientId client, Incarnation incarnation) => AttemptOf(key, client, incarnation) is { } past
         ? new PastTask(true, past.IsRecalled ? null : past.Slots[key.Slot].ExamplesMax)
         : default;
 
-    /// <summary>
-    /// The work of that client for that round that counts, in whichever attempt it was asked for; null where none does.
-    /// </summary>
+    /// <summary>Returns the client's counted update for that round, from any attempt, or null if there is none.</summary>
     public TakenUpdate? TakenOf(RoundNumber round, ClientId client)
     {
         foreach (PastAttempt past in _attempts)
@@ -49,9 +46,7 @@ internal sealed class PastRounds(int attemptsMax)
         return null;
     }
 
-    /// <summary>
-    /// Notes that the refusal of this task has been reported; false where it had been, or where the task is not remembered.
-    /// </summary>
+    /// <summary>Marks the task's refusal as reported. Returns false if it was already reported or the task is unknown.</summary>
     public bool Report(TaskKey key, ClientId client, Incarnation incarnation) =>
         AttemptOf(key, client, incarnation)?.Reported.Add(key.Slot) == true;
 
@@ -75,7 +70,7 @@ internal sealed class PastRounds(int attemptsMax)
             bool isOwn = update.Key.Round == record.Round && update.Key.Attempt == record.Attempt;
             var taken = new TakenUpdate(update.Body, isOwn ? UpdateAnswer.Counted : UpdateAnswer.CountedLate);
 
-            // With every attempt at its round, because one of them may be forgotten before the others.
+            // Record it in every attempt at that round, because one attempt may be evicted before the others.
             foreach (PastAttempt past in _attempts)
             {
                 if (past.Round == update.Key.Round)

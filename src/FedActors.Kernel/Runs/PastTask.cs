@@ -1,6 +1,8 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>What is remembered of a task of an earlier attempt.</summary>
-/// <param name="WasAsked">Whether that client, in that incarnation, was asked for it.</param>
-/// <param name="ExamplesMax">The examples it had announced; null where only those are known that it announces now.</param>
+/// <summary>The result of looking up a task from an earlier attempt.</summary>
+/// <param name="WasAsked">Whether that incarnation of that client was given the task.</param>
+/// <param name="ExamplesMax">
+/// The number of examples that the client had announced; null if only its current count is known.
+/// </param>
 internal readonly record struct PastTask(bool WasAsked, long? ExamplesMax);

@@ -1,15 +1,14 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// After a take-over the members come back within a second or two, each with what it has trained. A round begun with the first of
-/// them would ask the others something else, and their work would be thrown away: so the last committed round's cohort is waited
-/// for, for a while.
+/// The wait for the last committed round's cohort after a failover. Members reconnect within a second or two, each with its
+/// finished update. A round that started with only the first of them would waste the others' work.
 /// </summary>
-/// <param name="Cohort">Who was asked last.</param>
-/// <param name="Until">When those that are still missing are no longer waited for.</param>
+/// <param name="Cohort">The last committed round's cohort.</param>
+/// <param name="Until">The time at which the run stops waiting for missing members.</param>
 internal sealed record Reconvening(IReadOnlyList<ClientId> Cohort, Instant Until)
 {
-    /// <summary>Whether somebody is missing and there is time left.</summary>
+    /// <summary>Whether a member is still missing and the wait has not expired.</summary>
     public bool Waits(Roster roster, Instant now)
     {
         if (now >= Until)

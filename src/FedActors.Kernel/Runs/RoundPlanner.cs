@@ -1,11 +1,9 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>
-/// Sets the bounds of a round: who is asked, how long, how many are needed, and the scale in which its sum cannot overflow.
-/// </summary>
+/// <summary>Builds a round's plan: its slots, deadline and quorum, and a scale at which its sum cannot overflow.</summary>
 internal static class RoundPlanner
 {
-    /// <summary>A round that asks these slots at once.</summary>
+    /// <summary>Plans a synchronous round with these slots.</summary>
     public static RoundPlan Plan(
         RoundSetting setting, PlannedSlot[] slots, Func<ClientId, Capabilities?> capabilitiesOf, int attempt, Sha256Digest model,
         Instant now, TimeSpan deadline)
@@ -20,7 +18,7 @@ internal static class RoundPlanner
 
         if (options.Late == LateUpdatePolicy.Carry)
         {
-            // Room for as much again as the cohort itself brings; a carried update beyond it is refused as late.
+            // Reserve the cohort's weight again for carried updates. Any beyond that are refused as late.
             weightMax = Math.Max(weightMax, setting.WeightOf(Math.Max(1, options.ExamplesMax >> 8)));
             weightTotal = Math.Max(2 * weightTotal, weightMax);
         }
@@ -32,8 +30,8 @@ internal static class RoundPlanner
             Attempt = attempt,
             Model = model,
             Slots = slots,
-            // Poisson sampling takes whoever was drawn: closing on the first to come would be another sampling than the one that
-            // is accounted.
+            // Poisson sampling waits for every sampled client. Closing on the first arrivals would invalidate the privacy
+            // accounting.
             UploadsWanted = options.Selection.Kind != SelectionKind.Poisson ? Math.Min(options.CohortSize, slots.Length)
                 : slots.Length,
             UploadsMin = options.UploadsMin,
@@ -45,11 +43,13 @@ internal static class RoundPlanner
         return options.Sum.Plan(plain, setting.ClipNorm, capabilitiesOf);
     }
 
-    /// <summary>What a member is asked that is asked what all are.</summary>
+    /// <summary>Returns a member's slot with the default task.</summary>
     public static PlannedSlot SlotOf(Roster roster, ClientId client) =>
         new(client, roster.IncarnationOf(client), roster.ExamplesOf(client));
 
-    /// <summary>A version begins with an empty buffer and nobody asked: whoever is free is invited.</summary>
+    /// <summary>
+    /// Plans a version, which starts with an empty buffer and no slots. Members are invited as they become free.
+    /// </summary>
     public static RoundPlan PlanVersion(
         RoundOptions options, VersionOptions versions, RoundNumber round, int attempt, Sha256Digest model, Instant now) => new()
     {

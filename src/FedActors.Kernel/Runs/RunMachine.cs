@@ -1,9 +1,9 @@
 namespace FedActors.Core.Rounds;
 
 /// <summary>
-/// A whole run: members come and go, one round follows another, failed rounds are tried again, and the run stops when it should.
-/// Read it from <see cref="Step"/> downwards. It is pure, like the <see cref="RoundMachine"/> that it drives. When a round begins
-/// and whom it asks is up to the run's <see cref="Schedule"/>.
+/// The state machine for a whole run: it tracks members, starts one round after another, retries failed rounds and ends the
+/// run. Start reading at <see cref="Step"/>. It is pure, like the <see cref="RoundMachine"/> that it drives. The run's
+/// <see cref="Schedule"/> decides when a round starts and which members take part.
 /// </summary>
 public sealed class RunMachine
 {
@@ -15,8 +15,8 @@ public sealed class RunMachine
     private bool _hasReportedWaiting;
     private string? _stopReason;
 
-    /// <summary>A run that has not started; <see cref="RunInput.Start"/> starts it.</summary>
-    /// <param name="strategy">What an update weighs.</param>
+    /// <summary>Creates a machine that is idle until it receives <see cref="RunInput.Start"/>.</summary>
+    /// <param name="strategy">Determines the weight of each update.</param>
     /// <param name="configuration">Digest of the effective configuration, written into every record.</param>
     public RunMachine(RoundOptions options, IUpdateWeighting strategy, ICohortSampler sampler, Sha256Digest configuration)
     {
@@ -36,7 +36,7 @@ public sealed class RunMachine
     /// <summary>The open round, or null between rounds.</summary>
     public RoundMachine? Round { get; private set; }
 
-    /// <summary>Who is a member.</summary>
+    /// <summary>The current members.</summary>
     public Roster Roster => Members.Roster;
 
     /// <summary>The last committed round.</summary>
@@ -56,13 +56,13 @@ public sealed class RunMachine
 
     internal AdaptiveDeadline Deadlines { get; }
 
-    /// <summary>The effects of the present step.</summary>
+    /// <summary>The effects of the current step.</summary>
     internal List<RoundEffect> Effects { get; private set; } = [];
 
     /// <summary>Digest of the model that the next round starts from.</summary>
     internal Sha256Digest Model { get; set; }
 
-    /// <summary>How many attempts at the next round have begun.</summary>
+    /// <summary>The number of attempts at the next round that have started.</summary>
     internal int Attempt { get; private set; }
 
     internal bool IsPaused { get; private set; }
@@ -74,10 +74,10 @@ public sealed class RunMachine
 
     private bool IsRunning => End is null && Setting.Epoch.Value != 0;
 
-    /// <summary>What that member says of its machine, or null if it said nothing that could be kept.</summary>
+    /// <summary>Returns the member's reported capabilities, or null if it reported no valid ones.</summary>
     public Capabilities? CapabilitiesOf(ClientId client) => Members.CapabilitiesOf(client);
 
-    /// <summary>Takes one input, and adds what is to be done to <paramref name="effects"/>.</summary>
+    /// <summary>Processes one input and appends the resulting effects to <paramref name="effects"/>.</summary>
     public void Step(Instant now, RunInput input, List<RoundEffect> effects)
     {
         Effects = effects;
@@ -122,7 +122,7 @@ public sealed class RunMachine
             case RunInput.SetQuorum quorum: OnQuorum(quorum.Change); break;
             case RunInput.StepDown down: OnStepDown(down.Reason); break;
             case RunInput.StopRequested stop: OnStop(stop.Reason); break;
-            default: throw new InvariantBrokenException($"A run has no step for {input.GetType().Name}.");
+            default: throw new InvariantBrokenException($"A run cannot handle {input.GetType().Name}.");
         }
     }
 
@@ -154,7 +154,7 @@ public sealed class RunMachine
         switch (input.Message)
         {
             case AggregatorMessage.Goodbye:
-                Lose(now, new LostMember(client, incarnation, "it said goodbye"));
+                Lose(now, new LostMember(client, incarnation, "it left the run"));
                 break;
             case AggregatorMessage.TaskAccepted accepted:
                 StepRound(now, new RoundInput.Accepted(accepted.Key, client, incarnation));
@@ -195,12 +195,12 @@ public sealed class RunMachine
                 break;
             case RunTimer.Retry: WaitsForRetry = false; break;
 
-            // These only cause a step: the time is checked at the end of every step.
+            // These timers only trigger a step. The time is checked at the end of every step.
             case RunTimer.Budget or RunTimer.Reconvene: break;
         }
     }
 
-    // The run starts where the journal ends.
+    // Starting the run after the journal's last record.
 
     private void OnStart(Instant now, RunInput.Start start)
     {
@@ -231,7 +231,7 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Updates that were meant for an earlier aggregator may count here; those that have counted do not count again.
+    /// Restores state after a failover. Updates meant for an earlier aggregator may still count, but never twice.
     /// </summary>
     private void TakeOver(Instant now, RoundRecord last, IReadOnlyList<RoundRecord> recent)
     {
@@ -244,11 +244,11 @@ public sealed class RunMachine
 
         _schedule.OnTakeOver(now, last, recent);
 
-        // The earlier aggregator may have died between its last commit and stopping.
+        // The earlier aggregator may have crashed after its last commit but before ending the run.
         StopIfFinished(last);
     }
 
-    // A round begins.
+    // Starting a round.
 
     private void StopOrStartRound(Instant now)
     {
@@ -275,7 +275,7 @@ public sealed class RunMachine
     /// <summary>Whether the sum protocol works with a cohort of this size.</summary>
     internal bool CanSum(int cohort) => _limits.Allows(Setting, cohort);
 
-    /// <summary>Opens the planned round; its own machine does the rest.</summary>
+    /// <summary>Opens the planned round and hands control to its machine.</summary>
     internal void Begin(RoundPlan plan, Instant now)
     {
         _hasReportedWaiting = false;
@@ -292,7 +292,9 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>Reports once that members are missing, so the number has to meet every requirement.</summary>
+    /// <summary>
+    /// Reports that members are missing. It is reported only once, so the required number must satisfy every constraint.
+    /// </summary>
     internal void ReportWaiting(int available)
     {
         if (_hasReportedWaiting)
@@ -311,7 +313,7 @@ public sealed class RunMachine
         Effects.Add(new RoundEffect.Report(new RunEvent.WaitingForMembers(present, needed)));
     }
 
-    // The open round takes updates. One that it does not take is late: it waits for the next round, or is refused.
+    // Routing updates. An update that the open round does not accept is late: it is queued for the next round or refused.
 
     internal void StepRound(Instant now, RoundInput input)
     {
@@ -323,7 +325,7 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>Offers the updates that found no room to the open round again.</summary>
+    /// <summary>Offers the queued updates to the open round again.</summary>
     internal void OfferWaiting(Instant now)
     {
         foreach (LateUpdate waiting in _late.TakeWaiting())
@@ -346,8 +348,7 @@ public sealed class RunMachine
 
     private void OnLate(LateUpdate late, Instant now)
     {
-        // The sender has done its work. If it stayed busy, the next round could wait for it while its answer waits for that
-        // round.
+        // Free the sender. Otherwise the next round could wait for it while it waits for an answer from that round.
         if (!late.WasCounted && !_schedule.IsBusyUntilAnswered)
         {
             Roster.SetBusy(late.Client, Round?.Awaits(late.Client) == true);
@@ -355,7 +356,7 @@ public sealed class RunMachine
 
         if (Round?.IsFolding(late.Client, late.Note.Body) == true)
         {
-            // The fold will answer, and needs the body until then.
+            // The answer is sent once the update has been added, and the body is needed until then.
             return;
         }
 
@@ -386,7 +387,7 @@ public sealed class RunMachine
     private void Answer(LateUpdate late, UpdateAnswer outcome, string? detail) =>
         Effects.Add(new RoundEffect.Send(late.Client, late.Incarnation, new ClientMessage.Answer(late.Key, outcome, detail)));
 
-    // The round ends, and is tried again if it failed.
+    // Ending a round, and retrying it if it failed.
 
     private void OnRoundEnded(Instant now, RoundMachine ended)
     {
@@ -402,7 +403,7 @@ public sealed class RunMachine
             case RoundPhase.Fenced:
                 Stop(
                     RunEndReason.SteppedDown,
-                    $"the store refused round {ended.Plan.Round}: a newer epoch than {Setting.Epoch} leads");
+                    $"the store refused round {ended.Plan.Round}: epoch {Setting.Epoch} has been superseded by a newer leader");
                 break;
             case RoundPhase.Failed:
                 foreach (LateUpdate left in ended.Carried.Left)
@@ -428,8 +429,8 @@ public sealed class RunMachine
     }
 
     /// <summary>
-    /// Learns how long tasks take. In a second attempt and in the first round after a take-over, finished updates arrive at once;
-    /// there only the tasks that missed the deadline count.
+    /// Records task durations. In a retry and in the first round after a failover, finished updates arrive immediately, so only
+    /// tasks that missed the deadline are recorded.
     /// </summary>
     private void LearnTimes(RoundMachine ended)
     {
@@ -453,7 +454,9 @@ public sealed class RunMachine
         RetryAfter(Attempt);
     }
 
-    /// <summary>The wait doubles with each failure, up to a round's deadline, so that a temporary fault has time to pass.</summary>
+    /// <summary>
+    /// Schedules a retry. The delay doubles with each failure, up to the round deadline, so that a temporary fault can clear.
+    /// </summary>
     internal void RetryAfter(int failures)
     {
         double delay = Options.RetryDelay.TotalSeconds, factor = Math.Pow(2, Math.Min(failures - 1, 30));
@@ -471,7 +474,7 @@ public sealed class RunMachine
         }
     }
 
-    // Members come and go.
+    // Membership changes.
 
     private void OnPopulation(Instant now, RunInput.Population population)
     {
@@ -501,7 +504,7 @@ public sealed class RunMachine
 
         if (outcome == JoinOutcome.Restarted && !isAwaited && !Holds(client))
         {
-            // Nobody will ask for what its earlier incarnation uploaded.
+            // Uploads from the member's earlier incarnation are no longer needed.
             Effects.Add(new RoundEffect.DropBodies(client));
         }
 
@@ -515,7 +518,9 @@ public sealed class RunMachine
         working is { } key && _late.Expects(key, client, Roster.IncarnationOf(client), Round, Committed)
         && Assignments.Resume(client, key);
 
-    /// <summary>The sender is an older incarnation, or was considered lost and has not greeted again.</summary>
+    /// <summary>
+    /// Handles a message from an older incarnation, or from a lost member that has not sent a new heartbeat yet.
+    /// </summary>
     private void OnNonMember(ClientId client, Incarnation incarnation, AggregatorMessage message)
     {
         if (Roster.IncarnationOf(client).Value > incarnation.Value)
@@ -526,7 +531,7 @@ public sealed class RunMachine
         {
             Answer(
                 new LateUpdate(ready.Key, client, incarnation, ready.Note), UpdateAnswer.RefusedUnknownTask,
-                "this centre is not a member now; it joins with its next greeting");
+                "this site is not currently a member; it rejoins with its next heartbeat");
             Effects.Add(new RoundEffect.DropBody(client, ready.Note.Body));
         }
     }
@@ -551,7 +556,7 @@ public sealed class RunMachine
         }
     }
 
-    /// <summary>That incarnation is gone: its slot is lost, and its uploads are dropped unless they are still needed.</summary>
+    /// <summary>Removes that incarnation: its slot drops out, and its uploads are deleted unless they are still needed.</summary>
     private void Lose(Instant now, LostMember lost)
     {
         if (!Members.Remove(lost, Effects))
@@ -572,7 +577,7 @@ public sealed class RunMachine
     /// </summary>
     private bool Holds(ClientId client) => Round?.Holds(client) == true || _late.Holds(client);
 
-    // Operators pause, resume and stop the run, or it ends by itself.
+    // Pausing, resuming and ending the run.
 
     private void OnDesiredState(RunWish desired)
     {
@@ -591,7 +596,8 @@ public sealed class RunMachine
         (Setting, _hasReportedWaiting) = (Setting with { Options = change.ApplyTo(Options).Validated() }, false);
 
     /// <summary>
-    /// The clients are told nothing: the next aggregator sends the same tasks, and their finished work answers them.
+    /// Steps down without notifying the clients. The next aggregator sends the same tasks, and they answer with their finished
+    /// updates.
     /// </summary>
     private void OnStepDown(string reason)
     {
@@ -606,7 +612,8 @@ public sealed class RunMachine
     {
         if (Round is { Phase: RoundPhase.Committing } && _stopReason is null)
         {
-            // The journal may have the record already, and the end says what is committed. Only a second request does not wait.
+            // The journal may already have the record, and the run's end must state what is committed. Wait, unless this is a
+            // second request.
             _stopReason = reason;
             return;
         }
@@ -628,7 +635,7 @@ public sealed class RunMachine
     {
         End = new RunEnd(reason, Committed.Value, Model, detail);
 
-        // After a step-down a newer aggregator continues the run. Any other end is the end for everybody.
+        // After a step-down, a newer aggregator continues the run. Any other reason ends the run for all clients.
         if (reason != RunEndReason.SteppedDown)
         {
             foreach (LateUpdate late in _late.TakeWaiting())

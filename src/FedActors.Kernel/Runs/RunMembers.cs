@@ -1,15 +1,15 @@
 namespace FedActors.Core.Runs;
 
 /// <summary>
-/// Who takes part in a run, and what each says of itself. A greeting makes a member; goodbye, a session that does not come back,
-/// and silence end it.
+/// A run's members and their reported capabilities. A client joins with a heartbeat. Its membership ends when it leaves, fails
+/// to reconnect or times out.
 /// </summary>
 internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 {
-    // Of the first so many members; of the others displays miss them, and task sizing their links.
+    // The maximum number of members whose capabilities are stored. For the rest, displays and task sizing lack this data.
     private const int CapabilitiesMax = 1 << 16;
 
-    // A timer that comes so much too late tells that the process stood still.
+    // A timer that fires this late indicates that the process was suspended.
     private static readonly TimeSpan StandstillMin = TimeSpan.FromSeconds(1);
 
     private readonly AwayMembers _away = new();
@@ -20,20 +20,20 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
 
     public Roster Roster { get; } = new();
 
-    /// <summary>Counts greetings and losses, so that a region sees when its size may have changed.</summary>
+    /// <summary>Counts heartbeats and losses, so that a region can detect when its size may have changed.</summary>
     public long Changes { get; private set; }
 
-    /// <summary>What that member says of its machine, or null where it said nothing that could be kept.</summary>
+    /// <summary>Returns the member's reported capabilities, or null if it reported no valid ones.</summary>
     public Capabilities? CapabilitiesOf(ClientId client) => _capabilities.GetValueOrDefault(client);
 
-    /// <summary>The size of a member that is a region, and null for a centre.</summary>
+    /// <summary>Returns the size of a member that is a region, or null for a single site.</summary>
     public RegionSize? RegionOf(ClientId client) => _regions.GetValueOrDefault(client);
 
     public bool HasRegions => _regions.Count > 0;
 
-    /// <summary>Takes a greeting or heartbeat.</summary>
-    /// <param name="wasAway">Whether it had lost its session.</param>
-    /// <returns>What it meant; an older life of a member is told that it is superseded.</returns>
+    /// <summary>Processes a member's first or subsequent heartbeat.</summary>
+    /// <param name="wasAway">Whether the member had lost its session.</param>
+    /// <returns>The effect on membership. An older incarnation is notified that it has been superseded.</returns>
     public JoinOutcome Greet(Instant now, ClientId client, Incarnation incarnation, AggregatorMessage.Hello hello,
         out bool wasAway, List<RoundEffect> effects)
     {
@@ -65,7 +65,7 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         {
             effects.Add(new RoundEffect.Report(new RunEvent.MemberEmpty(client, hello.Examples > 0 ? null
                 : hello.Region is null ? "it has no examples to train on"
-                : "the region is paused, or has too few centres for a round; its own page says which")));
+                : "the region is paused or has too few sites for a round; see the region's dashboard")));
         }
 
         return outcome;
@@ -111,12 +111,12 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
         else if (options.TakesRegionSums)
         {
-            // Elsewhere it answers as a centre does.
+            // If the run does not accept region sums, the region answers like a single site.
             _regions[client] = region;
         }
     }
 
-    /// <summary>A member without a session is not asked, and has some time to come back.</summary>
+    /// <summary>Excludes a member without a session from selection, and starts its reconnect grace period.</summary>
     public void LoseSession(Instant now, ClientId client, Incarnation incarnation, List<RoundEffect> effects)
     {
         Roster.SetAway(client, true);
@@ -128,14 +128,14 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
     }
 
-    /// <summary>Those whose session has not come back in time.</summary>
+    /// <summary>Returns the members whose reconnect grace period has expired.</summary>
     public List<LostMember> Expired(Instant now)
     {
         List<LostMember> lost = [];
         while (_away.TakeExpired(now) is { } gone)
         {
             lost.Add(new LostMember(gone.Client, gone.Incarnation,
-                $"its session ended and it was not back within {options.ReconnectGrace.TotalSeconds:0.###} s"));
+                $"its session ended and it did not reconnect within {options.ReconnectGrace.TotalSeconds:0.###} s"));
         }
 
         return lost;
@@ -149,12 +149,12 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
     }
 
-    /// <summary>Those who have been silent for too long, or for longer than their greetings let expect.</summary>
+    /// <summary>Returns the members that exceeded the silence limit or that the failure detector suspects.</summary>
     public List<LostMember> Silent(Instant now)
     {
         if (now - _silenceDue is var standstill && standstill > StandstillMin)
         {
-            // This process did not run: what its members said meanwhile is still waiting to be heard.
+            // This process was suspended, so the members' messages from that time are still queued.
             Roster.Excuse(standstill, now);
         }
 
@@ -165,8 +165,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         {
             lost.AddRange(Roster.Suspects(now, options.Suspicion, options.HeartbeatInterval).Select(silent => new LostMember(
                 silent.Client, silent.Incarnation,
-                $"silent for {(now - Roster.HeardAt(silent.Client)).TotalSeconds:0.0} s, "
-                    + "longer than its greetings let expect")));
+                $"silent for {(now - Roster.HeardAt(silent.Client)).TotalSeconds:0.0} s, longer than expected from its earlier "
+                + "heartbeats")));
         }
 
         return lost;
@@ -183,8 +183,8 @@ internal sealed class RunMembers(RoundOptions options, RoundRules rules)
         }
     }
 
-    /// <summary>It is no member any more.</summary>
-    /// <returns>False where that life of it was none.</returns>
+    /// <summary>Removes a member.</summary>
+    /// <returns>False if that incarnation was not a member.</returns>
     public bool Remove(LostMember lost, List<RoundEffect> effects)
     {
         if (!Roster.Remove(lost.Client, lost.Incarnation))

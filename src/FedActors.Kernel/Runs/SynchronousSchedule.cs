@@ -1,9 +1,11 @@
 namespace FedActors.Core.Runs;
 
-/// <summary>One round after the other: once enough members are free, a cohort is drawn and asked at the same time.</summary>
+/// <summary>
+/// Runs one round after another. Once enough members are free, a cohort is selected and gets its tasks at the same time.
+/// </summary>
 internal class SynchronousSchedule(RunMachine run) : Schedule(run)
 {
-    // Nodes look for the next run every five seconds.
+    // Nodes poll for the next run every five seconds.
     private static readonly TimeSpan PopulationWait = TimeSpan.FromSeconds(10);
 
     private Reconvening? _reconvening;
@@ -25,7 +27,9 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         }
     }
 
-    /// <summary>Draws the cohort of the next attempt and sets its bounds; null while the run waits for members.</summary>
+    /// <summary>
+    /// Selects the cohort and builds the plan of the next attempt. Returns null while the run waits for members.
+    /// </summary>
     protected RoundPlan? PlanRound(Instant now)
     {
         if (IsReconvening(now))
@@ -56,7 +60,7 @@ internal class SynchronousSchedule(RunMachine run) : Schedule(run)
         return RoundPlanner.Plan(Run.Setting, cohort, Run.Members.CapabilitiesOf, attempt, Run.Model, now, deadline);
     }
 
-    /// <summary>How many members a round asks if so many are free; 0 if they are too few for a round.</summary>
+    /// <summary>Returns the number of members to select if that many are free, or 0 if they are too few for a round.</summary>
     protected int SlotsFor(int available)
     {
         RoundOptions options = Run.Options;

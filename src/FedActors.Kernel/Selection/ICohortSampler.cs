@@ -2,24 +2,28 @@ using System.Diagnostics.CodeAnalysis;
 
 namespace FedActors.Core.Selection;
 
-/// <summary>Chooses who takes part in a round.</summary>
+/// <summary>Selects the clients that take part in a round.</summary>
 public interface ICohortSampler
 {
-    /// <summary>Draws distinct clients; the result depends on nothing but the arguments.</summary>
-    /// <param name="available">The clients that can be asked, ascending.</param>
-    /// <returns>The drawn clients in slot order.</returns>
+    /// <summary>Selects distinct clients. The result must depend only on the arguments.</summary>
+    /// <param name="available">The available clients, in ascending order.</param>
+    /// <returns>The selected clients in slot order.</returns>
     int[] Sample(ReadOnlySpan<int> available, int slots, CohortDraw draw);
 }
 
-/// <summary>What a sampler may go by when it draws a cohort.</summary>
-/// <param name="Attempt">Which try at the round; a retry draws a fresh cohort.</param>
+/// <summary>The information that a sampler may use to select a cohort.</summary>
+/// <param name="Attempt">The attempt number. A retry selects a new cohort.</param>
 public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
 {
-    /// <summary>What committed rounds have told of each centre. Runs remember that for selections that <see cref="SelectionOptions.Learns"/> names; for others it is null, and asking fails.</summary>
+    /// <summary>
+    /// Each site's history from the committed rounds. It is kept only for the selection methods in
+    /// <see cref="SelectionOptions.Learns"/>; for others, reading it throws.
+    /// </summary>
     [AllowNull]
     public ParticipationBook Known
     {
-        get => field ?? throw new InvariantBrokenException("This selection asks for committed rounds, which the run does not remember: name it in SelectionOptions.Learns.");
+        get => field ?? throw new InvariantBrokenException("This selection method needs the history of committed rounds, which "
+            + "the run does not keep: add the method to SelectionOptions.Learns.");
         init;
     } = new();
 
@@ -27,7 +31,9 @@ public sealed record CohortDraw(ulong Seed, RoundNumber Round, int Attempt)
 
     public Func<ClientId, Capabilities?> CapabilitiesOf { get; init; } = _ => null;
 
-    /// <summary>How long model and update are on the way for such a machine, in seconds; 0 where its link has not been measured.</summary>
+    /// <summary>
+    /// Estimates the transfer time of the model and the update for a node, in seconds; 0 if its link has not been measured.
+    /// </summary>
     public Func<Capabilities?, double> LinkSecondsOf { get; init; } = _ => 0;
 
     public SeededRandom Stream() => new(Seed, Round.Value, Attempt, RandomPurpose.Selection);

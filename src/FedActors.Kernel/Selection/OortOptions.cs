@@ -2,29 +2,31 @@ namespace FedActors.Core.Selection;
 
 public sealed record OortOptions
 {
-    /// <summary>epsilon: the share of the first cohort that goes to centres nobody knows yet, in [0, 1].</summary>
+    /// <summary>epsilon: the fraction of the first cohort that is given to unexplored sites, in [0, 1].</summary>
     public double Exploration { get; init; } = 0.9;
 
-    /// <summary>By what the share is multiplied from round to round, in (0, 1].</summary>
+    /// <summary>The factor by which the exploration fraction decays each round, in (0, 1].</summary>
     public double ExplorationDecay { get; init; } = 0.98;
 
     public double ExplorationMin { get; init; } = 0.2;
 
-    /// <summary>The share of the known centres that are quick enough at first, in (0, 1].</summary>
+    /// <summary>The initial fraction of explored sites that count as fast enough, in (0, 1].</summary>
     public double InTime { get; init; } = 0.3;
 
-    /// <summary>alpha: a centre k times too slow counts k^alpha times less, 0 or more; 0 does not mind.</summary>
+    /// <summary>alpha: the utility of a site that is k times too slow is divided by k^alpha. Zero disables the penalty.</summary>
     public double SlowPenalty { get; init; } = 2;
 
-    /// <summary>W: after so many rounds the pacer looks at what they brought, 1 or more.</summary>
+    /// <summary>W: the number of rounds over which the pacer compares utility; at least 1.</summary>
     public int PacerRounds { get; init; } = 20;
 
-    /// <summary>Delta: by how much it raises <see cref="InTime"/> where they brought less than those before, in [0, 1].</summary>
+    /// <summary>Delta: the amount by which the pacer raises <see cref="InTime"/> if utility has fallen, in [0, 1].</summary>
     public double PacerStep { get; init; } = 0.1;
 
-    /// <summary>f: how much having been asked seldom counts beside everything else, in [0, 1].</summary>
+    /// <summary>f: the weight of fairness (preferring rarely selected sites) relative to utility, in [0, 1].</summary>
     public double Fairness { get; init; }
 
-    /// <summary>A centre that was counted more often than this is asked only where others are lacking; 0 for no bound.</summary>
+    /// <summary>
+    /// A site that was counted more often than this is selected only if there are too few others; 0 for no limit.
+    /// </summary>
     public int CountedMax { get; init; }
 }

@@ -1,23 +1,23 @@
 namespace FedActors.Core.Selection;
 
 /// <summary>
-/// Who took part in a run, and what was learnt of each centre by it. It follows from the chain of committed records and from nothing else, so
-/// that an aggregator that takes over chooses as the one before would have.
+/// The participation history of a run's sites. It is derived only from the committed records, so a new leader selects the same
+/// cohorts as its predecessor would have.
 /// </summary>
 public sealed class ParticipationBook
 {
-    // So many records at a time, so that a long journal is never in memory as a whole.
+    // The number of records read per batch, so that a long journal is never entirely in memory.
     private const int ReadAtOnce = 256;
 
     private readonly Dictionary<int, Participation> _centres = [];
     private readonly List<double> _utilities = [];
     private Epoch _epoch;
 
-    /// <summary>The centres that were ever asked or counted, in no order.</summary>
+    /// <summary>All sites that were ever selected or counted, unordered.</summary>
     public IReadOnlyDictionary<int, Participation> Centres => _centres;
 
     /// <summary>
-    /// What each round brought, in order: the sum of examples times loss over its updates; 0 where no losses are kept.
+    /// The utility of each round, in order: the sum of examples times loss over its updates; 0 if losses are not recorded.
     /// </summary>
     public IReadOnlyList<double> Utilities => _utilities;
 
@@ -32,10 +32,10 @@ public sealed class ParticipationBook
         return book;
     }
 
-    /// <summary>The last round that has an update of that centre in it, 0 for none; looked for from the journal's end.</summary>
+    /// <summary>Returns the last round that includes an update from that site, or 0. Searches the journal backwards.</summary>
     public static RoundNumber LastCountedOf(IRoundJournal journal, string runId, ClientId client)
     {
-        // Mostly it is in the last few; further back more are read at once.
+        // The round is usually among the last few, so the batch size starts small and grows.
         int count = 4;
         for (int last = journal.Last(runId)?.Round.Value ?? 0; last > 0; last -= count, count = Math.Min(count * 4, ReadAtOnce))
         {
@@ -49,7 +49,7 @@ public sealed class ParticipationBook
         return RoundNumber.Initial;
     }
 
-    /// <summary>Enters what was committed since the last look.</summary>
+    /// <summary>Adds the records that were committed since the last call.</summary>
     public void CatchUp(IRoundJournal journal, string runId)
     {
         IReadOnlyList<RoundRecord> records;
@@ -66,7 +66,7 @@ public sealed class ParticipationBook
 
     public void Enter(RoundRecord record)
     {
-        // Work for a second attempt, or for a round that another aggregator began, may have been done before it was asked for.
+        // In a retry, or in a round that another aggregator started, the work may have been done before the task was sent.
         bool isTimed = record.Attempt == 1 && (record.Epoch == _epoch || _utilities.Count == 0);
         _epoch = record.Epoch;
         Last = record.Round;
@@ -120,39 +120,42 @@ public sealed class ParticipationBook
     private ref Participation Entry(ClientId client) => ref CollectionsMarshal.GetValueRefOrAddDefault(_centres, client.Value, out _);
 }
 
-/// <summary>What the committed rounds of a run tell of one centre; all zero before the first that asked it.</summary>
+/// <summary>One site's history in the committed rounds of a run. All values are zero until the site is first selected.</summary>
 public readonly record struct Participation
 {
     public int Asked { get; init; }
 
-    /// <summary>How many of its updates were counted, late ones included.</summary>
+    /// <summary>The number of the site's updates that were counted, including late ones.</summary>
     public int Counted { get; init; }
 
-    /// <summary>How often it was still at work when the round closed.</summary>
+    /// <summary>The number of rounds that closed while the site was still working.</summary>
     public int Late { get; init; }
 
-    /// <summary>How often it was lost, left or declined.</summary>
+    /// <summary>The number of rounds in which the site was lost, left or declined.</summary>
     public int Vanished { get; init; }
 
-    /// <summary>How many of its updates failed admission.</summary>
+    /// <summary>The number of the site's updates that failed validation.</summary>
     public int Refused { get; init; }
 
     public RoundNumber LastAsked { get; init; }
 
-    /// <summary>The last round for which an update of it was made that has been counted.</summary>
+    /// <summary>The latest round for which the site trained an update that was counted.</summary>
     public RoundNumber LastCounted { get; init; }
 
-    /// <summary>The examples behind its last update.</summary>
+    /// <summary>The number of examples behind the site's last update.</summary>
     public long Examples { get; init; }
 
-    /// <summary>The last loss it told, where records keep it; null where it told none.</summary>
+    /// <summary>The site's last reported loss; null if it reported none or records do not include losses.</summary>
     public double? Loss { get; init; }
 
-    /// <summary>How long it took last time, in seconds, where records keep it; where it was late, at least that long. Null where not known.</summary>
+    /// <summary>The duration of the site's last task in seconds, or a lower bound if it was late. Null if unknown.</summary>
     public double? Seconds { get; init; }
 }
 
-/// <summary>The last loss of each centre; a centre that tells none counts as the middle one of those that do, so that silence gains and costs nothing.</summary>
+/// <summary>
+/// The last reported loss of each site. A site that reports none gets the median, so withholding its loss is neither rewarded
+/// nor penalised.
+/// </summary>
 internal sealed class ReportedLosses
 {
     private readonly ParticipationBook _known;

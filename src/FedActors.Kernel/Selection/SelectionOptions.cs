@@ -4,42 +4,44 @@ public sealed record SelectionOptions
 {
     public SelectionKind Kind { get; init; }
 
-    /// <summary>d/m: how many candidates <see cref="SelectionKind.PowerOfChoice"/> draws for each one asked, 1 to 1000.</summary>
+    /// <summary>
+    /// d/m: the number of candidates that <see cref="SelectionKind.PowerOfChoice"/> samples per selected site, 1 to 1000.
+    /// </summary>
     public double PowerOfChoiceCandidates { get; init; } = 2;
 
-    /// <summary>How many candidates <see cref="SelectionKind.Fedcs"/> draws for each one asked, 1 to 1000.</summary>
+    /// <summary>The number of candidates that <see cref="SelectionKind.Fedcs"/> samples per selected site, 1 to 1000.</summary>
     public double FedcsCandidates { get; init; } = 2;
 
     public OortOptions Oort { get; init; } = new();
 
-    /// <summary>Whether what centres say of their losses decides who is asked.</summary>
+    /// <summary>Whether selection depends on the sites' reported losses.</summary>
     public bool NeedsLosses => Kind is SelectionKind.PowerOfChoice or SelectionKind.Oort;
 
-    /// <summary>Whether how long centres took decides who is asked.</summary>
+    /// <summary>Whether selection depends on the sites' task durations.</summary>
     public bool NeedsTimes => Kind is SelectionKind.Oort or SelectionKind.Fedcs;
 
-    /// <summary>Whether committed rounds have to be remembered.</summary>
+    /// <summary>Whether selection needs the history of committed rounds.</summary>
     public bool Learns => NeedsLosses || NeedsTimes;
 }
 
-/// <summary>By what a round's cohort is chosen.</summary>
+/// <summary>The method that selects a round's cohort.</summary>
 public enum SelectionKind
 {
-    /// <summary>Poisson where client-level privacy counts on it, which is where the aggregator adds the noise; uniform everywhere else.</summary>
+    /// <summary>Poisson if client-level privacy with central noise requires it; otherwise uniform.</summary>
     Auto,
 
-    /// <summary>Everybody with the same chance, a cohort of fixed size.</summary>
+    /// <summary>A fixed-size cohort, sampled uniformly.</summary>
     Uniform,
 
-    /// <summary>Everybody with the same chance, each by a draw of its own: cohorts differ in size.</summary>
+    /// <summary>Each site is sampled independently with the same probability, so cohort sizes vary.</summary>
     Poisson,
 
-    /// <summary>Of some drawn at random, those whose data the model fits worst.</summary>
+    /// <summary>The sites with the highest loss among a random set of candidates.</summary>
     PowerOfChoice,
 
-    /// <summary>Those who teach the model most in the least time.</summary>
+    /// <summary>The sites with the highest statistical utility, penalised for slowness.</summary>
     Oort,
 
-    /// <summary>Of some drawn at random, those who are likely to be done first.</summary>
+    /// <summary>The sites expected to finish first among a random set of candidates.</summary>
     Fedcs,
 }

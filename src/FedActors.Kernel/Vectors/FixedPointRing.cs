@@ -4,25 +4,25 @@ using System.Runtime.Intrinsics.X86;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>The inner loops of the integer ring. Every path gives the same bits; the tests call each of them.</summary>
+/// <summary>The inner loops of the integer ring. All SIMD and scalar paths give identical results, and each is tested.</summary>
 internal static class FixedPointRing
 {
-    // Adding 1.5 * 2^52 to a number of at most 2^51 in size leaves its nearest integer, ties to even, in the low bits.
+    // Adding 1.5 * 2^52 to a number of magnitude at most 2^51 leaves its nearest integer, ties to even, in the low bits.
     private const double RoundingConstant = 6755399441055744.0;
 
     private const double TermMax = 1L << 51;
 
-    // Two KiB of ring ahead: the processor's own prefetching stops at every page. Measured, this is worth about 5 % of the rate.
+    // Prefetch 2 KiB ahead, because hardware prefetching stops at page boundaries. This gains about 5% in throughput.
     private const int PrefetchDistance = 256;
 
     private const int SignMask = 0x7FFFFFFF;
 
     /// <summary>
-    /// ring[i] += round(x[i] * factor), ties to even, and says whether every value was finite and at most
-    /// <paramref name="bound"/> in
-    /// size. The same call with the negative factor takes out again exactly what was added, values outside the bound included.
+    /// Computes ring[i] += round(x[i] * factor), ties to even. Returns whether every value was finite and at most
+    /// <paramref name="bound"/> in magnitude. The same call with the negated factor undoes the addition exactly, even for
+    /// out-of-range values.
     /// </summary>
-    /// <param name="factor">Weight times 2^s, so that |factor * bound| is below 2^51; or its negative.</param>
+    /// <param name="factor">The weight times 2^s, or its negation. |factor * bound| must be below 2^51.</param>
     public static bool Add(ReadOnlySpan<float> x, Span<long> ring, double factor, float bound)
     {
         Invariant.Require(x.Length == ring.Length);
@@ -32,7 +32,8 @@ internal static class FixedPointRing
         return greatest <= BitConverter.SingleToInt32Bits(bound);
     }
 
-    // The paths return the greatest |x| as bits: without their sign, floats order like integers, and infinities and NaN come last.
+    // Each path returns the bits of the largest |x|. Without the sign bit, floats order like integers, with infinities and NaN
+    // last.
     internal static int AddAvx512(ReadOnlySpan<float> x, Span<long> ring, double factor)
     {
         ref float source = ref MemoryMarshal.GetReference(x);
@@ -47,7 +48,7 @@ internal static class FixedPointRing
             greatest = Vector512.Max(greatest, values.AsInt32() & mask);
             PrefetchTwoLines(ref Unsafe.Add(ref target, i + PrefetchDistance));
 
-            // NaN and what int64 cannot hold become -2^63 under either sign of the factor, and twice that is zero in the ring.
+            // NaN and values outside int64 become -2^63 for either sign of the factor, and twice that is zero in the ring.
             Vector512<double> first = Avx512F.ConvertToVector512Double(values.GetLower()) * scale;
             Vector512<double> second = Avx512F.ConvertToVector512Double(values.GetUpper()) * scale;
             (Vector512.LoadUnsafe(ref target, low) + Avx512DQ.ConvertToVector512Int64(first)).StoreUnsafe(ref target, low);
@@ -87,14 +88,16 @@ internal static class FixedPointRing
             greatest = Math.Max(greatest, BitConverter.SingleToInt32Bits(x[i]) & SignMask);
             double term = x[i] * factor;
 
-            // A term beyond the bound counts as nothing, so that either sign of the factor gives the same.
+            // An out-of-range term counts as zero, so that the negated factor undoes the addition exactly.
             ring[i] += Math.Abs(term) <= TermMax ? (long)Math.Round(term, MidpointRounding.ToEven) : 0;
         }
 
         return greatest;
     }
 
-    /// <summary>destination[i] = ring[i] / divisor: one rounding to float64, one of the quotient.</summary>
+    /// <summary>
+    /// Computes destination[i] = ring[i] / divisor, with two roundings: the conversion to float64 and the division.
+    /// </summary>
     public static void Divide(ReadOnlySpan<long> ring, double divisor, Span<double> destination)
     {
         Invariant.Require(ring.Length == destination.Length);
@@ -112,7 +115,7 @@ internal static class FixedPointRing
 
     private static unsafe void PrefetchTwoLines(ref long cell)
     {
-        // Only a hint: an address beyond the ring is not read, and one that has moved is merely useless.
+        // A prefetch is only a hint, so an address beyond the ring or one that the GC has moved is harmless.
         byte* address = (byte*)Unsafe.AsPointer(ref cell);
         Sse.Prefetch0(address);
         Sse.Prefetch0(address + 64);
@@ -120,7 +123,7 @@ internal static class FixedPointRing
 
     private static Vector256<long> Rounded(Vector256<double> term, Vector256<double> constant, Vector256<double> end)
     {
-        // As in the scalar path: a term beyond the bound, or NaN, counts as nothing.
+        // As in the scalar path, an out-of-range or NaN term counts as zero.
         Vector256<double> bounded = term & Vector256.LessThanOrEqual(Vector256.Abs(term), end);
         return (bounded + constant).AsInt64() - constant.AsInt64();
     }
@@ -137,7 +140,8 @@ internal static class FixedPointRing
     }
 
     /// <summary>
-    /// How many values are not finite or exceed <paramref name="bound"/> in size, and the index of the first, or -1.
+    /// Counts the values that are not finite or exceed <paramref name="bound"/> in magnitude, and gives the first one's index
+    /// or -1.
     /// </summary>
     public static int CountOutside(ReadOnlySpan<float> x, float bound, out int firstIndex)
     {

@@ -1,14 +1,16 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>
-/// Lends threads to work that splits into independent parts. Which thread runs a part, and when, never changes a result.
+/// Runs independent parts of a computation in parallel. The result never depends on which thread runs a part, or when.
 /// </summary>
 public interface IRangeRunner
 {
     int Width { get; }
 
     /// <summary>Runs <paramref name="body"/> once for each part and returns when all have ended.</summary>
-    /// <param name="body">Safe to run for different parts at once. When parts throw, the exception of the lowest one is
-    /// thrown.</param>
+    /// <param name="body">
+    /// Must be safe to run concurrently for different parts. If several parts throw, the exception of the lowest one is
+    /// rethrown.
+    /// </param>
     void Run(int parts, Action<int> body);
 }

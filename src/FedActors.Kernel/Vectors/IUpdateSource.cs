@@ -1,16 +1,16 @@
 namespace FedActors.Core.Edges;
 
 /// <summary>
-/// An update that is read in pieces, because it is too large to hold: a stored body, or a generated vector. It can be read again
-/// and gives the same values every time, for that is how a refused update is taken out of a sum.
+/// An update that is read in chunks because it is too large for memory, such as a stored body or a generated vector. Every read
+/// must return the same values, because a refused update is read again to subtract it from the sum.
 /// </summary>
 public interface IUpdateSource
 {
     int Length { get; }
 
     /// <summary>
-    /// Reads the elements from <paramref name="offset"/> on; several threads may read different places at once.
+    /// Reads elements starting at <paramref name="offset"/>. Several threads may read different ranges concurrently.
     /// </summary>
-    /// <param name="destination">float32, filled completely; the range lies within the update.</param>
+    /// <param name="destination">The buffer, which is filled completely. The range must lie within the update.</param>
     void Read(int offset, Span<float> destination);
 }

@@ -2,16 +2,18 @@ using System.Numerics.Tensors;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>Allocates and moves vectors of any length. A span has at most 2 GiB as bytes, so their bytes go in pieces.</summary>
+/// <summary>
+/// Allocates and copies vectors of any length. A byte span is limited to 2 GiB, so bytes are processed in chunks.
+/// </summary>
 internal static class LargeVectors
 {
     /// <summary>4 MiB of float32.</summary>
     public const int PieceValues = 1 << 20;
 
-    // From this size on, a full collection costs less than filling the vector.
+    // From this size on, a full garbage collection costs less than filling the vector.
     private const long CollectedBytesMin = 1 << 27;
 
-    /// <summary>Takes the next bytes.</summary>
+    /// <summary>Receives the next chunk of bytes.</summary>
     public delegate void Sink(ReadOnlySpan<byte> bytes);
 
     /// <summary>A vector of zeros.</summary>
@@ -22,14 +24,16 @@ internal static class LargeVectors
         return new T[length];
     }
 
-    /// <summary>A vector that the caller fills completely.</summary>
+    /// <summary>Allocates an uninitialised vector, which the caller must fill completely.</summary>
     public static float[] AllocateUninitialized(int length)
     {
         MakeRoom((long)length * sizeof(float));
         return GC.AllocateUninitializedArray<float>(length);
     }
 
-    /// <summary>Frees unused vectors before a large one is allocated. Left to itself, the collector lets several pile up.</summary>
+    /// <summary>
+    /// Forces a garbage collection before a large allocation. Otherwise several unused vectors could accumulate.
+    /// </summary>
     public static void MakeRoom(long bytes)
     {
         if (bytes >= CollectedBytesMin)
@@ -38,7 +42,7 @@ internal static class LargeVectors
         }
     }
 
-    /// <summary>Passes on the values as little-endian bytes.</summary>
+    /// <summary>Writes the values to the sink as little-endian bytes.</summary>
     public static void Write(ReadOnlySpan<float> values, Sink sink)
     {
         while (!values.IsEmpty)

@@ -6,8 +6,8 @@ namespace FedActors.Core.Vectors;
 /// A vector in a temporary file that is mapped into memory. A node keeps a large model in one, so that only its update needs memory.
 /// </summary>
 /// <remarks>
-/// The mapping and its file go when this object is collected. A span does not keep it alive: hold the <see cref="ModelVector"/>
-/// for as long as a span of it is in use.
+/// The mapping and its file are released when this object is garbage-collected. A span does not keep it alive, so hold the
+/// <see cref="ModelVector"/> while a span of it is in use.
 /// </remarks>
 internal sealed unsafe partial class MappedVector : MemoryManager<float>
 {
@@ -32,7 +32,7 @@ internal sealed unsafe partial class MappedVector : MemoryManager<float>
         }
     }
 
-    /// <summary>A vector of zeros; null if the system is not Linux, or the directory has no room for it.</summary>
+    /// <summary>Creates a vector of zeros. Returns null if the system is not Linux or the directory lacks space.</summary>
     public static MappedVector? Create(string directory, int length)
     {
         if (!OperatingSystem.IsLinux())
@@ -60,7 +60,7 @@ internal sealed unsafe partial class MappedVector : MemoryManager<float>
         }
     }
 
-    /// <summary>Takes values that have just been used out of resident memory, if they are mapped. They stay readable.</summary>
+    /// <summary>Evicts the values from resident memory, if they are mapped. They remain readable.</summary>
     public static void Evict(ReadOnlySpan<float> values)
     {
         var first = (float*)Unsafe.AsPointer(ref MemoryMarshal.GetReference(values));

@@ -3,10 +3,12 @@ using System.IO.Enumeration;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>The named tensors of a model, laid one after another over a flat float32[d] in the order given.</summary>
+/// <summary>The named tensors of a model, laid out consecutively in a flat float32[d].</summary>
 public sealed class ModelShape : IEquatable<ModelShape>
 {
-    /// <summary>The most elements a model can have: one .NET array, less room for loops that step past its end.</summary>
+    /// <summary>
+    /// The maximum number of elements in a model: the limit of a .NET array, less headroom for loops that step past its end.
+    /// </summary>
     public const int DimensionMax = 2_140_000_000;
 
     internal const string RunningVariance = "running_var";
@@ -20,21 +22,21 @@ public sealed class ModelShape : IEquatable<ModelShape>
         Buffers = [.. tensors.Where(tensor => tensor.IsBuffer)];
     }
 
-    /// <summary>d: how many float32 elements all tensors have together.</summary>
+    /// <summary>d: the total number of float32 elements in all tensors.</summary>
     public int Dimension { get; }
 
-    /// <summary>The tensors in the order in which they lie in the flat vector.</summary>
+    /// <summary>The tensors, in their order in the flat vector.</summary>
     public IReadOnlyList<TensorShape> Tensors => _tensors;
 
-    /// <summary>The tensors that are averaged and never take a strategy's step.</summary>
+    /// <summary>The buffer tensors, which are averaged directly and bypass the strategy's server step.</summary>
     internal IReadOnlyList<TensorShape> Buffers { get; }
 
-    /// <summary>A model that is one flat vector without further structure.</summary>
+    /// <summary>Returns the shape of a model that is a single flat vector.</summary>
     /// <param name="dimension">d, one or more.</param>
     /// <param name="name">The name of the only tensor.</param>
     public static ModelShape Flat(int dimension, string name = "weights") => Of((name, [dimension]));
 
-    /// <summary>Lays the named tensors one after another.</summary>
+    /// <summary>Lays out the named tensors consecutively.</summary>
     /// <exception cref="ArgumentException">A name is empty or repeats, a size is not positive, or d exceeds <see cref="DimensionMax"/>.</exception>
     public static ModelShape Of(params ReadOnlySpan<(string Name, int[] Dimensions)> tensors)
     {
@@ -45,7 +47,8 @@ public sealed class ModelShape : IEquatable<ModelShape>
         {
             if (name.Length == 0 || !names.Add(name))
             {
-                throw new ArgumentException($"Tensor names must be unique and not empty; found '{name}' again or empty.", nameof(tensors));
+                throw new ArgumentException($"Tensor names must be unique and not empty; '{name}' is a duplicate or "
+                    + "empty.", nameof(tensors));
             }
 
             long length = 1;
@@ -67,19 +70,21 @@ public sealed class ModelShape : IEquatable<ModelShape>
         return new ModelShape(laid.ToImmutable(), (int)offset);
     }
 
-    /// <summary>Lays tensors of other shapes one after another, with their roles.</summary>
+    /// <summary>Lays out tensors from other shapes consecutively, preserving which of them are buffers.</summary>
     internal static ModelShape Pack(IReadOnlyList<TensorShape> tensors) =>
         Of([.. tensors.Select(tensor => (tensor.Name, tensor.Dimensions.ToArray()))])
             .WithBuffers(tensors.Where(tensor => tensor.IsBuffer).Select(tensor => tensor.Name).ToHashSet().Contains);
 
-    /// <summary>Whether the name is PyTorch's for a running statistic of normalisation.</summary>
+    /// <summary>Whether the name is a PyTorch name for a running statistic of a normalisation layer.</summary>
     internal static bool IsRunningStatistic(string name) => name[(name.LastIndexOf('.') + 1)..] is "running_mean" or RunningVariance;
 
-    /// <summary>An equal shape: roles are no part of a model's layout or digest.</summary>
+    /// <summary>
+    /// Returns this shape with the matching tensors marked as buffers. The marks do not affect equality or the model's digest.
+    /// </summary>
     internal ModelShape WithBuffers(Func<string, bool> isBuffer) =>
         new([.. _tensors.Select(tensor => tensor with { IsBuffer = isBuffer(tensor.Name) })], Dimension);
 
-    /// <summary>The tensor of that name, or null where the model has none.</summary>
+    /// <summary>Returns the tensor with that name, or null if there is none.</summary>
     public TensorShape? Find(string name) => _tensors.FirstOrDefault(tensor => tensor.Name == name);
 
     /// <inheritdoc/>
@@ -111,17 +116,22 @@ public sealed class ModelShape : IEquatable<ModelShape>
 }
 
 /// <summary>One named tensor of a model: its dimensions in C order and where it starts in the flat vector.</summary>
-/// <param name="Name">Unique within the model, as a Python user would see it, for example <c>layers.0.weight</c>.</param>
+/// <param name="Name">The name, unique within the model, as it appears in Python; for example <c>layers.0.weight</c>.</param>
 /// <param name="Dimensions">Positive sizes; empty for a scalar.</param>
 /// <param name="Offset">Index of the first element in the flat float32[d].</param>
 /// <param name="Length">Number of elements: the product of the dimensions.</param>
 public sealed record TensorShape(string Name, IReadOnlyList<int> Dimensions, int Offset, int Length)
 {
-    /// <summary>Whether it holds statistics that are averaged over the sites, such as a running mean, and is not trained.</summary>
+    /// <summary>
+    /// Whether the tensor holds untrained statistics, such as a running mean, that are averaged over the sites.
+    /// </summary>
     internal bool IsBuffer { get; init; }
 }
 
-/// <summary>Chooses tensors by their names, as settings do: <c>head.*</c>, <c>*.bias</c>. A star stands for any text, dots too, and a question mark for one letter.</summary>
+/// <summary>
+/// Matches tensor names against the patterns in settings, such as <c>head.*</c> or <c>*.bias</c>. An asterisk matches any text,
+/// including dots, and a question mark matches one character.
+/// </summary>
 internal static class TensorPatterns
 {
     private const int NamesShown = 12;
@@ -129,16 +139,18 @@ internal static class TensorPatterns
     public static IEnumerable<TensorShape> Choose(IReadOnlyList<string> patterns, ModelShape model) =>
         model.Tensors.Where(tensor => FitAny(patterns, [tensor.Name]));
 
-    /// <summary>Whether a pattern fits one of a tensor's names.</summary>
+    /// <summary>Whether any pattern matches any of a tensor's names.</summary>
     public static bool FitAny(IReadOnlyList<string> patterns, IEnumerable<string> names) =>
         names.Any(name => patterns.Any(pattern => Fits(pattern, name)));
 
-    /// <summary>What is wrong with patterns, as a sentence without its end that names the tensors there are; null where each fits one.</summary>
+    /// <summary>
+    /// Returns an error, without a final full stop, for the first pattern that matches no tensor; null if all patterns match.
+    /// </summary>
     public static string? FlawOf(IReadOnlyList<string> patterns, ModelShape model) => FlawOf(patterns, [.. model.Tensors.Select(tensor => tensor.Name)]);
 
     public static string? FlawOf(IReadOnlyList<string> patterns, IReadOnlyList<string> names) =>
         patterns.FirstOrDefault(pattern => !FitAny([pattern], names)) is not { } none ? null
-        : $"\"{none}\" fits no tensor of the model, which has {Some(names, NamesShown)}";
+        : $"\"{none}\" matches no tensor of the model, which has {Some(names, NamesShown)}";
 
     /// <summary>The first few names, for a message.</summary>
     public static string Some(IReadOnlyList<string> names, int shown) =>

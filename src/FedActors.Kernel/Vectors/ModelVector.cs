@@ -10,7 +10,7 @@ public sealed class ModelVector
     {
     }
 
-    /// <summary>Takes over the given values; the caller gives the array away.</summary>
+    /// <summary>Wraps the array without copying it. The caller must not use the array afterwards.</summary>
     public ModelVector(ModelShape shape, float[] values)
     {
         if (values.Length != shape.Dimension)
@@ -29,7 +29,7 @@ public sealed class ModelVector
 
     public int Dimension => _values.Length;
 
-    /// <summary>All elements, writable by whoever owns the vector.</summary>
+    /// <summary>All elements. Only the vector's owner may modify them.</summary>
     public Span<float> Values => _values.Span;
 
     /// <summary>All elements as memory, for work that crosses threads.</summary>
@@ -45,6 +45,8 @@ public sealed class ModelVector
         return copy;
     }
 
-    /// <summary>The array itself, for a caller that drops this vector.</summary>
+    /// <summary>
+    /// Returns the underlying array, if possible without copying. The caller must not use this vector afterwards.
+    /// </summary>
     internal float[] TakeValues() => MemoryMarshal.TryGetArray<float>(_values, out var array) ? array.Array! : _values.ToArray();
 }

@@ -2,10 +2,10 @@ using System.Runtime.ExceptionServices;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>Runs parts on the calling thread and, as far as they are free, on threads of the process's pool.</summary>
+/// <summary>Runs parts on the calling thread and on any free thread-pool threads.</summary>
 /// <remarks>
-/// The caller takes parts too, so that a run ends even when the pool has no thread to spare. A run that starts while another is
-/// under way (from another thread, or from inside a part) goes to its caller alone: nothing can wait for itself.
+/// The caller also runs parts, so a call completes even if the pool has no free thread. A concurrent or nested call runs
+/// entirely on its calling thread, which prevents deadlock.
 /// </remarks>
 internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
 {
@@ -16,8 +16,8 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
     private int _failedPart;
     private int _busy, _unclaimed, _unfinished, _helpersQueued;
 
-    /// <summary>Makes a runner of the given width.</summary>
-    /// <param name="width">How many threads work at once, the caller's among them; 1 or more.</param>
+    /// <summary>Creates a runner of the given width.</summary>
+    /// <param name="width">The number of threads that work concurrently, including the caller's; at least 1.</param>
     public PoolRangeRunner(int width)
     {
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(width);
@@ -64,7 +64,7 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
 
     private void QueueHelpers(int wanted)
     {
-        // Helpers of an earlier run that the pool has not started yet serve this one: no more than Width - 1 ever wait in the pool.
+        // Helpers still queued from an earlier call serve this one, so at most Width - 1 are ever queued in the pool.
         while (Volatile.Read(ref _helpersQueued) < wanted)
         {
             Interlocked.Increment(ref _helpersQueued);
@@ -76,7 +76,7 @@ internal sealed class PoolRangeRunner : IRangeRunner, IThreadPoolWorkItem
     {
         while (TryClaim(out int part))
         {
-            // A claimed part keeps the run open, so the body read here belongs to it.
+            // The call cannot end while a part is claimed, so the body read here belongs to that call.
             try
             {
                 _body!(part);
@@ -145,7 +145,7 @@ internal sealed class InlineRangeRunner : IRangeRunner
             }
             catch (Exception exception)
             {
-                // All parts run even then, as they would on several threads.
+                // The remaining parts still run, as they would on several threads.
                 first ??= exception;
             }
         }

@@ -11,15 +11,15 @@ internal static class Reductions
     private const int Lanes = 16, ChangeLanes = 8;
 
     /// <summary>
-    /// The scalar product in float64: each product is exact; relative error below (d / 16 + 4) * 2^-53 of the sum of sizes; NaN
-    /// gives NaN.
+    /// The dot product in float64. Each product is exact, and the error is below (d / 16 + 4) * 2^-53 times the sum of their
+    /// magnitudes. NaN propagates.
     /// </summary>
     public static double Dot(ReadOnlySpan<float> x, ReadOnlySpan<float> y)
     {
         if (x.Length != y.Length)
         {
             throw new ArgumentException(
-                $"The first vector has {x.Length} elements, the second {y.Length}; they must have the same.", nameof(y));
+                $"The first vector has {x.Length} elements, the second {y.Length}; their lengths must be equal.", nameof(y));
         }
 
         ref float first = ref MemoryMarshal.GetReference(x);
@@ -52,7 +52,7 @@ internal static class Reductions
     /// <summary>The square of the Euclidean norm in float64, as <see cref="Dot"/> of the vector with itself.</summary>
     public static double NormSquared(ReadOnlySpan<float> x) => Dot(x, x);
 
-    /// <summary>The square of the Euclidean norm of an update that is read in pieces; the pieces are added in order.</summary>
+    /// <summary>The squared Euclidean norm of an update that is read in chunks. The chunks are added in order.</summary>
     public static double NormSquared(IUpdateSource update)
     {
         const int Piece = 1 << 14;

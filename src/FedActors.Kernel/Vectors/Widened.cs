@@ -2,7 +2,7 @@ using System.Runtime.Intrinsics;
 
 namespace FedActors.Core.Vectors;
 
-/// <summary>float32 vectors in sums of float64.</summary>
+/// <summary>Accumulates float32 vectors in float64.</summary>
 internal static class Widened
 {
     private const int Lanes = 8;

@@ -57,7 +57,7 @@ public sealed class ModelSumRefusalTests
 
             Assert.Equal((FoldResult.ValueOutOfRange, 4_321, 3f, 3), (outcome.Verdict, outcome.BadIndex, outcome.BadValue, outcome.BadCount));
             Assert.Equal(
-                "Element 4321 is 3; elements must be finite and at most 2 in size. 3 element(s) of this update are not.", outcome.Message);
+                "Element 4321 is 3; elements must be finite and at most 2 in magnitude. The update has 3 invalid element(s).", outcome.Message);
         }
     }
 
@@ -113,7 +113,7 @@ public sealed class ModelSumRefusalTests
             float[] worse = [.. update[..3], bad, 1];
             FoldOutcome outcome = sum.Fold(worse, 1);
             Assert.Equal((FoldResult.NumberOutOfRange, 3), (outcome.Verdict, outcome.BadIndex));
-            Assert.StartsWith("Number 1 of 2 beside the model is ", outcome.Message);
+            Assert.StartsWith("Strategy scalar 1 of 2 is ", outcome.Message);
             Assert.Equal(outcome, sum.Fold(new ArraySource(worse), 1));
         }
 

@@ -71,7 +71,7 @@ public sealed class ClientMachineTests : ClientMachineCase
 
         Expect(
             Step(new ClientInput.FetchFailed(KeyOf(1), "no route")),
-            "decline 1.1.0: given up after 5 tries: no route", "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -");
+            "decline 1.1.0: gave up after 5 tries: no route", "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -");
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class ClientMachineTests : ClientMachineCase
             Uploaded(1);
         }
 
-        Expect(Answer(1, UpdateAnswer.BodyMissing), "decline 1.1.0: given up: the aggregator missed the body 5 times", "no timer Retry", "ended 1.1.0 -");
+        Expect(Answer(1, UpdateAnswer.BodyMissing), "decline 1.1.0: gave up: the aggregator reported the update body missing 5 times", "no timer Retry", "ended 1.1.0 -");
     }
 
     [Fact]
@@ -213,7 +213,7 @@ public sealed class ClientMachineTests : ClientMachineCase
         InPhase(ClientPhase.Training);
         Expect(
             Step(new ClientInput.FromAggregator(new ClientMessage.Superseded(new Incarnation(9)))),
-            "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -", "no timer Heartbeat", "stop: a newer process of this site has joined, with the same kit: life #9");
+            "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -", "no timer Heartbeat", "stop: a newer process of this site has joined with the same kit (incarnation #9)");
         Expect(Task(5));
         Expect(Step(new ClientInput.Start()));
     }

@@ -103,7 +103,7 @@ public sealed class ClientSessionTests : ClientMachineCase
     [Theory]
     [InlineData(UpdateAnswer.RefusedLate, "its round had closed")]
     [InlineData(UpdateAnswer.RefusedSecond, "another update for the same task is counted")]
-    [InlineData(UpdateAnswer.RefusedUnknownTask, "it is no longer waited for")]
+    [InlineData(UpdateAnswer.RefusedUnknownTask, "the aggregator no longer expects it")]
     public void Refusal_without_a_reason_is_told_in_words(UpdateAnswer answer, string words)
     {
         Step(new ClientInput.FromAggregator(TaskOf(1)));
@@ -174,7 +174,7 @@ public sealed class ClientSessionTests : ClientMachineCase
         InPhase(ClientPhase.Training);
         Expect(
             Step(new ClientInput.FromAggregator(TaskOf(1) with { Local = new LocalTraining { StepsMax = 3 } })),
-            "decline 1.1.0: at work on another training of the same name", "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -");
+            "decline 1.1.0: still training for a different task with the same key", "cancel 1.1.0", "no timer Retry", "ended 1.1.0 -");
     }
 
     [Fact]
@@ -222,7 +222,7 @@ public sealed class ClientSessionTests : ClientMachineCase
     {
         InPhase(ClientPhase.Uploading);
         Expect(Step(new ClientInput.Stored(null)));
-        Expect(Step(new ClientInput.Stored("no space left")), "report: the finished update is not kept: no space left");
+        Expect(Step(new ClientInput.Stored("no space left")), "report: the finished update could not be saved: no space left");
         Assert.Equal(ClientPhase.Uploading, Machine.Phase);
     }
 
@@ -246,7 +246,7 @@ public sealed class ClientSessionTests : ClientMachineCase
             Step(new ClientInput.FetchFailed(KeyOf(1), "no route"));
         }
 
-        Expect(Task(1), "decline 1.1.0: given up after 5 tries: no route");
+        Expect(Task(1), "decline 1.1.0: gave up after 5 tries: no route");
         Step(new ClientInput.Connected());
         Expect(Task(1), "accept 1.1.0", "fetch 1.1.0");
     }

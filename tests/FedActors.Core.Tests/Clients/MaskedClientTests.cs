@@ -131,7 +131,7 @@ public sealed class MaskedClientTests : ClientMachineCase, IDisposable
     {
         List<ClientEffect> effects = Step(new ClientInput.FromAggregator(MaskedTask()));
 
-        Assert.StartsWith("decline 1.1.0: this centre takes no masked tasks", Lines(effects)[0], StringComparison.Ordinal);
+        Assert.StartsWith("decline 1.1.0: this site cannot accept masked tasks", Lines(effects)[0], StringComparison.Ordinal);
     }
 
     [Fact]

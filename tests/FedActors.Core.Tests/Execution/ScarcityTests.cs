@@ -22,7 +22,7 @@ public sealed class ScarcityTests
         bench.OnAppend = where == "append" ? () => throw new OutOfMemoryException() : null;
         Second(bench);
 
-        Assert.Contains("memory of this process does not suffice: model and sum of 2 parameters", Assert.IsType<OutOfMemoryException>(bench.Cause).Message, StringComparison.Ordinal);
+        Assert.Contains("not enough memory: the model and the sum of 2 parameters", Assert.IsType<OutOfMemoryException>(bench.Cause).Message, StringComparison.Ordinal);
         Assert.Equal((true, committed), (bench.Kit.HasEnded, bench.Records.Single()));
 
         RoundExecutorBench next = Second(bench.Successor().Spawn().Joins(2));
@@ -34,7 +34,7 @@ public sealed class ScarcityTests
     {
         var bench = new RoundExecutorBench { OnOpen = () => throw new OutOfMemoryException() };
         bench.Spawn();
-        Assert.Contains("to open the run's model", Assert.IsType<OutOfMemoryException>(bench.Cause).Message, StringComparison.Ordinal);
+        Assert.Contains("to load the run's model", Assert.IsType<OutOfMemoryException>(bench.Cause).Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -174,7 +174,7 @@ public sealed class LeadershipMachineTests
 
     [Fact]
     public void Leader_that_says_that_it_gives_up_is_replaced_at_once_and_may_lead_again() => Follower()
-        .Step(new LeadershipInput.LeaderResigned(new Epoch(4))).Expect("no leader", "[lost 4: the leader gave the lease up]", "timer Claim 0")
+        .Step(new LeadershipInput.LeaderResigned(new Epoch(4))).Expect("no leader", "[lost 4: the leader released the lease]", "timer Claim 0")
         .ClaimDue().Expect("claim")
         .HeldBy(Other, 5).Gone(5).Expect("no leader", "[lost 5: its process is gone]", "timer Claim 0");
 
@@ -193,7 +193,7 @@ public sealed class LeadershipMachineTests
 
     [Fact]
     public void Stop_releases_the_lease_before_the_aggregator_is_told() => Leader()
-        .Stop().Expect("release 1", "no timer Demote", "step down 1", "no leader", "[stepped down 1: this seed stops]", "no timer Claim")
+        .Stop().Expect("release 1", "no timer Demote", "step down 1", "no leader", "[stepped down 1: this seed node is stopping]", "no timer Claim")
         .ClaimDue().Expect()
         .ExpectState(LeadershipState.Stopped);
 

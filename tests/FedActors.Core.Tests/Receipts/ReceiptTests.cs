@@ -76,7 +76,7 @@ public sealed class ReceiptTests : IDisposable
         Assert.Null(SignedReceipt.RootOf([]));
 
         var missing = Assert.Throws<MalformedInputException>(() => ReceiptJson.ReadRound(text, "test", _ => null));
-        Assert.Contains($"the certificate {receipts[0].Receipt.Certificate.Short}", missing.Message, StringComparison.Ordinal);
+        Assert.Contains($"the referenced certificate {receipts[0].Receipt.Certificate.Short}", missing.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -65,8 +65,8 @@ public sealed class SecAggOptionsTests
 
         string? flaw = options.ValidateFor(cohort: 10, quorum: 6, clip: 1, privacy: null);
 
-        Assert.StartsWith("A model of 7850 parameters takes 262 cipher texts under the key of each of 4 holders: 536 kB", flaw, StringComparison.Ordinal);
-        Assert.Contains("At most 64 under each key are possible, 1919 parameters", flaw, StringComparison.Ordinal);
+        Assert.StartsWith("A model of 7850 parameters needs 262 ciphertexts for each of 4 key holders. That is 536 kB", flaw, StringComparison.Ordinal);
+        Assert.Contains("The limit is 64 ciphertexts per key, or 1919 parameters", flaw, StringComparison.Ordinal);
         Assert.Null((options with { Dimension = 1919 }).ValidateFor(10, 6, 1, null));
         Assert.NotNull((options with { Dimension = 1920 }).ValidateFor(10, 6, 1, null));
         Assert.NotNull((options with { Dimension = 10 }).ValidateFor(129, 6, 1, null));

@@ -32,8 +32,8 @@ public sealed class LocalLayerTests
 
     [Theory]
     [InlineData("fedper", null, "do not tell which is the last one (bn1, conv1, fc, layer1): name those that stay in strategy.fedper.parameters")]
-    [InlineData("fedper", "head.*", "\"head.*\" fits no tensor of the model, which has bn1.weight, conv1.weight, fc.weight, layer1.weight")]
-    [InlineData("fedbn", "fc.* norm", "\"norm\" fits no tensor of the model")]
+    [InlineData("fedper", "head.*", "\"head.*\" matches no tensor of the model, which has bn1.weight, conv1.weight, fc.weight, layer1.weight")]
+    [InlineData("fedbn", "fc.* norm", "\"norm\" matches no tensor of the model")]
     [InlineData("fedbn", "*", "nothing of the model would be shared")]
     public void A_model_that_does_not_tell_them_is_refused(string strategy, string? patterns, string reason) =>
         Assert.Contains(reason, StrategyCatalogue.BuiltIn.Create(Terms(strategy, patterns)).Flaw(Shape("bn1.weight:2 conv1.weight:2,2 fc.weight:2,2 layer1.weight:2,2")));

@@ -58,8 +58,8 @@ public sealed class HiddenRunTests
         var error = Assert.Throws<MalformedInputException>(() => Records(
             $"{Run}\ntraining.clip-norm = 1\naggregation {{ encryption = paillier, corruption-rate = 0 }}\nmodel {{ kind = mlp, hidden = [200, 200] }}"));
 
-        Assert.StartsWith("aggregation.encryption: A model of 42203 parameters takes", error.Message, StringComparison.Ordinal);
-        Assert.Contains("parameters; take secagg-plus", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith("aggregation.encryption: A model of 42203 parameters needs", error.Message, StringComparison.Ordinal);
+        Assert.Contains("parameters; use secagg-plus", error.Message, StringComparison.Ordinal);
     }
 
     private static RoundRecord[] Records(string text)

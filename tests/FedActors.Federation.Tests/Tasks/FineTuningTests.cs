@@ -78,7 +78,7 @@ public sealed class FineTuningTests : IDisposable
     }
 
     [Theory]
-    [InlineData("head.*", "\"head.*\" fits no tensor of the model, which has 0.bias, 0.weight, 1.bias, 1.running_mean, 1.running_var, 1.weight, 3.bias, 3.weight")]
+    [InlineData("head.*", "\"head.*\" matches no tensor of the model, which has 0.bias, 0.weight, 1.bias, 1.running_mean, 1.running_var, 1.weight, 3.bias, 3.weight")]
     [InlineData("*.running_mean", "training.parameters names nothing that can be trained: 1.running_mean")]
     public void What_cannot_be_trained_is_refused_at_the_start(string parameters, string reason)
     {

@@ -64,6 +64,6 @@ public sealed class ModelPartTests
     {
         var error = Assert.Throws<MalformedInputException>(() => FederatedTaskFactory.Create(Texts.Options($"{Last}, training.parameters = [\"layers.1.*\", \"head.*\"]")));
 
-        Assert.Contains("\"head.*\" fits no tensor of the model, which has layers.0.weight, layers.0.bias, layers.1.weight, layers.1.bias", error.Message);
+        Assert.Contains("\"head.*\" matches no tensor of the model, which has layers.0.weight, layers.0.bias, layers.1.weight, layers.1.bias", error.Message);
     }
 }

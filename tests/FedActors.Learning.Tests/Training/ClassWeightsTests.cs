@@ -69,8 +69,8 @@ public sealed class ClassWeightsTests
 
     [Theory]
     [InlineData(new double[] { 1, 2, 3 }, "has 3 weights, and there are 2 classes")]
-    [InlineData(new double[] { 1, -2 }, "each must lie in 0 to 1000000")]
-    [InlineData(new double[] { 0, 0 }, "nothing would be learnt")]
+    [InlineData(new double[] { 1, -2 }, "each must be from 0 to 1000000")]
+    [InlineData(new double[] { 0, 0 }, "at least one must be positive")]
     public void Weights_that_do_not_fit_are_refused_with_the_reason(double[] weights, string reason)
     {
         TrainingFixtures.Train(ModelSpec.SoftmaxRegression(2, 2), Rare(10), new LocalTraining { ClassWeights = new ClassWeights(weights) }, new float[6], out TrainingOutcome outcome);

@@ -44,7 +44,7 @@ public sealed class OfferedReceiptsTests : IDisposable
         offer = offer with { Note = offer.Note with { Examples = 61 } };
         _offered.Check(Client, offer);
 
-        Assert.Contains("signature does not fit", _offered.Validate(ReceiptOf(offer)), StringComparison.Ordinal);
+        Assert.Contains("signature does not match", _offered.Validate(ReceiptOf(offer)), StringComparison.Ordinal);
         Assert.Equal(1, _books);
     }
 
